@@ -109,6 +109,9 @@ func (f *fleet) in(namespace string) []Resource {
 	return out
 }
 
+// All returns all resources, as the cache had them at one moment.
+func (f *Fleet[T]) All() []T { return typed[T](f.in("")) }
+
 // Of returns the resources that have a provider configuration.
 func (f *Fleet[T]) Of(ref connection.Ref) []T { return typed[T](f.of(ref)) }
 

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -54,13 +55,13 @@ func (p policy) targetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wr
 }
 
 // find returns the KeaSubnet that a network has, which may have to be widened; nil if it has none. Others that overlap with
-// the network are in its way: Kea would give them the devices. all are those of the provider configuration. One whose namespace
-// may not have the subnet counts for no one else: any tenant can create it.
+// the network are in its way: Kea would give them the devices. Only those of its provider configuration count. One whose
+// namespace may not have the subnet counts for no one else: any tenant can create it.
 func find(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (have *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
 	for _, s := range all {
 		prefix := prefixOf(s.Spec.ForProvider.Subnet)
 		switch {
-		case !prefix.Overlaps(at.Prefix), isDenied(s) && !controls(nn, s):
+		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, isDenied(s) && !controls(nn, s):
 		case prefix == at.Prefix:
 			return s, nil // Several NetworkNamespaces may be one network.
 		default:

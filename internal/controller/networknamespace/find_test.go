@@ -99,6 +99,8 @@ func TestFind(t *testing.T) {
 	elsewhere.Namespace = "elsewhere"
 	going := subnetOf(net, "going", "10.0.0.0/25")
 	going.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+	otherKea := subnetOf(net, "a", "10.0.0.0/24")
+	otherKea.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
 	denied := func(s *v1alpha1.KeaSubnet) *v1alpha1.KeaSubnet {
 		s.SetConditions(xpv2.Unavailable().WithMessage("denied"))
 		s.Status.Conditions[0].Reason = v1alpha1.ReasonNotAllowed
@@ -111,6 +113,7 @@ func TestFind(t *testing.T) {
 		others []string
 	}{
 		"None":      {reason: "Other networks do not matter.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "former", "10.0.1.0/24")}},
+		"OtherKea":  {reason: "Nor do those of other servers.", all: []*v1alpha1.KeaSubnet{otherKea}},
 		"Has":       {reason: "It has one.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/24")}, want: "a"},
 		"Shares":    {reason: "Another NetworkNamespace, or a user, has made one for the network.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/24")}, want: "a"},
 		"Wider":     {reason: "The network has become wider, and the KeaSubnet can.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.128/25")}, want: "a"},

@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -20,6 +21,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/wait"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -49,7 +51,7 @@ const (
 // fieldOwner owns the fields that this controller sets in KeaSubnets.
 const fieldOwner = "provider-kea-networknamespace"
 
-// A reconciler has each network get its KeaSubnet. It may run for several NetworkNamespaces at the same time.
+// A reconciler has each network get its KeaSubnet. It runs for one NetworkNamespace at a time: several may be one network.
 type reconciler struct {
 	// vitistack reads NetworkNamespaces from a cache, and networks is the store of that.
 	vitistack client.Reader
@@ -100,7 +102,9 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	if set == nil {
 		return nil, nil
 	}
-	have, others := find(nn, *at, r.subnets.Of(at.Config))
+	// The cache is read once. A KeaSubnet that arrived between two readings would be missing and have taken its name.
+	all := r.subnets.All()
+	have, others := find(nn, *at, all)
 	switch {
 	case have != nil:
 		return nil, r.update(ctx, nn, have, at)
@@ -108,10 +112,10 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 		o := others[0]
 		return warning(reasonOverlap, fmt.Sprintf("no KeaSubnet is made for %s: KeaSubnet %s/%s has %s, which overlaps with it; "+
 			"delete that one if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)), nil
-	case !r.isFirst(nn, at):
+	case !r.isFirst(nn, at, all):
 		return nil, nil
 	}
-	return r.create(ctx, nn, at, set)
+	return r.create(ctx, nn, nameFor(nn, at, all), at, set)
 }
 
 func warning(reason event.Reason, message string) []event.Event {
@@ -119,18 +123,17 @@ func warning(reason event.Reason, message string) []event.Event {
 }
 
 // isFirst reports whether a NetworkNamespace is the oldest of those with its target that are to get a KeaSubnet: one is enough.
-func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target) bool {
+func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) bool {
 	for _, o := range r.networks.List() {
 		other, ok := o.(*vitistack.NetworkNamespace)
 		if !ok || !managed.Older(other, nn) {
 			continue
 		}
-		its, _ := r.policy.targetOf(other)
+		if its, _ := r.policy.targetOf(other); its == nil || *its != *at {
+			continue
+		}
 		// One that has a KeaSubnet nevertheless may not have the subnet, see find.
-		has := slices.ContainsFunc(r.subnets.ControlledBy(other.Namespace, other.UID), func(s *v1alpha1.KeaSubnet) bool {
-			return prefixOf(s.Spec.ForProvider.Subnet) == at.Prefix
-		})
-		if its != nil && *its == *at && !has {
+		if has, _ := find(other, *at, all); has == nil {
 			return false
 		}
 	}
@@ -138,10 +141,10 @@ func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target)
 }
 
 // create creates the KeaSubnet of a network.
-func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, at *network.Target, set *servers.Set) ([]event.Event, error) {
+func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at *network.Target, set *servers.Set) ([]event.Event, error) {
 	s := &v1alpha1.KeaSubnet{}
 	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
-	s.Namespace, s.OwnerReferences = nn.Namespace, []metav1.OwnerReference{controllerRef(nn)}
+	s.Namespace, s.Name, s.OwnerReferences = nn.Namespace, name, []metav1.OwnerReference{controllerRef(nn)}
 	if isThere(ctx, set, at.Prefix) {
 		// It is someone else's, as a rule kea-operator's: its values stay, and so does it when the network is deleted.
 		s.Spec.ForProvider.Subnet = at.Prefix.String()
@@ -157,15 +160,21 @@ func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace,
 			return warning(reasonMisconfigured, err.Error()), nil
 		}
 	}
-	var err error
-	if s.Name, err = r.nameFor(ctx, nn, at); err != nil {
-		return nil, err
-	}
 	if err := r.kube.Create(ctx, s, client.FieldOwner(fieldOwner)); err != nil {
 		return nil, fmt.Errorf("cannot create KeaSubnet %s: %w", s.Name, err)
 	}
 	r.log.Debug("Created KeaSubnet", "namespace", s.Namespace, "name", s.Name, "subnet", s.Spec.ForProvider.Subnet)
+	r.awaitCached(ctx, s)
 	return nil, nil
+}
+
+// awaitCached waits until the cache has a new KeaSubnet, so that the next NetworkNamespace finds it. That takes milliseconds as
+// a rule. One that is deleted at once may never be seen, which is no error.
+func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
+	const poll, limit = 2 * time.Millisecond, 10 * time.Second
+	_ = wait.PollUntilContextTimeout(ctx, poll, limit, true, func(ctx context.Context) (bool, error) {
+		return r.kube.Get(ctx, client.ObjectKeyFromObject(s), &v1alpha1.KeaSubnet{}, client.UnsafeDisableDeepCopy) == nil, nil
+	})
 }
 
 // isThere reports whether a server has a subnet. Those that answer are asked: what is known may be older than a subnet, whose
@@ -200,17 +209,13 @@ const hashLength = 8
 // nameFor returns the name of the KeaSubnet for a target, which is that of its NetworkNamespace. If another one has that, as
 // the network had another prefix before, a hash is added. It is the same in every reconcile, so that one that is not in the
 // cache yet is not created twice.
-func (r *reconciler) nameFor(ctx context.Context, nn *vitistack.NetworkNamespace, at *network.Target) (string, error) {
-	err := r.kube.Get(ctx, client.ObjectKeyFromObject(nn), &v1alpha1.KeaSubnet{}, client.UnsafeDisableDeepCopy)
-	if kerrors.IsNotFound(err) {
-		return nn.Name, nil
-	}
-	if err != nil {
-		return "", fmt.Errorf("cannot get KeaSubnet %s: %w", nn.Name, err)
+func nameFor(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) string {
+	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
+		return nn.Name
 	}
 	sum := sha256.Sum256([]byte(nn.Name + " " + at.Config.Key() + " " + at.Prefix.String()))
 	short := nn.Name[:min(len(nn.Name), validation.DNS1123SubdomainMaxLength-1-hashLength)]
-	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:hashLength], nil
+	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:hashLength]
 }
 
 // update widens a KeaSubnet with its network, if the NetworkNamespace controls it.

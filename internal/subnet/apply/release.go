@@ -44,7 +44,7 @@ func Release(ctx context.Context, set *servers.Set, in subnet.Intent, confirmed 
 		for _, o := range lost {
 			o.server.ForgetSubnet(o.subnet.ID, true)
 		}
-		if sharing {
+		if sharing && len(own) > 0 {
 			// Each serves, and a server that has lost the subnet refuses the leases of the other one.
 			for _, o := range own[:len(own)-1] {
 				if err := w.write(ctx, o.server, true, subnet.Closed(o.config, w.owner)); err != nil {
@@ -81,19 +81,22 @@ func (w *work) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool
 	}
 	id := subnet.ID(views, w.in)
 	for _, v := range subnet.InOrder(views, w.in) {
+		s := w.server(v.Server)
+		if s == nil {
+			continue // It has just been taken out of the configuration.
+		}
 		own, found := subnet.Find(v.Subnets, w.in)
 		if v.Away != nil {
 			return nil, nil, false, fmt.Errorf("cannot delete the subnet while server %s cannot be used: %w", v.Server, v.Away)
 		}
 		if !found || v.Config == nil {
-			s := w.server(v.Server)
 			if kept, ok := s.KeptSubnet(id); ok && w.isOwn(kept.Config) {
 				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix, SharedNetwork: kept.SharedNetwork}, kept.Config})
 			}
 			continue
 		}
 		if w.isOwn(*v.Config) {
-			out = append(out, ownedSubnet{w.server(v.Server), own, *v.Config})
+			out = append(out, ownedSubnet{s, own, *v.Config})
 		}
 	}
 	return out, lost, subnet.ShareLoad(views, w.in), nil

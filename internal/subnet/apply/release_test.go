@@ -17,19 +17,20 @@ import (
 // neither comes back later, nor is it taken for deleted while devices have leases in it.
 func TestReleaseAfterRestart(t *testing.T) {
 	for name, tc := range map[string]struct {
-		reason           string
+		reason, mode     string
 		leased, provider bool
 		restarted        []int
 		want             string
 	}{
-		"Both":     {"Neither server restores it.", false, false, []int{0, 1}, "none none"},
-		"Primary":  {"A primary that alone restores it ends high availability.", false, false, []int{0}, "none none"},
-		"Leased":   {"It is restored, and deleted when the lease is gone.", true, false, []int{0, 1}, "a a"},
-		"Provider": {"So it is if the provider was restarted while the resource waited for its deletion.", true, true, []int{0, 1}, "a a"},
+		"Both":     {"Neither server restores it.", hotStandby, false, false, []int{0, 1}, "none none"},
+		"Sharing":  {"Of two that share the load, none has a subnet to close.", loadBalancing, false, false, []int{0, 1}, "none none"},
+		"Primary":  {"A primary that alone restores it ends high availability.", hotStandby, false, false, []int{0}, "none none"},
+		"Leased":   {"It is restored, and deleted when the lease is gone.", hotStandby, true, false, []int{0, 1}, "a a"},
+		"Provider": {"So it is if the provider was restarted while the resource waited for its deletion.", hotStandby, true, true, []int{0, 1}, "a a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p, stop := newPair(t, hotStandby)
+				p, stop := newPair(t, tc.mode)
 				defer stop()
 				p.boots("a")
 				p.reconcile()

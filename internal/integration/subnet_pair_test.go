@@ -246,6 +246,30 @@ func TestSubnetPair(t *testing.T) {
 	}
 }
 
+// TestSubnetAdoptedByPair: one of two servers that share the load has a subnet, as kea-operator leaves it. Each gets one half of
+// its pool, though the spec names none, and no address goes to two devices.
+func TestSubnetAdoptedByPair(t *testing.T) {
+	t.Parallel()
+	p, relay := servingPair(t, testenv.LoadBalancing)
+	p.command("subnet4-add", object{"subnet4": []object{{
+		"id": 7, "subnet": "10.64.3.0/24", "pools": []object{{"pool": "10.64.3.4 - 10.64.3.254", "pool-id": 1}},
+	}}})
+	n := p.network("web", v1alpha1.KeaSubnetParameters{})
+	p.create(n)
+	p.await(n, replicated...)
+	for _, m := range p.members() {
+		if has, err := m.at.SubnetConfig(t.Context(), 7); err != nil || len(has.Pools) != 2 {
+			t.Errorf("%s has the pools %v, want two: %v", m.name, has.Pools, err)
+		}
+	}
+	var hws []string
+	for i := range 20 {
+		hws = append(hws, macOf(i))
+	}
+	connect(t, relay, hws...).await(t, hws, func(string, netip.Addr) bool { return true })
+	p.checkHA()
+}
+
 // TestSubnetWithoutPartner: the provider cannot reach one server of a pair. It writes nothing as long as the other one works with
 // it, and says so. When that serves alone, it gets new subnets at once, and the one that was away when it returns: nobody polls.
 func TestSubnetWithoutPartner(t *testing.T) {

@@ -93,6 +93,9 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 			base = *v.Config
 		}
 		want := desired(base, s.id, in, owner, sharing)
+		if parts := divided(want.Pools, sharing); v.Config == nil || s.sharerGets(parts, sharing, haServer) {
+			want.Pools = parts
+		}
 		wants[v.Server] = want
 		if step, needed := stepOf(v, want, in, p.SharedNetwork); needed && v.Away == nil {
 			p.Steps = append(p.Steps, step)
@@ -131,6 +134,18 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 func (s *situation) lacksIt(v View) bool {
 	_, found := Find(v.Subnets, s.in)
 	return !found
+}
+
+// sharerGets reports whether a server that shares the load is about to get divided pools, as it lacks the subnet, or has got them.
+// Its partner needs them then, too, also if they are not managed. Pools that both have had all along stay as they are.
+func (s *situation) sharerGets(parts []kea.PoolConfig, sharers []string, haServer string) bool {
+	same := func(a, b kea.PoolConfig) bool {
+		return a.Range == b.Range && slices.Equal(a.ClientClasses, b.ClientClasses)
+	}
+	return slices.ContainsFunc(s.here, func(v *View) bool {
+		r, _ := v.relation(haServer)
+		return slices.Contains(sharers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, same))
+	})
 }
 
 // awaiting returns the finding that a partner cannot be asked.

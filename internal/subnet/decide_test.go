@@ -271,7 +271,12 @@ func TestPools(t *testing.T) {
 		return func(in *subnet.Intent) { in.Want.Pools, in.Manages = all, append(in.Manages, "pools") }
 	}
 	alone := []subnet.View{on("kea1", nil)}
-	balanced := []subnet.View{sharing(on("kea1", nil), "a", "b"), sharing(on("kea2", nil), "b", "a")}
+	balanced := func(kea1, kea2 *kea.SubnetConfig) []subnet.View {
+		return []subnet.View{sharing(on("kea1", kea1), "a", "b"), sharing(on("kea2", kea2), "b", "a")}
+	}
+	whole, halves := has(id, nil), has(id, nil)
+	whole.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")}
+	halves.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.150", "HA_a"), pool("10.64.3.151", "10.64.3.200", "HA_b")}
 	cases := map[string]struct {
 		reason string
 		in     subnet.Intent
@@ -284,16 +289,27 @@ func TestPools(t *testing.T) {
 		},
 		"Divided": {
 			reason: "Two servers that share the load would give some addresses of one pool to two devices.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced,
-			want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.150", "HA_a"), pool("10.64.3.151", "10.64.3.200", "HA_b")},
+			in:     intent(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced(nil, nil), want: halves.Pools,
+		},
+		"Adopted": {
+			reason: "So they would with a pool that is not managed, and that the provider brings to the second one.",
+			in:     intent(), views: balanced(whole, nil), want: halves.Pools,
+		},
+		"AdoptedInPart": {
+			reason: "The first one still has the whole pool after a failed write, or has it again from its file.",
+			in:     intent(), views: balanced(whole, halves), want: halves.Pools,
+		},
+		"AdoptedOnBoth": {
+			reason: "A pool that both have, and that is not managed, stays: half of its devices would get other addresses.",
+			in:     intent(), views: balanced(whole, whole), want: whole.Pools,
 		},
 		"DividedByUser": {
 			reason: "A pool with classes is the user's to divide.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
+			in:     intent(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
 		},
 		"OneAddress": {
 			reason: "One address cannot be divided.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
+			in:     intent(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
 		},
 	}
 	for name, tc := range cases {

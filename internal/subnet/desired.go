@@ -107,19 +107,7 @@ func optionsDigest(want []kea.OptionData) []string {
 
 // poolsOf returns the wanted pools. Each keeps what Kea's pool of the same range has beside that.
 func poolsOf(have, want []kea.PoolConfig, sharers []string) []kea.PoolConfig {
-	var out []kea.PoolConfig
-	for _, w := range want {
-		if len(sharers) == 0 || len(w.ClientClasses) > 0 {
-			out = append(out, w)
-			continue
-		}
-		// Each server gives out the addresses of one half: of one pool for both, some addresses go to two devices.
-		for i, r := range halves(w.Range) {
-			half := w
-			half.Range, half.ClientClasses = r, []string{"HA_" + sharers[i]}
-			out = append(out, half)
-		}
-	}
+	out := divided(want, sharers)
 	for i := range out {
 		p := &out[i]
 		if h := slices.IndexFunc(have, func(h kea.PoolConfig) bool { return h.Range == p.Range }); h >= 0 {
@@ -127,6 +115,24 @@ func poolsOf(have, want []kea.PoolConfig, sharers []string) []kea.PoolConfig {
 			if p.AdditionalClasses == nil {
 				p.AdditionalClasses = have[h].AdditionalClasses
 			}
+		}
+	}
+	return out
+}
+
+// divided returns pools with each one that has no classes divided between sharers, if there are any. Each server gives out the
+// addresses of one half: of one pool for both, some addresses go to two devices.
+func divided(pools []kea.PoolConfig, sharers []string) []kea.PoolConfig {
+	var out []kea.PoolConfig
+	for _, p := range pools {
+		if len(sharers) == 0 || len(p.ClientClasses) > 0 {
+			out = append(out, p)
+			continue
+		}
+		for i, r := range halves(p.Range) {
+			half := p
+			half.Range, half.ClientClasses = r, []string{"HA_" + sharers[i]}
+			out = append(out, half)
 		}
 	}
 	return out

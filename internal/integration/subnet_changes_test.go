@@ -140,6 +140,10 @@ func TestSubnetObstacles(t *testing.T) {
 			},
 		},
 		{
+			"member", v1alpha1.KeaSubnetParameters{Subnet: floor.Prefix}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
+			func(*v1alpha1.KeaSubnet) {}, // The case before has added it.
+		},
+		{
 			"left", v1alpha1.KeaSubnetParameters{Subnet: "10.75.0.0/24", SubnetID: new(int64(99))}, v1alpha1.ReasonSubnetIDInUse, "server kea2 still has 1 reservation under subnet-id 99",
 			func(*v1alpha1.KeaSubnet) {
 				if err := second.at.DeleteReservation(t.Context(), kea.TargetDatabase, 99, left.Identifier); err != nil {

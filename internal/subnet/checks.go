@@ -24,8 +24,9 @@ type situation struct {
 	views []View
 	// here are the servers that can be asked.
 	here []*View
-	// id is the subnet-id that the subnet has or is to get.
-	id uint32
+	// id is the subnet-id that the subnet has or is to get, and network its shared network.
+	id      uint32
+	network string
 }
 
 // checks find what is in the way, in the order in which a user should hear of it.
@@ -135,12 +136,9 @@ func checkLeft(s *situation) *finding {
 }
 
 func checkNetwork(s *situation) *finding {
-	if s.in.SharedNetwork == nil || *s.in.SharedNetwork == "" {
-		return nil
-	}
 	for _, v := range s.here {
-		if own, _ := Find(v.Subnets, s.in); own.SharedNetwork != *s.in.SharedNetwork && !slices.Contains(v.Networks, *s.in.SharedNetwork) {
-			return &finding{NetworkNotFound, fmt.Sprintf("server %s has no shared network %s", v.Server, *s.in.SharedNetwork)}
+		if v.Joins(s.network, s.in) && !slices.Contains(v.Networks, s.network) {
+			return &finding{NetworkNotFound, fmt.Sprintf("server %s has no shared network %s", v.Server, s.network)}
 		}
 	}
 	return nil

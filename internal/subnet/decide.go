@@ -63,7 +63,7 @@ type Step struct {
 
 // Decide returns the plan for an intent.
 func Decide(views []View, in Intent, owner ownership.Owner) Plan {
-	s := &situation{in: in, owner: owner, views: views, id: ID(views, in)}
+	s := &situation{in: in, owner: owner, views: views, id: ID(views, in), network: SharedNetwork(views, in)}
 	for i := range views {
 		if views[i].Away == nil {
 			s.here = append(s.here, &views[i])
@@ -76,13 +76,13 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 	template := in.LastConfig
 	for _, v := range s.here {
 		if v.Config != nil && p.Have == nil {
-			own, _ := Find(v.Subnets, in)
-			p.Have, template, p.SharedNetwork = v.Config, *v.Config, own.SharedNetwork
+			p.Have, template = v.Config, *v.Config
 		}
 	}
-	if in.SharedNetwork != nil {
-		p.SharedNetwork = *in.SharedNetwork
+	if p.Have == nil && in.SharedNetwork == nil && checkNetwork(s) != nil {
+		s.network = "" // It was lost with the subnet, whose devices must not wait for it.
 	}
+	p.SharedNetwork = s.network
 	haServer := haServerOf(template, in)
 	p.HalfServed = isHalfServed(s.here, haServer)
 	sharing := sharers(s.here, haServer)

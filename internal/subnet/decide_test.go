@@ -241,14 +241,38 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestDecideSharedNetwork: a server that lacks an adopted subnet gets it in the shared network in which the other one has it.
+// TestDecideSharedNetwork: the shared network in which kea2 gets a subnet whose spec names none.
 func TestDecideSharedNetwork(t *testing.T) {
 	t.Parallel()
-	first := on("kea1", has(id, &me))
-	first.Subnets[0].SharedNetwork = "floor-1"
-	got := subnet.Decide([]subnet.View{first, on("kea2", nil)}, intent(), me)
-	if len(got.Steps) != 1 || got.Steps[0].Server != "kea2" || got.Steps[0].To != "floor-1" {
-		t.Errorf("Decide(...): steps %+v, want one that puts the subnet of kea2 into floor-1", got.Steps)
+	in := func(network string) subnet.View {
+		v := on("kea1", has(id, &me))
+		v.Subnets[0].SharedNetwork = network
+		return v
+	}
+	with, without := subnet.View{Server: "kea2", Networks: []string{"floor-1"}}, subnet.View{Server: "kea2"}
+	cases := map[string]struct {
+		reason, last string
+		views        []subnet.View
+		want         subnet.State
+		joins        []string
+	}{
+		"Adopted":   {"It is the one in which the other server has it.", "", []subnet.View{in("floor-1"), with}, subnet.Pending, []string{"floor-1"}},
+		"Missing":   {"That is looked for before the first write.", "", []subnet.View{in("floor-1"), without}, subnet.NetworkNotFound, nil},
+		"Restoring": {"The one that subnets are in while they are restored does not count.", "", []subnet.View{in(kea.TemporaryNetwork), without}, subnet.Pending, []string{""}},
+		"Lost":      {"A subnet that no server has goes back to its last one.", "floor-1", []subnet.View{with}, subnet.Pending, []string{"floor-1"}},
+		"BothLost":  {"If that is gone, too, the devices are served without it.", "floor-1", []subnet.View{without}, subnet.Pending, []string{""}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := subnet.Decide(tc.views, intent(func(in *subnet.Intent) { in.Last.SharedNetwork = tc.last }), me)
+			var joins []string
+			for _, s := range got.Steps {
+				joins = append(joins, s.To)
+			}
+			if diff := cmp.Diff(tc.joins, joins); got.State != tc.want || diff != "" {
+				t.Errorf("%s\nDecide(...): %s, want %s; -want, +got shared networks:\n%s", tc.reason, got.State, tc.want, diff)
+			}
+		})
 	}
 }
 

@@ -81,3 +81,17 @@ func ID(views []View, in Intent) uint32 {
 		return IDOf(in.Prefix)
 	}
 }
+
+// SharedNetwork returns the shared network that the subnet is to be in; "" for none. If that is not managed, it is the one in which
+// a server has the subnet, or else the one in which it was last.
+func SharedNetwork(views []View, in Intent) string {
+	if in.SharedNetwork != nil {
+		return *in.SharedNetwork
+	}
+	for _, v := range views {
+		if own, _ := Find(v.Subnets, in); v.Config != nil && own.SharedNetwork != kea.TemporaryNetwork {
+			return own.SharedNetwork
+		}
+	}
+	return in.Last.SharedNetwork
+}

@@ -18,13 +18,20 @@ type View struct {
 	HookMissing bool
 	// HA are the high-availability relationships of the server.
 	HA []kea.HAStatus
-	// Subnets of the server, and Networks, its shared networks, which are known where the intent is to be in one.
+	// Subnets of the server, and Networks, its shared networks, which are known where the subnet Joins one.
 	Subnets  []kea.Subnet
 	Networks []string
 	// Config of the intent's subnet; nil if the server does not have it.
 	Config *kea.SubnetConfig
 	// Left names what the server has under the subnet-id that the subnet is to get; "" if there is nothing.
 	Left string
+}
+
+// Joins reports whether the subnet of an intent is to be put into a shared network on the server. One that the server has is moved
+// only if its shared network is managed.
+func (v *View) Joins(network string, in Intent) bool {
+	own, _ := Find(v.Subnets, in)
+	return network != "" && (v.Config == nil || in.SharedNetwork != nil && own.SharedNetwork != network)
 }
 
 // relation returns the relationship that serves a subnet: the one with the server that is named, or the first. Not ok if the

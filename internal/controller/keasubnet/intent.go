@@ -28,7 +28,7 @@ func intentOf(mg *v1alpha1.KeaSubnet) (subnet.Intent, error) {
 	if in.Prefix, err = prefixOf(p.Subnet); err != nil {
 		return in, err
 	}
-	in.Last.ID = lastID(last.SubnetID)
+	in.Last.ID, in.Last.SharedNetwork = lastID(last.SubnetID), last.SharedNetworkName
 	in.Last.Prefix, _ = netip.ParsePrefix(last.Subnet)
 	in.LastConfig = lastConfig(last)
 	manage := func(field string, set bool) {

@@ -26,6 +26,12 @@ func (w *work) views(ctx context.Context, fresh bool) ([]subnet.View, error) {
 		at[s] = &views[i]
 	}
 	results := servers.Each(all, func(s *servers.Server) error { return w.look(ctx, s, at[s], fresh) })
+	network := subnet.SharedNetwork(views, w.in)
+	for i, r := range results {
+		if r.Err == nil {
+			results[i].Err = w.addNetworks(ctx, r.Server, &views[i], network)
+		}
+	}
 	if err := servers.Outcome(results, w.topic()); err != nil {
 		return nil, err
 	}
@@ -67,11 +73,16 @@ func (w *work) look(ctx context.Context, s *servers.Server, v *subnet.View, fres
 			v.Config = &c
 		}
 	}
-	if network := w.in.SharedNetwork; network != nil && *network != "" && (v.Config == nil || own.SharedNetwork != *network) {
-		var err error
-		if v.Networks, err = s.Client().SharedNetworks(ctx); err != nil {
-			return fmt.Errorf("cannot list the shared networks of server %s: %w", s.Name, err)
-		}
+	return nil
+}
+
+// addNetworks adds the shared networks of a server to its view, if the subnet is to join one there.
+func (w *work) addNetworks(ctx context.Context, s *servers.Server, v *subnet.View, network string) (err error) {
+	if v.HookMissing || !v.Joins(network, w.in) {
+		return nil
+	}
+	if v.Networks, err = s.Client().SharedNetworks(ctx); err != nil {
+		return fmt.Errorf("cannot list the shared networks of server %s: %w", s.Name, err)
 	}
 	return nil
 }

@@ -225,6 +225,19 @@ type SubnetPoolObservation struct {
 	// +optional
 	// +listType=atomic
 	EvaluateAdditionalClasses []string `json:"evaluateAdditionalClasses,omitempty"`
+
+	// OptionData are the DHCPv4 options of the pool.
+	// +optional
+	// +listType=atomic
+	OptionData []OptionObservation `json:"optionData,omitempty"`
+}
+
+// A SubnetRelayObservation has the relays of a subnet, as Kea returns them.
+type SubnetRelayObservation struct {
+	// IPAddresses of the relays.
+	// +optional
+	// +listType=atomic
+	IPAddresses []string `json:"ipAddresses,omitempty"`
 }
 
 // A SubnetServerObservation is the subnet as one Kea server has it.
@@ -283,6 +296,69 @@ type KeaSubnetObservation struct {
 	// ValidLifetime of a lease.
 	// +optional
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
+
+	// MinValidLifetime is the shortest lease that a device may ask for.
+	// +optional
+	MinValidLifetime *metav1.Duration `json:"minValidLifetime,omitempty"`
+
+	// MaxValidLifetime is the longest lease that a device may ask for.
+	// +optional
+	MaxValidLifetime *metav1.Duration `json:"maxValidLifetime,omitempty"`
+
+	// RenewTimer is when a device asks its server to renew the lease (T1).
+	// +optional
+	RenewTimer *metav1.Duration `json:"renewTimer,omitempty"`
+
+	// RebindTimer is when a device asks every server to renew the lease (T2).
+	// +optional
+	RebindTimer *metav1.Duration `json:"rebindTimer,omitempty"`
+
+	// NextServer is the address of the boot server.
+	// +optional
+	NextServer string `json:"nextServer,omitempty"`
+
+	// ServerHostname is the name of the boot server.
+	// +optional
+	ServerHostname string `json:"serverHostname,omitempty"`
+
+	// BootFileName is the file that devices boot.
+	// +optional
+	BootFileName string `json:"bootFileName,omitempty"`
+
+	// Relay has the relays that ask for the devices of the subnet.
+	// +optional
+	Relay *SubnetRelayObservation `json:"relay,omitempty"`
+
+	// ClientClasses that the subnet is limited to.
+	// +optional
+	// +listType=atomic
+	ClientClasses []string `json:"clientClasses,omitempty"`
+
+	// EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
+	// subnet for a device.
+	// +optional
+	// +listType=atomic
+	EvaluateAdditionalClasses []string `json:"evaluateAdditionalClasses,omitempty"`
+
+	// MatchClientID says whether Kea knows a device by its client-id first.
+	// +optional
+	MatchClientID *bool `json:"matchClientId,omitempty"`
+
+	// ReservationsInSubnet says whether Kea looks for reservations of the subnet.
+	// +optional
+	ReservationsInSubnet *bool `json:"reservationsInSubnet,omitempty"`
+
+	// ReservationsOutOfPool says that all reserved addresses are outside of the pools.
+	// +optional
+	ReservationsOutOfPool *bool `json:"reservationsOutOfPool,omitempty"`
+
+	// ReservationsGlobal says whether Kea looks for global reservations, too.
+	// +optional
+	ReservationsGlobal *bool `json:"reservationsGlobal,omitempty"`
+
+	// HAServerName is the server of a high-availability relationship that serves the subnet.
+	// +optional
+	HAServerName string `json:"haServerName,omitempty"`
 
 	// Servers are the subnet's states on each Kea server.
 	// +optional

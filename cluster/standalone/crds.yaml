@@ -2029,6 +2029,42 @@ spec:
                   AtProvider is the subnet as Kea last returned it. It stays while Kea cannot be
                   reached.
                 properties:
+                  bootFileName:
+                    description: BootFileName is the file that devices boot.
+                    type: string
+                  clientClasses:
+                    description: ClientClasses that the subnet is limited to.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  evaluateAdditionalClasses:
+                    description: |-
+                      EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
+                      subnet for a device.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  haServerName:
+                    description: HAServerName is the server of a high-availability
+                      relationship that serves the subnet.
+                    type: string
+                  matchClientId:
+                    description: MatchClientID says whether Kea knows a device by
+                      its client-id first.
+                    type: boolean
+                  maxValidLifetime:
+                    description: MaxValidLifetime is the longest lease that a device
+                      may ask for.
+                    type: string
+                  minValidLifetime:
+                    description: MinValidLifetime is the shortest lease that a device
+                      may ask for.
+                    type: string
+                  nextServer:
+                    description: NextServer is the address of the boot server.
+                    type: string
                   optionData:
                     description: OptionData are the DHCPv4 options of the subnet.
                     items:
@@ -2102,9 +2138,89 @@ spec:
                           description: Last address of the pool, which belongs to
                             it.
                           type: string
+                        optionData:
+                          description: OptionData are the DHCPv4 options of the pool.
+                          items:
+                            description: OptionObservation is a DHCPv4 option of a
+                              reservation, as Kea returns it.
+                            properties:
+                              alwaysSend:
+                                description: |-
+                                  AlwaysSend reports whether Kea sends the option to a device that does not
+                                  ask for it.
+                                type: boolean
+                              clientClasses:
+                                description: ClientClasses that the option is limited
+                                  to.
+                                items:
+                                  type: string
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              code:
+                                description: Code of the option.
+                                format: int32
+                                type: integer
+                              csvFormat:
+                                description: CSVFormat reports whether data holds
+                                  values or hexadecimal digits.
+                                type: boolean
+                              data:
+                                description: |-
+                                  Data of the option: values if csvFormat is true, else hexadecimal digits.
+                                  Kea returns nothing for an option whose definition has no data, such as
+                                  vendor-encapsulated-options (43), whatever it holds.
+                                type: string
+                              name:
+                                description: Name of the option. Empty if Kea has
+                                  no definition of it.
+                                type: string
+                              neverSend:
+                                description: NeverSend reports whether Kea keeps the
+                                  option from the device.
+                                type: boolean
+                              space:
+                                description: Space that the option belongs to.
+                                type: string
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  rebindTimer:
+                    description: RebindTimer is when a device asks every server to
+                      renew the lease (T2).
+                    type: string
+                  relay:
+                    description: Relay has the relays that ask for the devices of
+                      the subnet.
+                    properties:
+                      ipAddresses:
+                        description: IPAddresses of the relays.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  renewTimer:
+                    description: RenewTimer is when a device asks its server to renew
+                      the lease (T1).
+                    type: string
+                  reservationsGlobal:
+                    description: ReservationsGlobal says whether Kea looks for global
+                      reservations, too.
+                    type: boolean
+                  reservationsInSubnet:
+                    description: ReservationsInSubnet says whether Kea looks for reservations
+                      of the subnet.
+                    type: boolean
+                  reservationsOutOfPool:
+                    description: ReservationsOutOfPool says that all reserved addresses
+                      are outside of the pools.
+                    type: boolean
+                  serverHostname:
+                    description: ServerHostname is the name of the boot server.
+                    type: string
                   servers:
                     description: Servers are the subnet's states on each Kea server.
                     items:

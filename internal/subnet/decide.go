@@ -202,11 +202,16 @@ func openTogether(steps []Step, owner ownership.Owner) []Step {
 	return append(adds, updates...)
 }
 
+const closedClass = "provider-kea-closed"
+
+// IsClosed reports whether a subnet is one that Closed has returned.
+func IsClosed(s kea.SubnetConfig) bool { return slices.Contains(s.ClientClasses, closedClass) }
+
 // Closed returns a subnet that serves nobody, as its client class does not exist (contract suite, ClosedSubnet). The mark has it, so
 // that the next plan opens the subnet.
 func Closed(s kea.SubnetConfig, owner ownership.Owner) kea.SubnetConfig {
 	out := s.Clone()
-	out.ClientClasses = []string{"provider-kea-closed"}
+	out.ClientClasses = []string{closedClass}
 	out.UserContext = ownership.WithMark(s.UserContext, owner, append(ownership.ManagedIn(s.UserContext), fieldClientClasses))
 	return out
 }

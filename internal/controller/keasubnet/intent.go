@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -49,9 +48,7 @@ func intentOf(mg *v1alpha1.KeaSubnet) (subnet.Intent, error) {
 		{"rebind-timer", p.RebindTimer, &want.RebindTimer},
 	} {
 		manage(f.name, f.from != nil)
-		if f.from != nil {
-			*f.to = new(uint32(f.from.Duration / time.Second)) //nolint:gosec // The API bounds it.
-		}
+		*f.to = seconds(f.from)
 	}
 	for _, f := range []struct {
 		name     string
@@ -102,28 +99,6 @@ func intentOf(mg *v1alpha1.KeaSubnet) (subnet.Intent, error) {
 		})
 	}
 	return in, nil
-}
-
-// lastConfig returns the configuration that a status has, without what cannot be read there.
-func lastConfig(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
-	var out kea.SubnetConfig
-	if last.ValidLifetime != nil {
-		out.ValidLifetime = new(uint32(last.ValidLifetime.Duration / time.Second)) //nolint:gosec // This provider wrote it.
-	}
-	for _, pool := range last.Pools {
-		if ends, err := addresses(pool.First, pool.Last); err == nil {
-			out.Pools = append(out.Pools, kea.PoolConfig{
-				Range: kea.Pool{First: ends[0], Last: ends[1]}, ClientClasses: pool.ClientClasses, AdditionalClasses: pool.EvaluateAdditionalClasses,
-			})
-		}
-	}
-	for _, o := range last.OptionData {
-		have := managed.OptionOf(v1alpha1.OptionData(o))
-		if !have.Opaque() && !strings.Contains(have.Data, managed.Replacement) {
-			out.OptionData = append(out.OptionData, have)
-		}
-	}
-	return out
 }
 
 func prefixOf(text string) (netip.Prefix, error) {

@@ -4,7 +4,6 @@ package keasubnet
 
 import (
 	"strings"
-	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -36,6 +35,9 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 	out := last
 	if p.Have != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
 		out = observed(*p.Have)
+		if subnet.IsClosed(*p.Have) {
+			out.ClientClasses = last.ClientClasses // If it is lost now, it must not come back closed.
+		}
 		out.SharedNetworkName = last.SharedNetworkName
 		if p.State == subnet.Served {
 			out.SharedNetworkName = p.SharedNetwork
@@ -46,23 +48,6 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 		out.Servers = append(out.Servers, v1alpha1.SubnetServerObservation{
 			Name: s.Name, State: v1alpha1.SubnetServerState(s.State), Message: kea.Printable(s.Message, kea.MaxMessage),
 		})
-	}
-	return out
-}
-
-func observed(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
-	out := v1alpha1.KeaSubnetObservation{SubnetID: new(int64(s.ID)), Subnet: s.Prefix.Masked().String()}
-	if s.ValidLifetime != nil {
-		out.ValidLifetime = &metav1.Duration{Duration: time.Duration(*s.ValidLifetime) * time.Second}
-	}
-	for _, p := range s.Pools {
-		out.Pools = append(out.Pools, v1alpha1.SubnetPoolObservation{
-			First: p.Range.First.String(), Last: p.Range.Last.String(),
-			ClientClasses: managed.AllPrintable(p.ClientClasses), EvaluateAdditionalClasses: managed.AllPrintable(p.AdditionalClasses),
-		})
-	}
-	for _, o := range s.OptionData {
-		out.OptionData = append(out.OptionData, managed.ObservedOption(o))
 	}
 	return out
 }

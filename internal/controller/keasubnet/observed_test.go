@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keasubnet
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/subnet"
+)
+
+// TestLostWithTheProvider: Kea and the provider were restarted together. An adopted subnet, of which the spec has the prefix alone,
+// is made again with all its values, also if it was closed at that moment.
+func TestLostWithTheProvider(t *testing.T) {
+	prefix := netip.MustParsePrefix("10.64.3.0/24")
+	me := ownership.Owner{Cluster: "c1", Resource: "web/web"}
+	have := kea.SubnetConfig{
+		ID: 7, Prefix: prefix, ValidLifetime: new(uint32(4000)), MinValidLifetime: new(uint32(3000)), MaxValidLifetime: new(uint32(5000)),
+		RenewTimer: new(uint32(1000)), RebindTimer: new(uint32(2000)), NextServer: "10.0.0.5", ServerHostname: "boot", BootFileName: "pxelinux.0",
+		RelayAddresses: []netip.Addr{netip.MustParseAddr("10.0.0.1")}, ClientClasses: []string{"known"}, AdditionalClasses: []string{"late"},
+		MatchClientID: new(false), ReservationsGlobal: new(true), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false),
+		UserContext: ownership.WithMark(map[string]any{subnet.FieldHAServer: "branch"}, me, nil),
+		Pools: []kea.PoolConfig{{
+			Range:             kea.Pool{First: netip.MustParseAddr("10.64.3.4"), Last: netip.MustParseAddr("10.64.3.254")},
+			AdditionalClasses: []string{"ueficlients"},
+			OptionData:        []kea.OptionData{{Name: "domain-name", Code: 15, Space: "dhcp4", Data: "example.com", CSVFormat: new(true)}},
+		}},
+		OptionData: []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", Data: "10.64.3.1", CSVFormat: new(true)}},
+	}
+	mg := &v1alpha1.KeaSubnet{}
+	mg.Namespace, mg.Name, mg.Spec.ForProvider.Subnet = "web", "web", prefix.String()
+	setStatus(mg, subnet.Plan{State: subnet.Served, ID: 7, Have: &have, SharedNetwork: "floor-1"}, false)
+	setStatus(mg, subnet.Plan{State: subnet.Pending, ID: 7, Have: new(subnet.Closed(have, me))}, false)
+	in, err := intentOf(mg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: []string{"floor-1"}}}, in, me)
+	if p.State != subnet.Pending || len(p.Steps) != 1 {
+		t.Fatalf("the subnet is %s with %d steps, want one", p.State, len(p.Steps))
+	}
+	want := subnet.Step{Server: "kea1", Want: have, To: "floor-1"}
+	if diff := cmp.Diff(want, p.Steps[0], cmp.Comparer(func(a, b netip.Addr) bool { return a == b }), cmp.Comparer(func(a, b netip.Prefix) bool { return a == b })); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}

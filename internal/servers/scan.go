@@ -98,6 +98,7 @@ func (s *Server) readSubnets(ctx context.Context, scan *mirror.Scan) error {
 	if s.Lacks(kea.HookSubnetCmds) {
 		return nil
 	}
+	expected := s.keptSubnetIDs() // One that is added while the list is on its way is not in it, and not lost.
 	subnets, err := s.Client().Subnets(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list subnets: %w", err)
@@ -105,7 +106,7 @@ func (s *Server) readSubnets(ctx context.Context, scan *mirror.Scan) error {
 	if len(subnets) == 0 && s.mirror.Scanned(s.Name).IsZero() && s.process.uptime < mirror.SubnetGrace {
 		return ErrNoSubnets
 	}
-	if subnets, err = s.restoreSubnets(ctx, subnets); err != nil {
+	if subnets, err = s.restoreSubnets(ctx, expected, subnets); err != nil {
 		return err
 	}
 	scan.SetSubnets(subnets)

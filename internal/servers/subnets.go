@@ -64,6 +64,13 @@ func (s *Server) KeptSubnet(id uint32) (m ManagedSubnet, ok bool) {
 	return m, ok
 }
 
+// keptSubnetIDs returns the ids of the subnets that are restored.
+func (s *Server) keptSubnetIDs() []uint32 {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return slices.Collect(maps.Keys(s.subnets.byID))
+}
+
 // ForgetSubnet has a subnet no longer restored. With removed, Kea is told to delete it, or does not have it.
 func (s *Server) ForgetSubnet(id uint32, removed bool) {
 	s.mu.Lock()
@@ -127,16 +134,16 @@ func (s *Server) subnetsChanged(restarted bool) {
 	}
 }
 
-// restoreSubnets adds the managed subnets that the server does not list. One that is in conflict with another one is left to its
+// restoreSubnets adds the expected subnets that the server does not list. One that is in conflict with another one is left to its
 // resource, which is woken and says so, and so are all if Kea refuses them.
-func (s *Server) restoreSubnets(ctx context.Context, listed []kea.Subnet) ([]kea.Subnet, error) {
+func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed []kea.Subnet) ([]kea.Subnet, error) {
 	if slices.ContainsFunc(listed, func(sub kea.Subnet) bool { return sub.SharedNetwork == kea.TemporaryNetwork }) {
 		// The provider was killed while it restored them: they share their addresses now.
 		if err := s.Client().DissolveTemporaryNetwork(ctx); err != nil {
 			return nil, fmt.Errorf("cannot part subnets that were restored: %w", err)
 		}
 	}
-	lost := s.lostSubnets(listed)
+	lost := s.lostSubnets(expected, listed)
 	if len(lost) == 0 {
 		return listed, nil
 	}
@@ -197,15 +204,17 @@ func (s *Server) deleteAgain(ctx context.Context, restored []ManagedSubnet, list
 	return listed, nil
 }
 
-// lostSubnets returns the managed subnets that the server does not list, in order, unless it has another one in their place.
-func (s *Server) lostSubnets(listed []kea.Subnet) []ManagedSubnet {
+// lostSubnets returns the expected subnets that the server does not list, in order, unless it has another one in their place.
+func (s *Server) lostSubnets(expected []uint32, listed []kea.Subnet) []ManagedSubnet {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	clear(s.subnets.deleted)
-	if len(s.subnets.byID) == 0 {
-		return nil
+	lost := map[uint32]ManagedSubnet{}
+	for _, id := range expected {
+		if m, kept := s.subnets.byID[id]; kept {
+			lost[id] = m
+		}
 	}
-	lost := maps.Clone(s.subnets.byID)
 	for _, sub := range listed {
 		delete(lost, sub.ID)
 	}

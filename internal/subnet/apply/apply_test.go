@@ -67,6 +67,8 @@ type pair struct {
 	faultAt int
 	// before is called before a change of subnets is sent to the n-th server; nil for nothing.
 	before func(n int, command string)
+	// listed is called once, when the first server has listed its subnets and the answer is on its way; nil for nothing.
+	listed func()
 }
 
 // recorder passes commands on to the n-th server.
@@ -92,6 +94,10 @@ func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 		if r.writes++; r.writes == r.faultAt {
 			r.keas[r.n].Fail(keatest.Fault{Command: command, Kind: r.fault, Times: 1})
 		}
+	}
+	if r.listed != nil && r.n == 0 && strings.Contains(string(raw), "subnet4-list") {
+		defer r.listed()
+		r.listed = nil
 	}
 	r.mu.Unlock()
 	return r.keas[r.n].RoundTrip(req)
@@ -293,6 +299,25 @@ func TestPutBackWhole(t *testing.T) {
 		p.reconcile()
 		if want := p.written[1]; !strings.Contains(want, "0104AABBCC61") {
 			t.Errorf("the standby was told %s at last, want the content of option 43 in it", want)
+		}
+	})
+}
+
+// TestAddedWhileListed: a subnet that is newer than the list of a scan is not restored. For several, DHCP would be disabled.
+func TestAddedWhileListed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		p.mu.Lock()
+		p.listed = func() {
+			if err := apply.Ensure(t.Context(), p.set, p.in); err != nil {
+				t.Errorf("Ensure(...): %v", err)
+			}
+		}
+		p.mu.Unlock()
+		p.pass(2 * interval)
+		if got := p.keas[0].Commands()[add]; got != 1 {
+			t.Errorf("the server was told %s %d times, want once", add, got)
 		}
 	})
 }

@@ -109,6 +109,7 @@ func TestSubnetObstacles(t *testing.T) {
 	s := newSite(t, o1, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
+	s.await(s.clusterConfig(), someServe, allServe)
 	cases := []struct {
 		name    string
 		p       v1alpha1.KeaSubnetParameters

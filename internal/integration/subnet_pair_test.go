@@ -34,7 +34,7 @@ func servingPair(t *testing.T, mode string) (*pair, *testenv.Relay) {
 	relay := testenv.NewRelay(t, 2)
 	var options [2]testenv.KeaOptions
 	for i := range options {
-		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true}
+		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true, WaitsForPartner: true}
 		relay.Configure(i, &options[i])
 	}
 	return pairOf(t, &shared.world, mode, options[0], options[1]), relay
@@ -310,7 +310,8 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	p.await(n, replicated...)
 
 	p.kea2.Stop()
-	d := connect(t, relay, macOf(1), macOf(2)) // Without devices that ask, kea1 waits for kea2.
+	p.command("ha-maintenance-start", nil) // kea1 gives up a partner that does not answer this.
+	d := connect(t, relay, macOf(1), macOf(2))
 	down := p.network("db", v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 	p.create(down)
 	p.await(down, readyWithout(p.kea2)...)

@@ -53,7 +53,7 @@ func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d: %t", id, there), func(ctx context.Context) error {
 		_, err := at.SubnetConfig(ctx, id)
-		if errors.Is(err, kea.ErrNotFound) == there {
+		if there && err != nil || !there && !errors.Is(err, kea.ErrNotFound) {
 			return errors.Join(errors.New("not so yet"), err)
 		}
 		return nil

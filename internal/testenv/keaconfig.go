@@ -34,6 +34,10 @@ type KeaOptions struct {
 	// HookParameters are the parameters of hooks, by library.
 	HookParameters map[string]any
 
+	// WaitsForPartner keeps a server of a pair from giving up its partner within
+	// seconds, as it may on a busy machine.
+	WaitsForPartner bool
+
 	// Username and Password turn basic authentication on.
 	Username, Password string
 

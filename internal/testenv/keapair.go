@@ -75,11 +75,15 @@ func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.HookParameters == nil {
 		o.HookParameters = map[string]any{}
 	}
+	responseDelay := 2000
+	if o.WaitsForPartner {
+		responseDelay = 60000 // Kea's default.
+	}
 	o.HookParameters[HookHA] = map[string]any{"high-availability": []any{map[string]any{
 		"this-server-name":    name,
 		"mode":                mode,
 		"heartbeat-delay":     500,
-		"max-response-delay":  2000,
+		"max-response-delay":  responseDelay,
 		"max-ack-delay":       500,
 		"max-unacked-clients": 0,
 		"sync-timeout":        5000,

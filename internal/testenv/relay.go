@@ -42,22 +42,21 @@ const (
 // NewRelay returns a relay to a number of Keas.
 func NewRelay(tb testing.TB, servers int) *Relay {
 	tb.Helper()
-	listen := func() *net.UDPConn {
-		c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-		if err != nil {
-			tb.Fatal(err)
-		}
-		return c
+	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		tb.Fatal(err)
 	}
-	r := &Relay{conn: listen(), asked: map[uint32]chan []byte{}}
+	r := &Relay{conn: conn, asked: map[uint32]chan []byte{}}
 	var reading sync.WaitGroup
 	reading.Go(r.read)
 	tb.Cleanup(func() { _ = r.conn.Close(); reading.Wait() })
 	for range servers {
-		free := listen()
-		defer func() { _ = free.Close() }() // Once all are found, so that they differ.
-		address, _ := free.LocalAddr().(*net.UDPAddr)
-		r.servers = append(r.servers, address)
+		port, err := freePort()
+		if err != nil {
+			tb.Fatal(err)
+		}
+		// The claim holds the UDP port itself. Its twin below that range is no other test's, also while Kea restarts.
+		r.servers = append(r.servers, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - portRange})
 	}
 	return r
 }

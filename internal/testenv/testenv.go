@@ -105,6 +105,9 @@ func FreeAddress() (string, error) {
 	return loopback(port), err
 }
 
+// portRange is the number of ports that freePort picks from.
+const portRange = 12000
+
 // claims are the sockets that hold the ports which freePort has returned.
 var claims sync.Map
 
@@ -115,7 +118,7 @@ var claims sync.Map
 // until the process ends. Two Keas on one port would each be taken for the other.
 func freePort() (int, error) {
 	for range 100 {
-		port := 20000 + rand.IntN(12000)
+		port := 20000 + rand.IntN(portRange)
 		claim, err := net.ListenPacket("udp", loopback(port))
 		if err != nil {
 			continue

@@ -50,13 +50,17 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 	var reading sync.WaitGroup
 	reading.Go(r.read)
 	tb.Cleanup(func() { _ = r.conn.Close(); reading.Wait() })
-	for range servers {
+	for len(r.servers) < servers {
 		port, err := freePort()
 		if err != nil {
 			tb.Fatal(err)
 		}
 		// The claim holds the UDP port itself. Its twin below that range is no other test's, also while Kea restarts.
-		r.servers = append(r.servers, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - portRange})
+		address := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - portRange}
+		if free, err := net.ListenUDP("udp4", address); err == nil { // Another program may have it.
+			_ = free.Close()
+			r.servers = append(r.servers, address)
+		}
 	}
 	return r
 }

@@ -44,7 +44,7 @@ func (s *site) networkConfiguration(name string, macs ...string) *vitistack.Netw
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}}
 	nc.Spec.Name, nc.Spec.Provider = name, "kea"
 	for i, mac := range macs {
-		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, vitistack.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
+		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
 	}
 	return nc
 }

@@ -8,12 +8,12 @@
 //	CRD ──▶ NetworkNamespaceVersion ──▶ AddNetworkNamespaces(scheme, version)
 //	  └───▶ HasAllocationFields, HasIPAllocation: old or new?
 //
-// The types are the package's own: those of vitistack/crds would link some ninety
-// packages (gin, quic-go, MongoDB) into a program that holds Kea's
-// credentials. A test holds them field by field to vitistack/crds and to the CRDs.
-// An old CRD prunes unknown fields; HasAllocationFields reports which CRD is
-// installed, so that no reconcile loops on a pruned field. The package has no
-// goroutines and no locks: an object belongs to its caller.
+// The types embed the spec, interface and status types of vitistack/crds and add the fields of the
+// newer CRDs. The top-level types are declared here because those of vitistack/crds cannot hold
+// the added fields.
+//
+// An old CRD prunes unknown fields. HasAllocationFields reports which CRD is installed, so that no
+// controller keeps writing a field that the API server drops.
 //
 // +kubebuilder:object:generate=true
 // +groupName=vitistack.io

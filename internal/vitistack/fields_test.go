@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
@@ -55,7 +55,7 @@ func releases(t *testing.T) map[string]release {
 		"v0.3.5": {
 			networkConfigurations: module("networkconfigurations"), networkNamespaces: module("networknamespaces"),
 			version: "v1alpha1",
-			lacksNC: slices.Concat(added("spec"), []string{"spec.networkNamespaceName"}, added("status")),
+			lacksNC: slices.Concat([]string{"spec.networkNamespaceName"}, added("status")),
 			lacksNN: map[string][]string{"v1alpha1": slices.Concat(
 				[]string{"spec.ipAllocation", "spec.ipAllocation.provider", "spec.ipAllocation.type"}, provisioning, []string{"status.provisioningPhase"},
 			)},
@@ -63,25 +63,29 @@ func releases(t *testing.T) map[string]release {
 		"v0.8.70": {
 			networkConfigurations: "testdata/networkconfigurations.yaml", networkNamespaces: "testdata/networknamespaces-v0.8.70.yaml",
 			version: "v1alpha1",
-			lacksNN: map[string][]string{"v1alpha1": slices.Concat(provisioning, []string{"status.provisioningPhase"})},
+			lacksNN: map[string][]string{"v1alpha1": slices.Concat(provisioning, []string{"status.clusterIdentifier", "status.provisioningPhase"})},
 		},
 		"v1.0.0": {
 			networkConfigurations: "testdata/networkconfigurations.yaml", networkNamespaces: "testdata/networknamespaces-v1.0.0.yaml",
 			version: "v1alpha1",
-			lacksNN: map[string][]string{"v1alpha1": provisioning, "v1alpha2": nil},
+			lacksNN: map[string][]string{
+				"v1alpha1": slices.Concat(provisioning, []string{"status.clusterIdentifier"}),
+				"v1alpha2": {"status.clusterIdentifier", "status.supervisorIdentifier"},
+			},
 		},
 	}
 }
 
 // TestFieldsOfCRDs: each field has the type that every CRD has for it, and no field of a
-// NetworkConfiguration is unknown, as it would be lost when a list is written.
+// NetworkConfiguration's status is unknown, because it would be lost when a list is written.
 func TestFieldsOfCRDs(t *testing.T) {
 	for name, r := range releases(t) {
 		t.Run(name, func(t *testing.T) {
 			ours := fieldsOf(reflect.TypeFor[NetworkConfiguration]())
 			there := properties(readCRD(t, r.networkConfigurations), GroupVersion.Version)
 			compare(t, "NetworkConfiguration", ours, there, r.lacksNC)
-			if diff := cmp.Diff([]string(nil), without(there, ours)); diff != "" {
+			unknown := slices.DeleteFunc(without(there, ours), func(path string) bool { return slices.Contains(added("spec"), path) })
+			if diff := cmp.Diff([]string(nil), unknown, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("NetworkConfiguration: fields that the types lack: -want, +got:\n%s", diff)
 			}
 
@@ -93,20 +97,6 @@ func TestFieldsOfCRDs(t *testing.T) {
 				compare(t, "NetworkNamespace "+version, fieldsOf(reflect.TypeFor[NetworkNamespace]()), properties(crd, version), lacks)
 			}
 		})
-	}
-}
-
-// TestFieldsOfModule: what vitistack/crds has is here under the same name and with the same type.
-func TestFieldsOfModule(t *testing.T) {
-	r := releases(t)["v0.3.5"]
-	ours, theirs := fieldsOf(reflect.TypeFor[NetworkConfiguration]()), fieldsOf(reflect.TypeFor[crds.NetworkConfiguration]())
-	compare(t, "NetworkConfiguration", ours, theirs, r.lacksNC)
-	if diff := cmp.Diff([]string(nil), without(theirs, ours)); diff != "" {
-		t.Errorf("NetworkConfiguration: fields that the types lack: -want, +got:\n%s", diff)
-	}
-	compare(t, "NetworkNamespace", fieldsOf(reflect.TypeFor[NetworkNamespace]()), fieldsOf(reflect.TypeFor[crds.NetworkNamespace]()), r.lacksNN["v1alpha1"])
-	if GroupVersion != crds.GroupVersion {
-		t.Errorf("GroupVersion: want %s, got %s", crds.GroupVersion, GroupVersion)
 	}
 }
 
@@ -161,6 +151,10 @@ func addFields(out map[string]string, path string, t reflect.Type) {
 	case t.Kind() == reflect.Struct:
 		out[path] = "object"
 		for f := range t.Fields() {
+			if f.Anonymous {
+				addFields(out, path, f.Type)
+				continue
+			}
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			addFields(out, path+"."+name, f.Type)
 		}

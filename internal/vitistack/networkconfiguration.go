@@ -3,6 +3,7 @@
 package vitistack
 
 import (
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -71,21 +72,13 @@ type NetworkConfiguration struct {
 	Status NetworkConfigurationStatus `json:"status,omitempty"`
 }
 
-// A NetworkConfigurationSpec is what the machine needs.
+// A NetworkConfigurationSpec lists the interfaces of a machine. The provider never writes the spec,
+// so these interfaces do not need the fields that vitistack/common added.
 type NetworkConfigurationSpec struct {
-	Name                 string `json:"name"`
-	Description          string `json:"description,omitempty"`
-	DatacenterIdentifier string `json:"datacenterIdentifier,omitempty"`
-	SupervisorIdentifier string `json:"supervisorIdentifier,omitempty"`
-	ClusterIdentifier    string `json:"clusterIdentifier,omitempty"`
+	crds.NetworkConfigurationSpec `json:",inline"`
 
-	// Provider that allocates the addresses, for example kea.
-	Provider string `json:"provider,omitempty"`
-
-	// NetworkNamespaceName names the NetworkNamespace to use. vitistack/crds lacks it.
+	// NetworkNamespaceName names the NetworkNamespace to use. It was added by vitistack/common.
 	NetworkNamespaceName string `json:"networkNamespaceName,omitempty"`
-
-	NetworkInterfaces []NetworkConfigurationInterface `json:"networkInterfaces,omitempty"`
 }
 
 // A NetworkConfigurationStatus is what the machine got.
@@ -98,22 +91,10 @@ type NetworkConfigurationStatus struct {
 	NetworkInterfaces []NetworkConfigurationInterface `json:"networkInterfaces,omitempty"`
 }
 
-// A NetworkConfigurationInterface is one network interface of a machine. It has every field of
-// the CRDs, as a list of interfaces is written as a whole.
+// A NetworkConfigurationInterface is the status of one network interface. It must contain every
+// field of every CRD, because a merge patch replaces the whole list of interfaces.
 type NetworkConfigurationInterface struct {
-	Name          string   `json:"name,omitempty"`
-	MacAddress    string   `json:"macAddress,omitempty"`
-	IPv4Addresses []string `json:"ipv4Addresses,omitempty"`
-	IPv6Addresses []string `json:"ipv6Addresses,omitempty"`
-	Vlan          string   `json:"vlan,omitempty"`
-	IPv4Subnet    string   `json:"ipv4Subnet,omitempty"`
-	IPv6Subnet    string   `json:"ipv6Subnet,omitempty"`
-	IPv4Gateway   string   `json:"ipv4Gateway,omitempty"`
-	IPv6Gateway   string   `json:"ipv6Gateway,omitempty"`
-	DNS           []string `json:"dns,omitempty"`
-	DHCPReserved  bool     `json:"dhcpReserved,omitempty"`
-
-	// vitistack/crds lacks what follows.
+	crds.NetworkConfigurationInterface `json:",inline"`
 
 	// IPAllocated reports whether the interface has an address.
 	IPAllocated bool `json:"ipAllocated,omitempty"`

@@ -3,6 +3,7 @@
 package vitistack
 
 import (
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -56,10 +57,7 @@ type IPAllocation struct {
 
 // A NetworkNamespaceStatus is the network that is there.
 type NetworkNamespaceStatus struct {
-	IPv4Prefix string `json:"ipv4Prefix,omitempty"`
-
-	// VlanID is 0 for a network without a VLAN.
-	VlanID int64 `json:"vlanId,omitempty"`
+	crds.NetworkNamespaceStatus `json:",inline"`
 
 	// ProvisioningPhase is Pending, Ready or Error: nothing may act on a network before it is
 	// Ready. It is empty where the CRD is older than vitistack/common v1.0.0.

@@ -3,13 +3,14 @@
 package vitistack
 
 import (
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // GroupVersion of NetworkConfigurations, in every release of VitiStack.
-var GroupVersion = schema.GroupVersion{Group: "vitistack.io", Version: "v1alpha1"}
+var GroupVersion = crds.GroupVersion
 
 // NetworkNamespaceVersions are the versions of NetworkNamespaces that the types fit, the best one
 // first. VitiStack's operators read v1alpha1, and its conversion fills in what decides whose a network

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -60,7 +61,7 @@ func networkConfiguration(i int) *vitistack.NetworkConfiguration {
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: nameOf(i)}}
 	nc.Spec.Name, nc.Spec.Provider = nc.Name, vitistack.ProviderKea
 	nc.Spec.DatacenterIdentifier, nc.Spec.SupervisorIdentifier, nc.Spec.ClusterIdentifier = "dc1", "sv1", "cluster1"
-	nc.Spec.NetworkInterfaces = []vitistack.NetworkConfigurationInterface{{Name: "eth0", MacAddress: macOf(i)}}
+	nc.Spec.NetworkInterfaces = []crds.NetworkConfigurationInterface{{Name: "eth0", MacAddress: macOf(i)}}
 	return nc
 }
 

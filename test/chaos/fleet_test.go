@@ -203,10 +203,10 @@ func placedBy(config string) map[string]string {
 	return map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + config}
 }
 
-func interfaces(devices []int) []vitistack.NetworkConfigurationInterface {
-	out := make([]vitistack.NetworkConfigurationInterface, 0, len(devices))
+func interfaces(devices []int) []crds.NetworkConfigurationInterface {
+	out := make([]crds.NetworkConfigurationInterface, 0, len(devices))
 	for i, d := range devices {
-		out = append(out, vitistack.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: macOf(d)})
+		out = append(out, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: macOf(d)})
 	}
 	return out
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -77,7 +78,7 @@ func macsOf(nc *vitistack.NetworkConfiguration) []kea.Identifier {
 const noneYet = "00:00:00:00:00:00"
 
 // macOf returns the hardware address of an interface; "" if it has none yet.
-func macOf(in *vitistack.NetworkConfigurationInterface) (kea.Identifier, error) {
+func macOf(in *crds.NetworkConfigurationInterface) (kea.Identifier, error) {
 	if strings.TrimSpace(in.MacAddress) == "" {
 		return kea.Identifier{}, nil
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/managed"
 	"github.com/vitistack/provider-kea/internal/network"
@@ -161,7 +163,7 @@ func isCalledAfter(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkName
 		return false
 	}
 	name := fmt.Sprintf("vlan%d", nn.Status.VlanID)
-	return slices.ContainsFunc(nc.Spec.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool { return in.Name == name })
+	return slices.ContainsFunc(nc.Spec.NetworkInterfaces, func(in crds.NetworkConfigurationInterface) bool { return in.Name == name })
 }
 
 // hasAddressIn reports whether a machine has an address of a network, by its status.

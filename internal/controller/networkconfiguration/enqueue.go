@@ -191,8 +191,11 @@ func sameNetworkConfiguration(a, b *vitistack.NetworkConfiguration) bool {
 	return sameMeta(a, b) && a.Generation == b.Generation && slices.Equal(a.Finalizers, b.Finalizers)
 }
 
+// sameNetworkNamespace ignores the status fields that the provider does not read, because a change
+// enqueues every machine in the namespace.
 func sameNetworkNamespace(a, b *vitistack.NetworkNamespace) bool {
-	return sameMeta(a, b) && a.Generation == b.Generation && a.Status == b.Status
+	return sameMeta(a, b) && a.Generation == b.Generation && a.Status.IPv4Prefix == b.Status.IPv4Prefix &&
+		a.Status.VlanID == b.Status.VlanID && a.Status.ProvisioningPhase == b.Status.ProvisioningPhase
 }
 
 // sameKeaReservation compares only the fields that a NetworkConfiguration's status is made of: leases are renewed

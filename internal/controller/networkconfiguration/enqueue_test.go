@@ -35,13 +35,15 @@ func TestChanged(t *testing.T) {
 		before, after client.Object
 		want          bool
 	}{
-		"OwnStatus": {"What we write ourselves is no news", ofMachines, vm(), vm(saying(reported1(confirmed))), false},
-		"Spec":      {"A new spec is", ofMachines, vm(), vm(func(nc *vitistack.NetworkConfiguration) { nc.Generation = 2 }), true},
-		"Deletion":  {"A deletion is", ofMachines, vm(), vm(deleted), true},
-		"Finalizer": {"A finalizer is: it may be kea-operator's", ofMachines, vm(), vm(finalizedByKeaOperator), true},
-		"Prefix":    {"A network's prefix is", ofNetworks, network(""), network("10.0.0.0/24"), true},
-		"Config":    {"A network's provider configuration is", ofNetworks, network(""), network("", annotated("ProviderConfig/a")), true},
-		"Phase":     {"That a network is provisioned is", ofNetworks, network("", provisioning("Pending")), network("", provisioning("Ready")), true},
+		"OwnStatus":    {"What we write ourselves is no news", ofMachines, vm(), vm(saying(reported1(confirmed))), false},
+		"Spec":         {"A new spec is", ofMachines, vm(), vm(func(nc *vitistack.NetworkConfiguration) { nc.Generation = 2 }), true},
+		"Deletion":     {"A deletion is", ofMachines, vm(), vm(deleted), true},
+		"Finalizer":    {"A finalizer is: it may be kea-operator's", ofMachines, vm(), vm(finalizedByKeaOperator), true},
+		"Prefix":       {"A network's prefix is", ofNetworks, network(""), network("10.0.0.0/24"), true},
+		"Config":       {"A network's provider configuration is", ofNetworks, network(""), network("", annotated("ProviderConfig/a")), true},
+		"Phase":        {"That a network is provisioned is", ofNetworks, network("", provisioning("Pending")), network("", provisioning("Ready")), true},
+		"VLAN":         {"The VLAN selects the network of a machine", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.VlanID = 7 }), true},
+		"UnusedStatus": {"The provider does not read the message of a network", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.Message = "ok" }), false},
 		"Renewal": {
 			"A lease that is renewed is not", ofChildren, child(holding, leased("10.0.0.5")),
 			child(holding, leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = epoch.Add(2 * time.Hour) }), false,

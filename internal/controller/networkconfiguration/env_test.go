@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -224,8 +225,8 @@ func (s *site) machine(name string, macs []string, with ...func(*vitistack.Netwo
 	return nc
 }
 
-func interfaces(macs ...string) []vitistack.NetworkConfigurationInterface {
-	out := make([]vitistack.NetworkConfigurationInterface, len(macs))
+func interfaces(macs ...string) []crds.NetworkConfigurationInterface {
+	out := make([]crds.NetworkConfigurationInterface, len(macs))
 	for i, mac := range macs {
 		out[i].Name, out[i].MacAddress = fmt.Sprintf("eth%d", i), mac
 	}

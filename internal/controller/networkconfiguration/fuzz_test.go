@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -22,7 +23,7 @@ func FuzzInterfaces(f *testing.F) {
 	f.Add(strings.Repeat("a.", 126)+"a", "0200.0000.000A ", "x")
 	f.Fuzz(func(t *testing.T, name, first, second string) {
 		nc := &vitistack.NetworkConfiguration{}
-		nc.Spec.NetworkInterfaces = make([]vitistack.NetworkConfigurationInterface, 2)
+		nc.Spec.NetworkInterfaces = make([]crds.NetworkConfigurationInterface, 2)
 		nc.Spec.NetworkInterfaces[0].MacAddress, nc.Spec.NetworkInterfaces[1].MacAddress = first, second
 		seen := map[kea.Identifier]bool{}
 		for _, mac := range macsOf(nc) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -421,7 +422,7 @@ func untilOverdue(r *v1alpha1.KeaReservation, now time.Time) time.Duration {
 }
 
 // interfaceStatus returns the status of an interface. before is the last reported status of the same device.
-func interfaceStatus(in *vitistack.NetworkConfigurationInterface, r deviceReport, prefix string, before *vitistack.NetworkConfigurationInterface) vitistack.NetworkConfigurationInterface {
+func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, prefix string, before *vitistack.NetworkConfigurationInterface) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{}
 	out.Name, out.MacAddress, out.Vlan = in.Name, in.MacAddress, in.Vlan
 	out.IPv4Subnet, out.IPv4Gateway, out.DNS = prefix, r.gateway, r.nameservers

@@ -20,7 +20,7 @@ type ifOption func(*vitistack.NetworkConfigurationInterface)
 
 // reported1 is what a status tells of a machine's first interface.
 func reported1(o ...ifOption) vitistack.NetworkConfigurationInterface {
-	out := interfaces(mac1)[0]
+	out := vitistack.NetworkConfigurationInterface{NetworkConfigurationInterface: interfaces(mac1)[0]}
 	out.IPv4Subnet = "10.0.0.0/24"
 	for _, f := range o {
 		f(&out)
@@ -81,9 +81,11 @@ func TestStatusOfOneDevice(t *testing.T) {
 		},
 		"UserWroteGateway": {
 			reason: "What the user wrote stands where Kea says nothing",
-			nc:     []ncOption{func(nc *vitistack.NetworkConfiguration) { routed(&nc.Spec.NetworkInterfaces[0]) }},
-			child:  []krOption{holding},
-			want:   want{"Ready", "reserved in Kea: 1 of 1", reported1(addressed("10.0.0.5"), confirmed, routed)},
+			nc: []ncOption{func(nc *vitistack.NetworkConfiguration) {
+				nc.Spec.NetworkInterfaces[0].IPv4Gateway, nc.Spec.NetworkInterfaces[0].DNS = "10.0.0.1", []string{"10.0.0.2"}
+			}},
+			child: []krOption{holding},
+			want:  want{"Ready", "reserved in Kea: 1 of 1", reported1(addressed("10.0.0.5"), confirmed, routed)},
 		},
 		"AwaitingLease": {
 			reason: "Waiting for a lease is no error, and a stale address is taken back",

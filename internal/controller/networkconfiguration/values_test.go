@@ -99,7 +99,7 @@ func provisionedBy(provider string) nnOption {
 	}
 }
 
-func vlan(id int64) nnOption {
+func vlan(id int) nnOption {
 	return func(nn *vitistack.NetworkNamespace) { nn.Status.VlanID = id }
 }
 

@@ -41,3 +41,25 @@ spec:
               properties:
                 ipv4Prefix: {type: string}
                 vlanId: {type: integer}
+                supervisorIdentifier: {type: string}
+                phase: {type: string}
+                status: {type: string}
+                message: {type: string}
+                datacenterIdentifier: {type: string}
+                namespaceId: {type: string}
+                ipv6Prefix: {type: string}
+                ipv4EgressIp: {type: string}
+                ipv6EgressIp: {type: string}
+                created: {type: string, format: date-time}
+                associatedKubernetesClusterIds: {type: array, items: {type: string}}
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type: {type: string}
+                      status: {type: string}
+                      reason: {type: string}
+                      message: {type: string}
+                      observedGeneration: {type: integer}
+                      lastTransitionTime: {type: string, format: date-time}

@@ -42,12 +42,35 @@ spec:
                   properties:
                     type: {type: string, enum: [dhcp, static]}
                     provider: {type: string, maxLength: 32}
-            status: &status
+            status:
               type: object
               properties:
-                ipv4Prefix: {type: string}
-                vlanId: {type: integer}
-                provisioningPhase: {type: string, enum: [Pending, Ready, Error]}
+                supervisorIdentifier: {type: string}
+                <<: &status
+                  ipv4Prefix: {type: string}
+                  vlanId: {type: integer}
+                  provisioningPhase: {type: string, enum: [Pending, Ready, Error]}
+                  phase: {type: string}
+                  status: {type: string}
+                  message: {type: string}
+                  datacenterIdentifier: {type: string}
+                  namespaceId: {type: string}
+                  ipv6Prefix: {type: string}
+                  ipv4EgressIp: {type: string}
+                  ipv6EgressIp: {type: string}
+                  created: {type: string, format: date-time}
+                  associatedKubernetesClusterIds: {type: array, items: {type: string}}
+                  conditions:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        type: {type: string}
+                        status: {type: string}
+                        reason: {type: string}
+                        message: {type: string}
+                        observedGeneration: {type: integer}
+                        lastTransitionTime: {type: string, format: date-time}
     - name: v1alpha2
       served: true
       storage: true
@@ -65,4 +88,4 @@ spec:
                   required: [provider]
                   properties:
                     provider: {type: string, default: nam, maxLength: 32}
-            status: *status
+            status: {type: object, properties: *status}

@@ -58,7 +58,7 @@ demo: ## Pin two machines on a local control plane and a real Kea, and keep them
 # compiled with the flags of the provider and of the programs that tests start, so that Go's build cache serves
 # all of them.
 # The packages that take longest come first.
-CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/managed ./internal/controller/... ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
+CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle ./internal/controller/... ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
 SLOW := ./internal/integration ./internal/kea
 
 # Not from go's cache: it does not know of the programs that the tests start. make lint vets.
@@ -211,7 +211,7 @@ HOSTS ?= 50000
 
 .PHONY: bench-groups
 bench-groups: ## Measure what GROUPS=20 provider configurations of HOSTS=50000 reservations each cost one process, without Kubernetes. It prints.
-	go test -run '^$$' -bench Groups -benchtime 1x -timeout 1h ./internal/connection -groups='$(GROUPS)' -hosts='$(HOSTS)'
+	go test -run '^$$' -bench Sets -benchtime 1x -timeout 1h ./internal/connection -groups='$(GROUPS)' -hosts='$(HOSTS)'
 
 .PHONY: servers
 servers: ## Get the control plane, the Kea and the Prometheus that tests run against.

@@ -34,7 +34,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/networknamespace"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/gate"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // startCommand runs the controllers. Flags that other providers have, too, have the same names.
@@ -104,13 +104,13 @@ func (c *startCommand) Run(ctx context.Context) error {
 	if c.LeaderElection {
 		network.MayWrite = leader.mayWrite
 	}
-	groups := connection.NewGroups()
-	leader.ending = groups.Wait
-	metrics.Registry.MustRegister(groups)
-	defer groups.Wait()
+	sets := connection.NewSets()
+	leader.ending = sets.Wait
+	metrics.Registry.MustRegister(sets)
+	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	if err := c.setup(ctx, mgr, log, groups, shard, network, defaultConfig); err != nil {
+	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}
 	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector)
@@ -194,7 +194,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 	return mgr, nil
 }
 
-func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, groups *connection.Groups, shard connection.Shard, network connection.Network, defaultConfig connection.Ref) error {
+func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, defaultConfig connection.Ref) error {
 	o, err := c.options(log)
 	if err != nil {
 		return err
@@ -203,20 +203,20 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	if err != nil {
 		return err
 	}
-	o.Groups, o.Shard, o.Users = groups, shard, managed.NewUsers()
-	fleet := managed.NewFleet(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
-	providerconfig.Setup(ctx, mgr, g, groups, shard, network, o.Users)
+	o.Sets, o.Shard, o.Usage = sets, shard, lifecycle.NewUsageTracker()
+	lister := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
+	providerconfig.Setup(ctx, mgr, g, sets, shard, network, o.Usage)
 	providerconfig.SetupOldUsages(mgr, g)
-	o.Namespaces = managed.NewNamespaces(mgr, g)
-	subnets := managed.NewFleet(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)
+	o.Namespaces = lifecycle.NewNamespaces(mgr, g)
+	subnets := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)
 	keasubnet.Setup(mgr, g, o, subnets)
-	reservations := keareservation.Setup(mgr, g, o, fleet)
+	reservations := keareservation.Setup(mgr, g, o, lister)
 	networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,
 		StrictProvider:        c.StrictProvider,
 		ManageSubnets:         c.ManageSubnets,
-		Groups:                groups,
+		Sets:                  sets,
 		Subnets:               subnets,
 		RateLimiter:           ratelimiter.NewController(),
 	})
@@ -224,8 +224,8 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		Logger:                  log,
 		DefaultProviderConfig:   defaultConfig,
 		StrictProvider:          c.StrictProvider,
-		Groups:                  groups,
-		Reservations:            fleet,
+		Sets:                    sets,
+		Reservations:            lister,
 		ExpectedAddress:         reservations.ExpectedAddress,
 		KeepIf:                  reservations.KeepIf,
 		Shard:                   shard,
@@ -236,10 +236,10 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	})
 }
 
-func (c *startCommand) options(log logging.Logger) (managed.Options, error) {
-	o := managed.Options{
+func (c *startCommand) options(log logging.Logger) (lifecycle.Options, error) {
+	o := lifecycle.Options{
 		Logger: log, Poll: c.Poll, Workers: c.MaxConcurrentReconciles, PerSecond: max(1, c.MaxReconcileRate),
-		ManagementPolicies: c.EnableManagementPolicies, Metrics: managed.NewMetrics(), CountInterval: c.PollStateMetric,
+		ManagementPolicies: c.EnableManagementPolicies, Metrics: lifecycle.NewMetrics(), CountInterval: c.PollStateMetric,
 	}
 	metrics.Registry.MustRegister(o.Metrics)
 	if c.EnableChangeLogs {

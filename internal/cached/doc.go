@@ -4,7 +4,7 @@
 //
 //	API server ──▶ Share ──▶ store of an informer ◀── Index.Find ── controllers
 //
-// Writes remembers the provider's own last writes until the caches have them. Lasting lets a controller that ends leave a
+// Writes remembers the provider's own last writes until the caches have them. SharedCache lets a controller that ends leave a
 // cache that goes on.
 //
 // Find returns the store's objects, which must not be changed. Everything here may be used by several

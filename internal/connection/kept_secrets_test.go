@@ -17,11 +17,13 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// away is the way to a server that does not answer.
-type away struct{}
+// unavailable is the way to a server that does not answer.
+type unavailable struct{}
 
 // RoundTrip implements http.RoundTripper.
-func (away) RoundTrip(*http.Request) (*http.Response, error) { return nil, errors.New("no answer") }
+func (unavailable) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, errors.New("no answer")
+}
 
 // TestKeptSecrets: what two servers are reached with after something has happened to their Secrets. The first
 // one has the common credentials, the second one its own.
@@ -151,8 +153,8 @@ func TestKeptSecrets(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithCancel(t.Context())
-			g := NewGroups()
-			defer g.Wait()
+			sets := NewSets()
+			defer sets.Wait()
 			defer cancel()
 			pristine := secretsIn(t, "ns")
 			open := func(uid types.UID, change func(*v1alpha1.ProviderConfigSpec, map[string]Secret)) (any, []string, error) {
@@ -169,13 +171,13 @@ func TestKeptSecrets(t *testing.T) {
 				for n, s := range secrets {
 					found[types.NamespacedName{Namespace: "ns", Name: n}] = s
 				}
-				cfg, fingerprint := g.Resolve(ref, uid, spec, found)
+				cfg, fingerprint := sets.Resolve(ref, uid, spec, found)
 				for i := range cfg.Servers {
-					cfg.Servers[i].Kea.Transport = away{}
+					cfg.Servers[i].Kea.Transport = unavailable{}
 				}
-				opened, _, err := g.Open(ctx, ref, cfg, fingerprint)
+				opened, _, err := sets.Open(ctx, ref, cfg, fingerprint)
 				var reached []string
-				for _, s := range g.entries[ref].servers {
+				for _, s := range sets.entries[ref].servers {
 					if s.Err != nil {
 						reached = append(reached, s.Err.Error())
 						continue

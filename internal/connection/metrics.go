@@ -46,7 +46,7 @@ func init() { // controller-runtime's registry is a global one too.
 	metrics.Registry.MustRegister(commandDuration, orphans)
 }
 
-// Metrics that Groups.Collect computes.
+// Metrics that Sets.Collect computes.
 var (
 	configUpDesc = prometheus.NewDesc("provider_kea_config_up",
 		"1 if a server of the provider configuration serves, and its Secrets can be used; else 0.", []string{labelConfig}, nil)
@@ -63,7 +63,7 @@ var (
 )
 
 // Describe implements prometheus.Collector.
-func (g *Groups) Describe(out chan<- *prometheus.Desc) {
+func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, haStateDesc, reservationsDesc, mirrorAgeDesc, conditionsDesc} {
 		out <- d
 	}
@@ -71,34 +71,34 @@ func (g *Groups) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector. It reports the state of each provider configuration and its servers, and the
 // conditions that SetConditions has set.
-func (g *Groups) Collect(out chan<- prometheus.Metric) {
-	g.mu.Lock()
-	entries, conditions := maps.Clone(g.entries), g.conditions
-	g.mu.Unlock()
+func (sets *Sets) Collect(out chan<- prometheus.Metric) {
+	sets.mu.Lock()
+	entries, conditions := maps.Clone(sets.entries), sets.conditions
+	sets.mu.Unlock()
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
 	for ref, e := range entries {
 		config := metricName(ref)
-		if e.group == nil {
+		if e.set == nil {
 			gauge(configUpDesc, 0, config)
 			continue
 		}
 		tried, serves := false, false
-		for _, f := range e.group.Servers() {
-			up := f.State == servers.Up
-			if f.State != "" { // It has been tried.
+		for _, st := range e.set.Servers() {
+			up := st.State == servers.Up
+			if st.State != "" { // It has been tried.
 				tried, serves = true, serves || up
-				gauge(serverUpDesc, oneIf(up), config, f.Name)
+				gauge(serverUpDesc, oneIf(up), config, st.Name)
 			}
 			if up {
-				for state, n := range haStates(f.HA) {
-					gauge(haStateDesc, float64(n), config, f.Name, state)
+				for state, n := range haStates(st.HA) {
+					gauge(haStateDesc, float64(n), config, st.Name, state)
 				}
 			}
-			if !f.LastRead.IsZero() {
-				gauge(reservationsDesc, float64(f.Reservations), config, f.Name)
-				gauge(mirrorAgeDesc, time.Since(f.LastRead).Seconds(), config, f.Name)
+			if !st.LastRead.IsZero() {
+				gauge(reservationsDesc, float64(st.Reservations), config, st.Name)
+				gauge(mirrorAgeDesc, time.Since(st.LastRead).Seconds(), config, st.Name)
 			}
 		}
 		if tried {
@@ -156,10 +156,10 @@ type ReservationCondition struct {
 
 // SetConditions sets the number of KeaReservations with each condition, for the metrics. The map must not be changed
 // afterwards.
-func (g *Groups) SetConditions(counts map[ReservationCondition]int) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.conditions = counts
+func (sets *Sets) SetConditions(counts map[ReservationCondition]int) {
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	sets.conditions = counts
 }
 
 // forgetCommands removes a provider configuration from the metrics of commands.
@@ -190,7 +190,7 @@ func metricName(ref Ref) string {
 
 // countCommands makes the clients of a group count their commands. A command that ends after its server was removed
 // does not count, as it would leave a metric behind.
-func (g *Groups) countCommands(cfg *servers.Config, ref Ref) {
+func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
 	name := metricName(ref)
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
@@ -200,9 +200,9 @@ func (g *Groups) countCommands(cfg *servers.Config, ref Ref) {
 			if err != nil && !errors.Is(err, kea.ErrNotFound) {
 				result = "error"
 			}
-			g.mu.Lock()
-			defer g.mu.Unlock()
-			if hasServer(g.entries[ref].servers, server) {
+			sets.mu.Lock()
+			defer sets.mu.Unlock()
+			if hasServer(sets.entries[ref].servers, server) {
 				commandDuration.WithLabelValues(name, server, command, result).Observe(took.Seconds())
 			}
 		}

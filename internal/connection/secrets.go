@@ -40,7 +40,7 @@ type Secrets map[types.NamespacedName]Secret
 // SecretError names a Secret or key that cannot be used, and the remedy. It never contains the content of a Secret.
 type SecretError struct {
 	err error
-	// Kept means that the server is still used with the former content; see Groups.Resolve.
+	// Kept means that the server is still used with the former content; see Sets.Resolve.
 	Kept bool
 }
 

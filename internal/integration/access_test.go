@@ -21,24 +21,24 @@ import (
 // away, at once. What is in Kea stays then, and goes with its resource.
 func TestAccess(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
+	fx := newFixture(t, testenv.KeaOptions{}, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}}}}
 	})
 	setTeam := func(team string) {
-		edit(s, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}}, func(ns *corev1.Namespace) { ns.Labels["team"] = team })
+		edit(fx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, func(ns *corev1.Namespace) { ns.Labels["team"] = team })
 	}
-	r := s.static("vm01", "10.123.0.50")
-	s.create(r)
-	s.await(r, notReady(v1alpha1.ReasonNotAllowed, "namespace "+s.namespace+" may not use "+subnet)...)
+	r := fx.static("vm01", "10.123.0.50")
+	fx.create(r)
+	fx.await(r, notReady(v1alpha1.ReasonNotAllowed, "namespace "+fx.namespace+" may not use "+subnet)...)
 	setTeam("web")
-	s.await(r, isReady, isSynced)
-	s.awaitHeld(mac, "10.123.0.50")
+	fx.await(r, isReady, isSynced)
+	fx.awaitInKea(mac, "10.123.0.50")
 	setTeam("db")
-	s.await(r, notReady(v1alpha1.ReasonNotAllowed, "")...)
-	s.awaitHeld(mac, "10.123.0.50")
-	s.delete(r)
-	s.awaitGone(r)
-	s.awaitNotHeld(mac)
+	fx.await(r, notReady(v1alpha1.ReasonNotAllowed, "")...)
+	fx.awaitInKea(mac, "10.123.0.50")
+	fx.delete(r)
+	fx.awaitGone(r)
+	fx.awaitNotInKea(mac)
 }
 
 // TestTenantHosts: a ProviderConfig cannot have the provider connect to its own node, unless the address
@@ -53,18 +53,18 @@ func TestTenantHosts(t *testing.T) {
 	server := &httptest.Server{Listener: l, Config: &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked.Store(true) })}}
 	server.Start()
 	t.Cleanup(server.Close)
-	s := bareSite(t, server.URL)
-	tenants := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "own"}, Spec: s.config().Spec.ProviderConfigSpec}
-	s.create(tenants)
-	t.Cleanup(func() { s.abandon(tenants) })
-	s.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not lead to the host "})
+	fx := bareFixture(t, server.URL)
+	tenants := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
+	fx.create(tenants)
+	t.Cleanup(func() { fx.abandon(tenants) })
+	fx.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not lead to the host "})
 	if asked.Load() {
 		t.Error("it was connected to")
 	}
-	platforms := s.config()
-	s.create(platforms)
-	t.Cleanup(func() { s.abandon(platforms) })
-	s.await(platforms, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer})
+	platforms := fx.config()
+	fx.create(platforms)
+	t.Cleanup(func() { fx.abandon(platforms) })
+	fx.await(platforms, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonUnexpectedAnswer})
 	if !asked.Load() {
 		t.Error("it was not connected to: this test would see nothing")
 	}

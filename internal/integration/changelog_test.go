@@ -61,15 +61,15 @@ func (c *changeLog) of(namespace string) []*changelogs.ChangeLogEntry {
 // TestChangeLog: every change of a host reservation is told to the change log service.
 func TestChangeLog(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	r := s.created(s.static("vm01", "10.123.0.50"))
-	edit(s, r, withAddress("10.123.0.51"))
-	s.await(r, isReady, isSynced)
-	s.delete(r)
-	s.awaitGone(r)
+	fx := newFixture(t, testenv.KeaOptions{})
+	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	edit(fx, r, withAddress("10.123.0.51"))
+	fx.await(r, isReady, isSynced)
+	fx.delete(r)
+	fx.awaitGone(r)
 
 	var got []string
-	for _, e := range shared.changes.of(s.namespace) {
+	for _, e := range shared.changes.of(fx.namespace) {
 		got = append(got, fmt.Sprint(e.GetOperation(), " ", e.GetProvider(), " ", e.GetApiVersion(), " ", e.GetKind(), " ", e.GetName(), " ", e.GetExternalName(), e.GetErrorMessage()))
 	}
 	const what = " provider-kea:dev kea.crossplane.io/v1alpha1 KeaReservation vm01 " + mac

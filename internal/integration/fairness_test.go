@@ -18,17 +18,17 @@ import (
 func TestFairness(t *testing.T) {
 	t.Parallel()
 	const crowd = 100 // The provider of the tests has 64 workers.
-	tenant := func() (*site, func(n int) *v1alpha1.KeaReservation) {
-		s := newSite(t, testenv.KeaOptions{})
-		pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "tenant"}, Spec: s.config().Spec.ProviderConfigSpec}
+	tenant := func() (*fixture, func(n int) *v1alpha1.KeaReservation) {
+		fx := newFixture(t, testenv.KeaOptions{})
+		pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "tenant"}, Spec: fx.config().Spec.ProviderConfigSpec}
 		pc.Spec.Timeout = metav1.Duration{Duration: 5 * time.Minute}
-		s.create(pc)
-		t.Cleanup(func() { s.abandon(pc) })
-		s.await(pc, isReady)
-		return s, func(n int) *v1alpha1.KeaReservation {
-			r := s.numbered(n)
+		fx.create(pc)
+		t.Cleanup(func() { fx.abandon(pc) })
+		fx.await(pc, isReady)
+		return fx, func(n int) *v1alpha1.KeaReservation {
+			r := fx.numbered(n)
 			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: pc.Name}
-			s.create(r)
+			fx.create(r)
 			return r
 		}
 	}
@@ -40,5 +40,5 @@ func TestFairness(t *testing.T) {
 		ofA(1 + i)
 	}
 	b.await(ofB(1), isReady, isSynced)
-	b.awaitHeld(macOf(1), "10.123.0.1")
+	b.awaitInKea(macOf(1), "10.123.0.1")
 }

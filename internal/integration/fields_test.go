@@ -19,32 +19,32 @@ import (
 // never set stays. What Kea makes of each value is in the contract suite of internal/kea.
 func TestFields(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	s.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}}})
-	r := s.created(s.reservation("vm01", params{
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), OptionData: []kea.OptionData{{Code: 222, Data: "cafe", CSVFormat: new(false)}}})
+	r := fx.created(fx.reservation("vm01", params{
 		HWAddress: "00-02-12-34-56-78", Hostname: new("vm01.example.com"), NextServer: new("10.0.0.5"), ServerHostname: new("boot"), BootFileName: new("aéb.pxe"),
 		ClientClasses: []string{"two", "one"}, OptionData: []v1alpha1.OptionData{
 			{Name: "domain-name-servers", Data: "10.0.0.2"},
 			{Code: new(int32(43)), Data: "0104", CSVFormat: new(false)}, // Kea does not return its content.
 		},
 	}))
-	equal(t, "what Kea has", fieldsOf(s.held(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")
+	equal(t, "what Kea has", fieldsOf(fx.observed(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")
 	equal(t, "how Kea differs", r.GetCondition(xpv2.TypeReady).Message, "")
-	s.checkQuiet(r)
+	fx.checkQuiet(r)
 
-	edit(s, r, func(r *v1alpha1.KeaReservation) {
+	edit(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider = params{Subnet: subnet, HWAddress: mac, IPAddress: "10.123.0.60", Hostname: new(""), ClientClasses: []string{}}
 	})
-	s.await(r, isReady, isSynced)
-	equal(t, "what Kea has", fieldsOf(s.held(mac)), "|||||222=CAFE")
+	fx.await(r, isReady, isSynced)
+	equal(t, "what Kea has", fieldsOf(fx.observed(mac)), "|||||222=CAFE")
 
 	// What Kea refuses is not hidden by the address, which stays.
-	edit(s, r, func(r *v1alpha1.KeaReservation) {
+	edit(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "dns-servers", Data: "10.0.0.2"}}
 	})
-	s.await(r, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "definition for the option 'dhcp4.dns-servers' does not exist"})
-	equal(t, "the address", s.held(mac).IPAddress, addr("10.123.0.60"))
-	s.checkQuiet(r)
+	fx.await(r, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "definition for the option 'dhcp4.dns-servers' does not exist"})
+	equal(t, "the address", fx.observed(mac).IPAddress, addr("10.123.0.60"))
+	fx.checkQuiet(r)
 }
 
 // fieldsOf returns a reservation's fields besides the address as one text.

@@ -24,16 +24,16 @@ import (
 
 // versions returns KeaReservations as they are, with their resourceVersion, by name: all of the site, or
 // those named.
-func (s *site) versions(of ...*v1alpha1.KeaReservation) map[string]string {
-	s.t.Helper()
+func (fx *fixture) versions(of ...*v1alpha1.KeaReservation) map[string]string {
+	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
-	if err := s.client.List(s.t.Context(), l, client.InNamespace(s.namespace)); err != nil {
-		s.t.Fatal(err)
+	if err := fx.client.List(fx.t.Context(), l, client.InNamespace(fx.namespace)); err != nil {
+		fx.t.Fatal(err)
 	}
 	out := map[string]string{}
 	for _, r := range l.Items {
 		if len(of) == 0 || slices.ContainsFunc(of, func(o *v1alpha1.KeaReservation) bool { return o.Name == r.Name }) {
-			out[r.Name] = text(s.t, &r)
+			out[r.Name] = text(fx.t, &r)
 		}
 	}
 	return out
@@ -51,26 +51,26 @@ func text(t testing.TB, r *v1alpha1.KeaReservation) string {
 }
 
 // checkVersions makes sure that none of these KeaReservations was written to.
-func (s *site) checkVersions(during string, before map[string]string) {
-	s.t.Helper()
-	now, written, diff := s.versions(), 0, ""
+func (fx *fixture) checkVersions(during string, before map[string]string) {
+	fx.t.Helper()
+	now, written, diff := fx.versions(), 0, ""
 	for name, was := range before {
 		if now[name] != was {
 			written, diff = written+1, cmp.Diff(was, now[name])
 		}
 	}
 	if written > 0 {
-		s.t.Errorf("%s, %d of %d KeaReservations were written to that need nothing, one of them so, -before, +now:\n%s", during, written, len(before), diff)
+		fx.t.Errorf("%s, %d of %d KeaReservations were written to that need nothing, one of them so, -before, +now:\n%s", during, written, len(before), diff)
 	}
 }
 
 // awaitEach waits until check finds each of these KeaReservations as wanted. It lists them: to read
 // a hundred one by one takes longer than what is waited for.
-func (s *site) awaitEach(what string, rs []*v1alpha1.KeaReservation, check func(*v1alpha1.KeaReservation) error) {
-	s.t.Helper()
-	testenv.Eventually(s.t, what, func(ctx context.Context) error {
+func (fx *fixture) awaitEach(what string, rs []*v1alpha1.KeaReservation, check func(*v1alpha1.KeaReservation) error) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
 		l := &v1alpha1.KeaReservationList{}
-		if err := s.client.List(ctx, l, client.InNamespace(s.namespace)); err != nil {
+		if err := fx.client.List(ctx, l, client.InNamespace(fx.namespace)); err != nil {
 			return err
 		}
 		found := map[string]*v1alpha1.KeaReservation{}
@@ -100,15 +100,15 @@ func has(want ...is) func(*v1alpha1.KeaReservation) error {
 // awaitFollowUps waits until nothing is due for KeaReservations any more: neither what follows a create, nor
 // what is tried again later, for which a busy machine gives reason. Each is asked to be looked at, and what
 // was due becomes part of that.
-func (s *site) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
-	s.t.Helper()
+func (fx *fixture) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
+	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
 	for _, r := range rs {
-		edit(s, r, func(r *v1alpha1.KeaReservation) {
+		edit(fx, r, func(r *v1alpha1.KeaReservation) {
 			metav1.SetMetaDataAnnotation(&r.ObjectMeta, requested, r.ResourceVersion)
 		})
 	}
-	s.awaitEach("to be looked at", rs, func(r *v1alpha1.KeaReservation) error {
+	fx.awaitEach("to be looked at", rs, func(r *v1alpha1.KeaReservation) error {
 		if r.Status.LastHandledReconcileAt != r.Annotations[requested] {
 			return fmt.Errorf("status.lastHandledReconcileAt is %q", r.Status.LastHandledReconcileAt)
 		}
@@ -118,21 +118,21 @@ func (s *site) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
 
 // settle waits until nothing is due for the KeaReservations of the site, and none is written to any more: a change
 // may wake a resource once more, and a write to Kea is reported a moment later.
-func (s *site) settle() {
-	s.t.Helper()
+func (fx *fixture) settle() {
+	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
-	if err := s.client.List(s.t.Context(), l, client.InNamespace(s.namespace)); err != nil {
-		s.t.Fatal(err)
+	if err := fx.client.List(fx.t.Context(), l, client.InNamespace(fx.namespace)); err != nil {
+		fx.t.Fatal(err)
 	}
 	var all []*v1alpha1.KeaReservation
 	for i := range l.Items {
 		all = append(all, &l.Items[i])
 	}
-	s.awaitFollowUps(all...)
-	testenv.Eventually(s.t, "the KeaReservations to be written to no more", func(context.Context) error {
-		before := s.versions()
-		s.awaitSnapshots(2)
-		if !maps.Equal(before, s.versions()) {
+	fx.awaitFollowUps(all...)
+	testenv.Eventually(fx.t, "the KeaReservations to be written to no more", func(context.Context) error {
+		before := fx.versions()
+		fx.awaitSnapshots(2)
+		if !maps.Equal(before, fx.versions()) {
 			return errors.New("some were written to during the last snapshot")
 		}
 		return nil

@@ -21,7 +21,7 @@ import (
 var keaWrite = regexp.MustCompile(`(?m)^.*COMMAND_RECEIVED.*'reservation-(add|update|del)'.*$`)
 
 // keaWrites counts the commands that have reached Kea and change reservations.
-func (s *site) keaWrites() int { return len(keaWrite.FindAllString(s.kea.Log(), -1)) }
+func (fx *fixture) keaWrites() int { return len(keaWrite.FindAllString(fx.kea.Log(), -1)) }
 
 // TestFrozenLeader: a leader is stopped with work in its queue, and goes on when another one has taken over and
 // done that work and more. It begins nothing, writes to no KeaReservation, and ends. Commands to Kea that it was
@@ -30,18 +30,18 @@ func TestFrozenLeader(t *testing.T) {
 	t.Parallel()
 	const fleet = 60
 	c := newTenants(t)
-	s := c.configuredSite(t, "machines", nil)
+	fx := c.configuredFixture(t, "machines", nil)
 	all := make([]*v1alpha1.KeaReservation, fleet)
 	for i := range all {
-		all[i] = s.numbered(i + 1)
-		s.create(all[i])
+		all[i] = fx.numbered(i + 1)
+		fx.create(all[i])
 	}
-	s.awaitEach("Ready", all, has(isReady, isSynced))
+	fx.awaitEach("Ready", all, has(isReady, isSynced))
 	// move gives each of them the address that is this much higher than its first.
 	move := func(by int) error {
 		for i, r := range all {
 			patch := fmt.Sprintf(`{"spec":{"forProvider":{"ipAddress":"10.123.0.%d"}}}`, 1+i+by)
-			if err := s.client.Patch(t.Context(), r, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+			if err := fx.client.Patch(t.Context(), r, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 				return err
 			}
 		}
@@ -50,16 +50,16 @@ func TestFrozenLeader(t *testing.T) {
 	awaitMoved := func() {
 		t.Helper()
 		for _, r := range all {
-			s.awaitHeld(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+			fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
 		}
-		s.awaitEach("Ready", all, has(isReady, isSynced))
+		fx.awaitEach("Ready", all, has(isReady, isSynced))
 	}
 
 	// The first one is stopped in the midst of changes, while more of them arrive.
-	frozen, before, moved := c.provider, s.keaWrites(), make(chan error, 1)
+	frozen, before, moved := c.provider, fx.keaWrites(), make(chan error, 1)
 	go func() { moved <- move(fleet) }()
 	testenv.Eventually(t, "the first changes", func(context.Context) error {
-		if s.keaWrites() == before {
+		if fx.keaWrites() == before {
 			return errors.New("there are none yet")
 		}
 		return nil
@@ -69,25 +69,25 @@ func TestFrozenLeader(t *testing.T) {
 	}
 	c.start()
 	// The first one answers no question about its metrics now.
-	s.provider = c.provider
+	fx.provider = c.provider
 	t.Cleanup(func() { _ = frozen.cmd.Process.Signal(syscall.SIGCONT) }) // Else it could not be ended.
 	awaitMoved()
 	if err := move(2 * fleet); err != nil {
 		t.Fatal(err)
 	}
 	awaitMoved()
-	s.settle()
+	fx.settle()
 
-	writes, versions := s.keaWrites(), s.versions()
+	writes, versions := fx.keaWrites(), fx.versions()
 	if err := frozen.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
 	_ = frozen.cmd.Wait() // It has lost its lease.
-	s.awaitSnapshots(2)
+	fx.awaitSnapshots(2)
 	const aboutToBeSent = 3 // See servers.callerCommands.
-	if n := s.keaWrites() - writes; n > 2*aboutToBeSent {
+	if n := fx.keaWrites() - writes; n > 2*aboutToBeSent {
 		t.Errorf("there were %d changes in Kea since the first one went on", n)
 	}
 	awaitMoved()
-	s.checkVersions("while the first one went on", versions)
+	fx.checkVersions("while the first one went on", versions)
 }

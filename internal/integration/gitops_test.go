@@ -20,9 +20,9 @@ import (
 // the address beside it.
 func TestApplied(t *testing.T) {
 	t.Parallel()
-	s := shared.site(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	s.look(s.kea, "", "")
-	s.lease(mac, "10.123.0.150")
+	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
+	fx.lease(mac, "10.123.0.150")
 	config := fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
@@ -34,7 +34,7 @@ spec:
   timeout: 60s
   snapshotInterval: 1000ms
   access: []
-`, s.namespace, s.kea.URL)
+`, fx.namespace, fx.kea.URL)
 	reservation := fmt.Sprintf(`
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
@@ -47,37 +47,37 @@ spec:
     hwAddress: "00-02-12-34-56-78"
     hostname: ""
     optionData: [{name: domain-name-servers, space: "", data: 10.0.0.2, clientClasses: []}]
-`, s.namespace, subnet)
+`, fx.namespace, subnet)
 	for _, m := range []string{config, reservation} {
-		s.apply(m)
+		fx.apply(m)
 	}
 	r := &v1alpha1.KeaReservation{}
-	r.Namespace, r.Name = s.namespace, "vm01"
-	s.await(r, isReady, isSynced)
+	r.Namespace, r.Name = fx.namespace, "vm01"
+	fx.await(r, isReady, isSynced)
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
 	equal(t, "status.observedGeneration", r.Status.ObservedGeneration, r.Generation)
 	generation := r.Generation
 	for _, m := range []string{config, reservation} {
-		s.apply(m)
+		fx.apply(m)
 	}
-	s.await(r, isReady, isSynced)
+	fx.await(r, isReady, isSynced)
 	equal(t, "the generation after the same was applied again", r.Generation, generation)
-	s.await(s.clusterConfig(), isReady)
+	fx.await(fx.clusterConfig(), isReady)
 
 	// There is nothing to write to it: a provider that may not write Secrets reserves as well.
-	if err := s.client.Get(t.Context(), s.key("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
+	if err := fx.client.Get(t.Context(), fx.key("nothing"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
 		t.Errorf("the Secret that writeConnectionSecretToRef names: %v, want none", err)
 	}
 }
 
 // apply applies a manifest server-side, as kubectl does without --force-conflicts.
-func (s *site) apply(manifest string) {
-	s.t.Helper()
+func (fx *fixture) apply(manifest string) {
+	fx.t.Helper()
 	u := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(manifest), &u.Object); err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	if err := s.client.Apply(s.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("kubectl")); err != nil {
-		s.t.Fatalf("cannot apply %s %s: %v", u.GetKind(), u.GetName(), err)
+	if err := fx.client.Apply(fx.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("kubectl")); err != nil {
+		fx.t.Fatalf("cannot apply %s %s: %v", u.GetKind(), u.GetName(), err)
 	}
 }

@@ -23,11 +23,11 @@ const reasonNoSubnets = "NoSubnets"
 
 // losses watches the site's objects of a kind and records each state of one that a check finds
 // fault with. The function that is returned ends the watch and returns them.
-func losses[O client.Object](s *site, list client.ObjectList, check func(O) error) func() []string {
-	s.t.Helper()
-	w, err := s.client.Watch(s.t.Context(), list, client.InNamespace(s.namespace))
+func losses[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
+	fx.t.Helper()
+	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
 	if err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	var (
 		found   []string
@@ -60,11 +60,11 @@ func losses[O client.Object](s *site, list client.ObjectList, check func(O) erro
 }
 
 // keaConfig returns Kea's running configuration, as config-set takes it.
-func (s *site) keaConfig() object {
-	s.t.Helper()
+func (fx *fixture) keaConfig() object {
+	fx.t.Helper()
 	var c object
-	if err := json.Unmarshal(s.mustAsk("config-get", nil), &c); err != nil {
-		s.t.Fatal(err)
+	if err := json.Unmarshal(fx.mustAsk("config-get", nil), &c); err != nil {
+		fx.t.Fatal(err)
 	}
 	delete(c, "hash")
 	return c
@@ -72,15 +72,15 @@ func (s *site) keaConfig() object {
 
 // setConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
 // the configuration that is sent has none but those that stand in Kea's file.
-func (s *site) setConfig(change func(dhcp4 object)) {
-	s.t.Helper()
-	c := s.keaConfig()
+func (fx *fixture) setConfig(change func(dhcp4 object)) {
+	fx.t.Helper()
+	c := fx.keaConfig()
 	dhcp4, _ := c["Dhcp4"].(object)
 	for _, net := range list(dhcp4["subnet4"]) {
 		delete(net, "reservations")
 	}
 	change(dhcp4)
-	s.mustAsk("config-set", c)
+	fx.mustAsk("config-set", c)
 }
 
 // list returns the objects of a JSON list.
@@ -98,39 +98,39 @@ func list(v any) (out []object) {
 // later, takes no known address out of a status, not even for a moment.
 func TestLateSubnets(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	s.networkNamespace(subnet)
-	nc := s.networkConfiguration("machine", "00:02:12:00:00:0a")
-	s.lease("00:02:12:00:00:0a", "10.123.0.110")
-	s.create(nc)
-	s.awaitPhase(nc, vitistack.PhaseReady)
-	r := s.created(s.static("vm01", "10.123.0.50"))
-	s.awaitSnapshots(2)
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("machine", "00:02:12:00:00:0a")
+	fx.lease("00:02:12:00:00:0a", "10.123.0.110")
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.awaitSnapshots(2)
 
-	lostReservations := losses(s, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+	lostReservations := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {
 			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, words(r))
 		}
 		return nil
 	})
-	lostMachines := losses(s, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
+	lostMachines := losses(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
 		if i := nc.Status.NetworkInterfaces; len(i) != 1 || fmt.Sprint(i[0].IPv4Addresses) != "[10.123.0.110]" || nc.Status.Phase == vitistack.PhaseError {
 			return fmt.Errorf("it is %s with %+v: %s", nc.Status.Phase, i, nc.Status.Message)
 		}
 		return nil
 	})
 	var nets any
-	s.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
-	pc := s.config()
-	s.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	s.awaitSnapshots(2)
-	s.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
-	s.await(pc, isReady)
-	s.awaitHeld(mac, "10.123.0.50")
-	s.awaitHeld("00:02:12:00:00:0a", "10.123.0.110")
-	s.await(r, isReady, isSynced)
-	s.awaitPhase(nc, vitistack.PhaseReady)
-	s.awaitSnapshots(2)
+	fx.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
+	pc := fx.config()
+	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	fx.awaitSnapshots(2)
+	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
+	fx.await(pc, isReady)
+	fx.awaitInKea(mac, "10.123.0.50")
+	fx.awaitInKea("00:02:12:00:00:0a", "10.123.0.110")
+	fx.await(r, isReady, isSynced)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitSnapshots(2)
 	for _, found := range append(lostReservations(), lostMachines()...) {
 		t.Error(found)
 	}
@@ -139,15 +139,15 @@ func TestLateSubnets(t *testing.T) {
 // TestSubnetsThatComeLater: a reservation made while Kea has no subnets is no error and not lost.
 func TestSubnetsThatComeLater(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{Extra: object{"subnet4": []any{}}})
-	r := s.static("vm01", "10.123.0.50")
-	s.create(r)
-	s.kea.Restart(t) // It is for a minute after a start that no subnets are too few.
-	pc := s.config()
-	s.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
-	s.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = []any{object{"id": 1, "subnet": subnet}} })
-	s.await(pc, isReady)
-	s.await(r, isReady, isSynced)
-	s.awaitHeld(mac, "10.123.0.50")
+	fx := newFixture(t, testenv.KeaOptions{Extra: object{"subnet4": []any{}}})
+	r := fx.static("vm01", "10.123.0.50")
+	fx.create(r)
+	fx.kea.Restart(t) // It is for a minute after a start that no subnets are too few.
+	pc := fx.config()
+	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
+	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = []any{object{"id": 1, "subnet": subnet}} })
+	fx.await(pc, isReady)
+	fx.await(r, isReady, isSynced)
+	fx.awaitInKea(mac, "10.123.0.50")
 }

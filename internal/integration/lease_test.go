@@ -16,23 +16,23 @@ import (
 // spec and reserved, whatever lease the machine gets later.
 func TestLease(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	r := s.reservation("vm01", params{HWAddress: mac})
+	fx := newFixture(t, testenv.KeaOptions{})
+	r := fx.reservation("vm01", params{HWAddress: mac})
 	// As those of a NetworkConfiguration have it: one reconcile must do, since none follows that sets it.
 	r.Annotations = map[string]string{meta.AnnotationKeyExternalName: mac}
-	s.create(r)
-	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, mac)...)
-	s.checkQuiet(r)
-	s.lease(mac, "10.123.0.150")
-	s.await(r, isReady, isSynced, confirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""))
+	fx.create(r)
+	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, mac)...)
+	fx.checkQuiet(r)
+	fx.lease(mac, "10.123.0.150")
+	fx.await(r, isReady, isSynced, confirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""))
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.150")
-	s.awaitHeld(mac, "10.123.0.150")
+	fx.awaitInKea(mac, "10.123.0.150")
 
-	s.command("lease4-del", object{"ip-address": "10.123.0.150"})
-	s.lease(mac, "10.123.0.151")
-	s.await(r, isReady, isSynced, confirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "10.123.0.151"))
-	s.awaitHeld(mac, "10.123.0.150")
-	s.delete(r)
-	s.awaitGone(r)
-	s.awaitNotHeld(mac)
+	fx.command("lease4-del", object{"ip-address": "10.123.0.150"})
+	fx.lease(mac, "10.123.0.151")
+	fx.await(r, isReady, isSynced, confirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "10.123.0.151"))
+	fx.awaitInKea(mac, "10.123.0.150")
+	fx.delete(r)
+	fx.awaitGone(r)
+	fx.awaitNotInKea(mac)
 }

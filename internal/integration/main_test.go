@@ -33,15 +33,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// world is a control plane, by way of its client, and the provider that serves it.
-type world struct {
+// environment is a control plane, by way of its client, and the provider that serves it.
+type environment struct {
 	client   client.WithWatch
 	provider *provider
 }
 
 // shared is what almost all tests of the package share.
 var shared struct {
-	world
+	environment
 
 	plane   *testenv.ControlPlane
 	program string // the provider's

@@ -27,7 +27,7 @@ import (
 // address, a conflict, and a server that is down, so that its partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.world)
+	p := newPair(t, &shared.environment)
 	prometheus := testenv.StartPrometheus(t, p.scrapeConfig())
 	p.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr("10.123.0.60")})
 	p.lease(mac, "10.123.0.101")
@@ -60,18 +60,18 @@ func TestMonitoring(t *testing.T) {
 
 // scrapeConfig writes the configuration of a Prometheus that has the provider's metrics of the site alone:
 // those of other tests must not stand in for them.
-func (s *site) scrapeConfig() string {
-	s.t.Helper()
-	file := filepath.Join(s.t.TempDir(), "prometheus.yaml")
+func (fx *fixture) scrapeConfig() string {
+	fx.t.Helper()
+	file := filepath.Join(fx.t.TempDir(), "prometheus.yaml")
 	text := fmt.Sprintf(`
 scrape_configs:
 - job_name: provider-kea
   scrape_interval: 2s
   static_configs: [{targets: [%q]}]
   metric_relabel_configs: [{source_labels: [config], regex: %q, action: keep}]
-`, s.provider.metrics, s.namespace)
+`, fx.provider.metrics, fx.namespace)
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return file
 }

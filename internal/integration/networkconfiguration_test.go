@@ -20,28 +20,28 @@ import (
 )
 
 // networkNamespace is a NetworkNamespace whose reservations are made on the site's Kea.
-func (s *site) networkNamespace(prefix string) *crds.NetworkNamespace {
-	s.t.Helper()
+func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
+	fx.t.Helper()
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
-		Namespace: s.namespace, Name: "net", Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + s.namespace},
+		Namespace: fx.namespace, Name: "net", Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
 	}}
 	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
 	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
-	s.create(nn)
-	s.setPrefix(nn, prefix)
+	fx.create(nn)
+	fx.setPrefix(nn, prefix)
 	return nn
 }
 
-func (s *site) setPrefix(nn *crds.NetworkNamespace, prefix string) {
-	s.t.Helper()
+func (fx *fixture) setPrefix(nn *crds.NetworkNamespace, prefix string) {
+	fx.t.Helper()
 	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now() // one that is not set would be written as null
-	if err := s.client.Status().Update(s.t.Context(), nn); err != nil {
-		s.t.Fatal(err)
+	if err := fx.client.Status().Update(fx.t.Context(), nn); err != nil {
+		fx.t.Fatal(err)
 	}
 }
 
-func (s *site) networkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
-	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}}
+func (fx *fixture) networkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
+	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	nc.Spec.Name, nc.Spec.Provider = name, "kea"
 	for i, mac := range macs {
 		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
@@ -50,10 +50,10 @@ func (s *site) networkConfiguration(name string, macs ...string) *vitistack.Netw
 }
 
 // awaitPhase waits for a NetworkConfiguration's phase.
-func (s *site) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) {
-	s.t.Helper()
-	testenv.Eventually(s.t, nc.Name+" to be "+phase, func(ctx context.Context) error {
-		err := s.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)
+func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, nc.Name+" to be "+phase, func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)
 		if err == nil && nc.Status.Phase != phase {
 			err = fmt.Errorf("it is %s: %s", nc.Status.Phase, nc.Status.Message)
 		}
@@ -63,8 +63,8 @@ func (s *site) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) {
 
 // reservedAt returns the address that Kea has reserved for a device in a subnet; ""
 // if it has none.
-func (s *site) reservedAt(ctx context.Context, subnetID uint32, hw string) (string, error) {
-	r, err := s.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
+func (fx *fixture) reservedAt(ctx context.Context, subnetID uint32, hw string) (string, error) {
+	r, err := fx.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
 	switch {
 	case errors.Is(err, kea.ErrNotFound):
 		return "", nil
@@ -79,16 +79,16 @@ func (s *site) reservedAt(ctx context.Context, subnetID uint32, hw string) (stri
 func TestMachine(t *testing.T) {
 	t.Parallel()
 	const first, second = "00:02:12:00:00:0a", "00:02:12:00:00:0b"
-	s := newSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: "10.124.0.0/24"}}})
-	nn := s.networkNamespace(subnet)
-	nc := s.networkConfiguration("vm01", "00:02:12:00:00:0A", "00-02-12-00-00-0b")
-	s.create(nc)
-	s.awaitPhase(nc, vitistack.PhaseReconciling)
-	s.lease(first, "10.123.0.110")
-	s.lease(second, "10.123.0.111")
-	s.awaitPhase(nc, vitistack.PhaseReady)
-	s.awaitHeld(first, "10.123.0.110")
-	s.awaitHeld(second, "10.123.0.111")
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: "10.124.0.0/24"}}})
+	nn := fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("vm01", "00:02:12:00:00:0A", "00-02-12-00-00-0b")
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReconciling)
+	fx.lease(first, "10.123.0.110")
+	fx.lease(second, "10.123.0.111")
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitInKea(first, "10.123.0.110")
+	fx.awaitInKea(second, "10.123.0.111")
 	type told struct {
 		MAC, IP, Subnet string
 		Reserved        bool
@@ -102,17 +102,17 @@ func TestMachine(t *testing.T) {
 		t.Errorf("status.networkInterfaces: -want, +got:\n%s", diff)
 	}
 
-	edit(s, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
-	s.awaitNotHeld(second)
+	edit(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
+	fx.awaitNotInKea(second)
 
-	s.command("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
-	s.setPrefix(nn, "10.124.0.0/24")
+	fx.command("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
+	fx.setPrefix(nn, "10.124.0.0/24")
 	testenv.Eventually(t, "the move", func(ctx context.Context) error {
-		before, err := s.reservedAt(ctx, 1, first)
+		before, err := fx.reservedAt(ctx, 1, first)
 		if err != nil {
 			return err
 		}
-		now, err := s.reservedAt(ctx, 2, first)
+		now, err := fx.reservedAt(ctx, 2, first)
 		if err != nil {
 			return err
 		}
@@ -124,10 +124,10 @@ func TestMachine(t *testing.T) {
 		}
 		return nil
 	})
-	s.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 
-	s.delete(nc)
-	s.awaitEmpty()
+	fx.delete(nc)
+	fx.awaitEmpty()
 }
 
 // TestMachineOff: a machine that is switched off keeps its address when its network becomes wider, when a user
@@ -135,20 +135,20 @@ func TestMachine(t *testing.T) {
 func TestMachineOff(t *testing.T) {
 	t.Parallel()
 	const hw, address, wider = "00:02:12:00:00:0a", "10.123.0.110", "10.123.0.0/23"
-	s := newSite(t, testenv.KeaOptions{})
-	nn := s.networkNamespace(subnet)
-	nc := s.networkConfiguration("vm01", hw)
-	s.lease(hw, address)
-	s.create(nc)
-	s.awaitPhase(nc, vitistack.PhaseReady)
-	s.command("lease4-del", map[string]any{"ip-address": address})
+	fx := newFixture(t, testenv.KeaOptions{})
+	nn := fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("vm01", hw)
+	fx.lease(hw, address)
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.command("lease4-del", map[string]any{"ip-address": address})
 
 	var r *v1alpha1.KeaReservation
 	awaitReserved := func(what string, is func() bool) {
 		t.Helper()
 		testenv.Eventually(t, "the machine's address "+what, func(ctx context.Context) error {
 			all := &v1alpha1.KeaReservationList{}
-			if err := errors.Join(s.client.List(ctx, all, client.InNamespace(s.namespace)), s.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)); err != nil {
+			if err := errors.Join(fx.client.List(ctx, all, client.InNamespace(fx.namespace)), fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)); err != nil {
 				return err
 			}
 			if len(all.Items) != 1 {
@@ -161,44 +161,44 @@ func TestMachineOff(t *testing.T) {
 			}
 			return nil
 		})
-		s.awaitHeld(hw, address)
+		fx.awaitInKea(hw, address)
 	}
 	awaitReserved("while it is off", func() bool { return true })
 	before := r.UID
-	s.setConfig(func(dhcp4 object) { list(dhcp4["subnet4"])[0]["subnet"] = wider })
-	s.setPrefix(nn, wider)
+	fx.setConfig(func(dhcp4 object) { list(dhcp4["subnet4"])[0]["subnet"] = wider })
+	fx.setPrefix(nn, wider)
 	awaitReserved("in the wider network", func() bool {
 		return r.UID == before && r.Spec.ForProvider.Subnet == wider && nc.Status.NetworkInterfaces[0].IPv4Subnet == wider
 	})
-	s.delete(r)
+	fx.delete(r)
 	awaitReserved("with its next KeaReservation", func() bool { return r.UID != before })
 
 	// A backup has the KeaReservation before the NetworkConfiguration. Kubernetes deletes it, as its owner is missing.
 	backup := r.DeepCopy()
-	s.delete(nc)
-	s.awaitGone(r)
-	if has := s.held(hw); has != nil {
+	fx.delete(nc)
+	fx.awaitGone(r)
+	if has := fx.observed(hw); has != nil {
 		t.Errorf("Kea still has %+v of a machine that is gone", has)
 	}
 	backup.ResourceVersion, backup.UID = "", ""
-	s.create(backup)
+	fx.create(backup)
 	testenv.Eventually(t, "Kubernetes to collect the KeaReservation", func(ctx context.Context) error {
-		err := s.client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
 		if err == nil && backup.DeletionTimestamp == nil {
 			err = errors.New("it is not deleted yet")
 		}
 		return err
 	})
-	nc = s.networkConfiguration(nc.Name, hw)
-	s.create(nc)
+	nc = fx.networkConfiguration(nc.Name, hw)
+	fx.create(nc)
 	awaitReserved("after a backup was restored", func() bool { return r.UID != backup.UID })
 
 	// Kea keeps one reservation for each device: the second KeaReservation gets it when the first one goes.
-	renamed := s.config()
+	renamed := fx.config()
 	renamed.Name += "-renamed"
-	s.create(renamed)
-	t.Cleanup(func() { s.abandon(renamed) })
-	edit(s, nn, func(nn *crds.NetworkNamespace) {
+	fx.create(renamed)
+	t.Cleanup(func() { fx.abandon(renamed) })
+	edit(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations[v1alpha1.Group+"/provider-config"] = v1alpha1.ClusterProviderConfigKind + "/" + renamed.Name
 	})
 	awaitReserved("with another provider configuration", func() bool { return r.Spec.ProviderConfigReference.Name == renamed.Name })

@@ -16,12 +16,12 @@ import (
 )
 
 // awaitSubnetOf waits until there is a KeaSubnet with a prefix, and it is Ready.
-func (s *site) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
-	s.t.Helper()
+func (fx *fixture) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
+	fx.t.Helper()
 	found := &v1alpha1.KeaSubnet{}
-	testenv.Eventually(s.t, "a KeaSubnet for "+prefix, func(ctx context.Context) error {
+	testenv.Eventually(fx.t, "a KeaSubnet for "+prefix, func(ctx context.Context) error {
 		all := &v1alpha1.KeaSubnetList{}
-		if err := s.client.List(ctx, all, client.InNamespace(s.namespace)); err != nil {
+		if err := fx.client.List(ctx, all, client.InNamespace(fx.namespace)); err != nil {
 			return err
 		}
 		for i := range all.Items {
@@ -32,7 +32,7 @@ func (s *site) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
 		}
 		return fmt.Errorf("there are %d others", len(all.Items))
 	})
-	s.await(found, isReady, isSynced)
+	fx.await(found, isReady, isSynced)
 	return found
 }
 
@@ -42,32 +42,32 @@ func (s *site) awaitSubnetOf(prefix string) *v1alpha1.KeaSubnet {
 func TestManagedNetworks(t *testing.T) {
 	t.Parallel()
 	const hw, first, second = "00:02:12:00:00:0a", "10.65.0.0/24", "10.66.0.0/24"
-	s := newSite(t, testenv.KeaOptions{})
-	s.command("subnet4-add", object{"subnet4": []object{{
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.command("subnet4-add", object{"subnet4": []object{{
 		"id": 7, "subnet": first, "valid-lifetime": 4000, "pools": []object{{"pool": "10.65.0.4 - 10.65.0.254"}},
 		"option-data": []object{{"name": "routers", "data": "10.65.0.1"}},
 	}}})
-	nn := s.networkNamespace(first)
-	edit(s, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
-	adopted := s.awaitSubnetOf(first)
+	nn := fx.networkNamespace(first)
+	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	adopted := fx.awaitSubnetOf(first)
 	equal(t, "the subnet-id", *adopted.Status.AtProvider.SubnetID, 7)
-	s.kea.Restart(t)
-	awaitSubnet(t, s.at, 7, true)
+	fx.kea.Restart(t)
+	awaitSubnet(t, fx.at, 7, true)
 
-	s.setPrefix(nn, second)
-	made := s.awaitSubnetOf(second)
+	fx.setPrefix(nn, second)
+	made := fx.awaitSubnetOf(second)
 	id := uint32(*made.Status.AtProvider.SubnetID)
-	nc := s.networkConfiguration("vm01", hw)
-	s.create(nc)
-	s.awaitPhase(nc, vitistack.PhaseReconciling)
-	s.command("lease4-add", object{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
-	s.awaitPhase(nc, vitistack.PhaseReady)
+	nc := fx.networkConfiguration("vm01", hw)
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReconciling)
+	fx.command("lease4-add", object{"ip-address": "10.66.0.4", "hw-address": hw, "subnet-id": id, "valid-lft": 3600})
+	fx.awaitPhase(nc, vitistack.PhaseReady)
 
-	s.delete(nc)
-	s.command("lease4-del", object{"ip-address": "10.66.0.4"})
-	s.delete(nn)
-	s.awaitGone(made)
-	s.awaitGone(adopted)
-	awaitSubnet(t, s.at, id, false)
-	awaitSubnet(t, s.at, 7, true)
+	fx.delete(nc)
+	fx.command("lease4-del", object{"ip-address": "10.66.0.4"})
+	fx.delete(nn)
+	fx.awaitGone(made)
+	fx.awaitGone(adopted)
+	awaitSubnet(t, fx.at, id, false)
+	awaitSubnet(t, fx.at, 7, true)
 }

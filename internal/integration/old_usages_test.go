@@ -33,7 +33,7 @@ func (c *cluster) checkOldUsages() {
 	if _, err := envtest.InstallCRDs(c.plane.Config, envtest.CRDInstallOptions{CRDs: []*extv1.CustomResourceDefinition{crd}, MaxTime: testenv.Patience}); err != nil {
 		c.t.Fatal(err)
 	}
-	s := &site{world: c.world, t: c.t}
+	fx := &fixture{environment: c.environment, t: c.t}
 	const ours, others = v1alpha1.Group + "/usage", "example.com/keep"
 	usage := func(name string, finalizers ...string) *unstructured.Unstructured {
 		u := &unstructured.Unstructured{}
@@ -41,12 +41,12 @@ func (c *cluster) checkOldUsages() {
 		u.SetNamespace(metav1.NamespaceDefault)
 		u.SetName(name)
 		u.SetFinalizers(finalizers)
-		s.create(u)
+		fx.create(u)
 		return u
 	}
 	deleted, kept := usage("deleted", ours), usage("kept", others, ours)
-	s.delete(deleted)
-	s.awaitGone(deleted)
+	fx.delete(deleted)
+	fx.awaitGone(deleted)
 	testenv.Eventually(c.t, "the finalizer to be removed", func(ctx context.Context) error {
 		if err := c.client.Get(ctx, client.ObjectKeyFromObject(kept), kept); err != nil {
 			return err

@@ -25,59 +25,59 @@ import (
 // a user decides. When the KeaReservation is created again, it is its own.
 func TestOrphans(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	r := s.created(s.static("vm01", "10.123.0.50"))
-	equal(t, "what is listed", s.orphans(), "No orphans found.\n")
+	fx := newFixture(t, testenv.KeaOptions{})
+	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	equal(t, "what is listed", fx.orphans(), "No orphans found.\n")
 
 	// Its finalizer is removed by hand.
-	edit(s, r, func(r *v1alpha1.KeaReservation) {
+	edit(fx, r, func(r *v1alpha1.KeaReservation) {
 		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 	})
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
-	s.delete(r)
-	edit(s, r, func(r *v1alpha1.KeaReservation) { r.Finalizers = nil })
-	s.awaitGone(r)
-	s.awaitOrphans(1)
-	s.awaitHeld(mac, "10.123.0.50")
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	fx.delete(r)
+	edit(fx, r, func(r *v1alpha1.KeaReservation) { r.Finalizers = nil })
+	fx.awaitGone(r)
+	fx.awaitOrphans(1)
+	fx.awaitInKea(mac, "10.123.0.50")
 	want := []string{
 		"PROVIDER-CONFIG", "NAMESPACE/NAME", "HW-ADDRESS", "ADDRESS", "SUBNET-ID", "SERVER", "STORE",
-		"ClusterProviderConfig/" + s.namespace, s.namespace + "/vm01", mac, "10.123.0.50", "1", "kea1", "memory",
+		"ClusterProviderConfig/" + fx.namespace, fx.namespace + "/vm01", mac, "10.123.0.50", "1", "kea1", "memory",
 	}
-	equal(t, "what is listed", strings.Join(strings.Fields(s.orphans()), " "), strings.Join(want, " "))
+	equal(t, "what is listed", strings.Join(strings.Fields(fx.orphans()), " "), strings.Join(want, " "))
 
-	r = s.created(s.static("vm01", "10.123.0.50"))
-	s.awaitOrphans(0)
-	s.delete(r)
-	s.awaitGone(r)
-	s.awaitNotHeld(mac)
+	r = fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.awaitOrphans(0)
+	fx.delete(r)
+	fx.awaitGone(r)
+	fx.awaitNotInKea(mac)
 }
 
 // orphans runs the provider's command that lists the orphans of the site's configuration.
-func (s *site) orphans() string {
-	s.t.Helper()
-	file := filepath.Join(s.t.TempDir(), "kubeconfig")
+func (fx *fixture) orphans() string {
+	fx.t.Helper()
+	file := filepath.Join(fx.t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(file, shared.plane.Kubeconfig, 0o600); err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	cmd := exec.CommandContext(s.t.Context(), shared.program, "orphans", "--provider-config=ClusterProviderConfig/"+s.namespace)
+	cmd := exec.CommandContext(fx.t.Context(), shared.program, "orphans", "--provider-config=ClusterProviderConfig/"+fx.namespace)
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+file)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		s.t.Fatalf("provider orphans: %v\n%s", err, out)
+		fx.t.Fatalf("provider orphans: %v\n%s", err, out)
 	}
 	return string(out)
 }
 
 // awaitOrphans waits until there are as many orphans in the status and in the metric.
-func (s *site) awaitOrphans(want int64) {
-	s.t.Helper()
-	testenv.Eventually(s.t, fmt.Sprintf("%d orphans", want), func(ctx context.Context) error {
-		pc := s.clusterConfig()
-		text, err := get(ctx, "http://"+s.provider.metrics+"/metrics")
-		if err := errors.Join(err, s.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)); err != nil {
+func (fx *fixture) awaitOrphans(want int64) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("%d orphans", want), func(ctx context.Context) error {
+		pc := fx.clusterConfig()
+		text, err := get(ctx, "http://"+fx.provider.metrics+"/metrics")
+		if err := errors.Join(err, fx.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)); err != nil {
 			return err
 		}
-		if metric := fmt.Sprintf("provider_kea_orphans{config=%q} %d\n", s.namespace, want); pc.Status.Orphans != want || !strings.Contains(text, metric) {
+		if metric := fmt.Sprintf("provider_kea_orphans{config=%q} %d\n", fx.namespace, want); pc.Status.Orphans != want || !strings.Contains(text, metric) {
 			return fmt.Errorf("status.orphans is %d, or there is no metric %s", pc.Status.Orphans, metric)
 		}
 		return nil

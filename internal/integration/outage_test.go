@@ -22,35 +22,35 @@ func notSynced(message string) is {
 // address is in no spec and whose lease is gone.
 func TestOutage(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	leased := s.reservation("leased", params{HWAddress: mac})
+	fx := newFixture(t, testenv.KeaOptions{})
+	leased := fx.reservation("leased", params{HWAddress: mac})
 	leased.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
 	}
-	s.lease(mac, "10.123.0.150")
-	s.created(leased)
-	added, changed, deleted := s.numbered(1), s.created(s.numbered(2)), s.created(s.numbered(3))
+	fx.lease(mac, "10.123.0.150")
+	fx.created(leased)
+	added, changed, deleted := fx.numbered(1), fx.created(fx.numbered(2)), fx.created(fx.numbered(3))
 
-	s.kea.Stop()
+	fx.kea.Stop()
 	const stopped = "connection refused: kea-dhcp4 is not running"
-	s.await(s.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: stopped})
-	s.create(added)
-	edit(s, changed, withAddress("10.123.0.20"))
-	s.delete(deleted)
-	s.await(added, notSynced(stopped))
-	s.await(changed, notSynced(stopped))
-	s.await(deleted, notSynced("cannot remove the reservation from kea1"))
-	s.await(leased, isReady, isSynced)
+	fx.await(fx.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: stopped})
+	fx.create(added)
+	edit(fx, changed, withAddress("10.123.0.20"))
+	fx.delete(deleted)
+	fx.await(added, notSynced(stopped))
+	fx.await(changed, notSynced(stopped))
+	fx.await(deleted, notSynced("cannot remove the reservation from kea1"))
+	fx.await(leased, isReady, isSynced)
 	equal(t, "the generation that Kea is known to have", changed.Status.ObservedGeneration, changed.Generation-1)
 
-	s.kea.Start(t)
-	s.awaitGone(deleted)
-	s.awaitHeld(mac, "10.123.0.150")
-	s.awaitHeld(macOf(1), "10.123.0.1")
-	s.awaitHeld(macOf(2), "10.123.0.20")
-	s.awaitNotHeld(macOf(3))
+	fx.kea.Start(t)
+	fx.awaitGone(deleted)
+	fx.awaitInKea(mac, "10.123.0.150")
+	fx.awaitInKea(macOf(1), "10.123.0.1")
+	fx.awaitInKea(macOf(2), "10.123.0.20")
+	fx.awaitNotInKea(macOf(3))
 	for _, r := range []*v1alpha1.KeaReservation{leased, added, changed} {
-		s.await(r, isReady, isSynced)
+		fx.await(r, isReady, isSynced)
 		equal(t, "the generation that Kea is known to have", r.Status.ObservedGeneration, r.Generation)
 	}
 	equal(t, "spec.forProvider.ipAddress", leased.Spec.ForProvider.IPAddress, "")

@@ -24,20 +24,20 @@ import (
 // Changes and deletions reach both, too.
 func TestPairReplicates(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.world)
+	p := newPair(t, &shared.environment)
 	r := p.reservation("vm01", params{HWAddress: mac, Hostname: new("vm01")})
 	p.create(r)
 	// Kea replicates leases of DHCP traffic, and not those that are added by command.
-	(&site{t: t, kea: p.kea2.Kea}).command("lease4-add", object{"ip-address": "10.123.0.150", "hw-address": mac, "subnet-id": p.kea2.subnetID, "valid-lft": 3600})
+	(&fixture{t: t, kea: p.kea2.Kea}).command("lease4-add", object{"ip-address": "10.123.0.150", "hw-address": mac, "subnet-id": p.kea2.subnetID, "valid-lft": 3600})
 	p.await(r, replicated...)
 	for i, m := range p.members() {
 		equal(t, "the address on "+m.name, m.address(mac), addr("10.123.0.150"))
-		equal(t, "the hostname on "+m.name, m.held(mac).Hostname, "vm01")
+		equal(t, "the hostname on "+m.name, m.observed(mac).Hostname, "vm01")
 		equal(t, "the subnet-id of "+m.name+" in the status", *r.Status.AtProvider.Servers[i].SubnetID, int64(m.subnetID))
 	}
 	p.lease(mac, "10.123.0.151")
 	p.await(r, is{Type: v1alpha1.TypeLeaseConfirmed, Status: corev1.ConditionFalse, Message: "10.123.0.151 on server kea1"})
-	edit(p.site, r, withAddress("10.123.0.51"))
+	edit(p.fixture, r, withAddress("10.123.0.51"))
 	p.await(r, replicated...)
 	for _, m := range p.members() {
 		equal(t, "the new address on "+m.name, m.address(mac), addr("10.123.0.51"))
@@ -46,7 +46,7 @@ func TestPairReplicates(t *testing.T) {
 	p.delete(r)
 	p.awaitGone(r)
 	for _, m := range p.members() {
-		equal(t, m.name+" has nothing", m.held(mac) == nil, true)
+		equal(t, m.name+" has nothing", m.observed(mac) == nil, true)
 	}
 }
 
@@ -54,12 +54,12 @@ func TestPairReplicates(t *testing.T) {
 // one that hung returns with the data that it had, and is brought up to date.
 func TestPairHangs(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.world)
+	p := newPair(t, &shared.environment)
 	rs := p.fleet(3)
 	added, changed, deleted := p.numbered(4), rs[1], rs[2]
 	p.kea2.Hang(t)
 	p.create(added)
-	edit(p.site, changed, withAddress("10.123.0.20"))
+	edit(p.fixture, changed, withAddress("10.123.0.20"))
 	p.delete(deleted)
 	p.await(added, readyWithout(p.kea2)...)
 	p.await(changed, readyWithout(p.kea2)...)
@@ -67,12 +67,12 @@ func TestPairHangs(t *testing.T) {
 	p.await(p.config(), someServe, is{Type: "Healthy", Status: corev1.ConditionFalse, Message: p.kea2.name})
 	equal(t, "the new address on kea1", p.kea1.address(macOf(4)), addr("10.123.0.4"))
 	equal(t, "the changed address on kea1", p.kea1.address(macOf(2)), addr("10.123.0.20"))
-	equal(t, "kea1 has nothing of the deleted one", p.kea1.held(macOf(3)) == nil, true)
+	equal(t, "kea1 has nothing of the deleted one", p.kea1.observed(macOf(3)) == nil, true)
 
 	p.kea2.Resume(t)
 	p.awaitGone(deleted)
 	p.awaitOnBoth([]*v1alpha1.KeaReservation{rs[0], changed, added})
-	equal(t, "kea2 has nothing of the deleted one", p.kea2.held(macOf(3)) == nil, true)
+	equal(t, "kea2 has nothing of the deleted one", p.kea2.observed(macOf(3)) == nil, true)
 	p.await(p.config(), someServe, allServe)
 }
 
@@ -80,11 +80,11 @@ func TestPairHangs(t *testing.T) {
 // An event reports those that stay behind on the old one.
 func TestPairServerReplaced(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.world)
+	p := newPair(t, &shared.environment)
 	rs := p.fleet(3)
 	o := subnetWithID(9)
 	old, spare := p.kea2, newMember(t, "kea2", testenv.StartKea(t, o), o)
-	edit(p.site, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
+	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = spare.URL })
 	p.kea2 = spare
 	p.awaitOnBoth(rs)
 	testenv.Eventually(t, "an event about the old server", func(ctx context.Context) error {
@@ -107,7 +107,7 @@ func TestPairServerReplaced(t *testing.T) {
 // could get another address.
 func TestPairMovesToDatabase(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, &shared.world)
+	p := newPair(t, &shared.environment)
 	rs := p.fleet(10)
 	if err := p.kea2.at.WriteConfig(t.Context()); err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ func TestPairMovesToDatabase(t *testing.T) {
 			if !errors.Is(err, kea.ErrNotFound) {
 				return err
 			}
-			if p.kea2.held(hw.Value) == nil {
+			if p.kea2.observed(hw.Value) == nil {
 				t.Fatalf("neither memory nor the database has %s", hw)
 			}
 			return nil
@@ -165,7 +165,7 @@ func (m *member) addDatabase(db *testenv.Postgres) {
 func TestPairProviderKilled(t *testing.T) {
 	t.Parallel()
 	c := newTenants(t)
-	p := newPair(t, c.world)
+	p := newPair(t, c.environment)
 	replaceProvider := func() {
 		t.Helper()
 		if err := c.provider.cmd.Process.Kill(); err != nil {
@@ -187,11 +187,11 @@ func TestPairProviderKilled(t *testing.T) {
 	p.kea2.Hang(t)
 	for _, r := range rs {
 		p.delete(r)
-		p.awaitNotHeld(r.Spec.ForProvider.HWAddress)
+		p.awaitNotInKea(r.Spec.ForProvider.HWAddress)
 	}
 	replaceProvider()
 	for _, r := range rs {
 		p.awaitGone(r)
-		equal(t, "kea2 has nothing of "+r.Name, p.kea2.held(r.Spec.ForProvider.HWAddress) == nil, true)
+		equal(t, "kea2 has nothing of "+r.Name, p.kea2.observed(r.Spec.ForProvider.HWAddress) == nil, true)
 	}
 }

@@ -21,38 +21,38 @@ var observe = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 // stays in Kea when its resource goes.
 func TestPolicies(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	s.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
-	r := s.reservation("vm01", params{HWAddress: mac})
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
+	r := fx.reservation("vm01", params{HWAddress: mac})
 	r.Spec.ManagementPolicies = observe
-	s.created(r)
+	fx.created(r)
 	equal(t, "atProvider.hostname", r.Status.AtProvider.Hostname, "by-hand")
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "")
-	equal(t, "the owner", owner(s.held(mac)), "")
+	equal(t, "the owner", owner(fx.observed(mac)), "")
 
-	edit(s, r, func(r *v1alpha1.KeaReservation) {
+	edit(fx, r, func(r *v1alpha1.KeaReservation) {
 		r.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 			xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
 		}
 	})
-	s.awaitMarked(mac, "vm01")
-	s.await(r, isReady, isSynced)
+	fx.awaitMarked(mac, "vm01")
+	fx.await(r, isReady, isSynced)
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.60")
 
 	pause := func(paused string, hostname string) {
-		edit(s, r, func(r *v1alpha1.KeaReservation) {
+		edit(fx, r, func(r *v1alpha1.KeaReservation) {
 			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: paused})
 			r.Spec.ForProvider.Hostname = new(hostname)
 		})
 	}
 	pause("true", "paused")
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
-	equal(t, "the hostname in Kea", s.held(mac).Hostname, "by-hand")
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	equal(t, "the hostname in Kea", fx.observed(mac).Hostname, "by-hand")
 	pause("false", "managed")
-	s.await(r, isReady, isSynced)
-	equal(t, "the hostname in Kea", s.held(mac).Hostname, "managed")
+	fx.await(r, isReady, isSynced)
+	equal(t, "the hostname in Kea", fx.observed(mac).Hostname, "managed")
 
-	s.delete(r)
-	s.awaitGone(r)
-	s.awaitHeld(mac, "10.123.0.60")
+	fx.delete(r)
+	fx.awaitGone(r)
+	fx.awaitInKea(mac, "10.123.0.60")
 }

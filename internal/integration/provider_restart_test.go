@@ -40,67 +40,67 @@ func TestProviderRestart(t *testing.T) {
 	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
 	names := slices.Sorted(maps.Keys(rewritten))
-	sites, fleets := map[string]*site{}, map[string][]*v1alpha1.KeaReservation{}
+	fixtures, fleets := map[string]*fixture{}, map[string][]*v1alpha1.KeaReservation{}
 	for target, o := range map[string]testenv.KeaOptions{inMemory: {}, inDatabase: {Postgres: postgres(t)}} {
-		s := c.site(t, testenv.StartKea(t, o))
-		s.look(s.kea, "", "")
-		s.create(s.config())
+		fx := c.newFixture(t, testenv.StartKea(t, o))
+		fx.look(fx.kea, "", "")
+		fx.create(fx.config())
 		for i, name := range names {
 			p := rewritten[name]
 			p.HWAddress, p.IPAddress = macOf(10+i), fmt.Sprintf("10.123.0.%d", 10+i)
-			fleets[target] = append(fleets[target], s.created(s.reservation(name, p)))
+			fleets[target] = append(fleets[target], fx.created(fx.reservation(name, p)))
 		}
-		sites[target] = s
+		fixtures[target] = fx
 	}
 	before := map[string]map[string]string{}
-	for target, s := range sites {
-		before[target] = s.kept(fleets[target], target)
+	for target, fx := range fixtures {
+		before[target] = fx.kept(fleets[target], target)
 	}
 
 	c.provider.stop()
 	c.start()
-	for target, s := range sites {
-		s.awaitFollowUps(fleets[target]...)
-		if diff := cmp.Diff(before[target], s.kept(fleets[target], target)); diff != "" {
+	for target, fx := range fixtures {
+		fx.awaitFollowUps(fleets[target]...)
+		if diff := cmp.Diff(before[target], fx.kept(fleets[target], target)); diff != "" {
 			t.Errorf("what is in %s and in the API server, -before, +after the restart:\n%s", target, diff)
 		}
-		equal(t, "what the started provider wrote to "+target, s.writes(), 0)
+		equal(t, "what the started provider wrote to "+target, fx.writes(), 0)
 	}
 
 	c.provider.stop()
-	for target, s := range sites {
-		edit(s, fleets[target][0], withAddress("10.123.0.99"))
-		s.mustAsk("reservation-del", object{"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(11), "operation-target": target})
+	for target, fx := range fixtures {
+		edit(fx, fleets[target][0], withAddress("10.123.0.99"))
+		fx.mustAsk("reservation-del", object{"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(11), "operation-target": target})
 	}
 	c.start()
-	for target, s := range sites {
+	for target, fx := range fixtures {
 		for hw, ip := range map[string]string{macOf(10): "10.123.0.99", macOf(11): "10.123.0.11"} {
-			s.awaitHost(target, hw, ip+" for "+hw, func(h object) error {
+			fx.awaitHost(target, hw, ip+" for "+hw, func(h object) error {
 				if h["ip-address"] != ip {
 					return fmt.Errorf("%s has %v", target, h)
 				}
 				return nil
 			})
 		}
-		if errs := keaError.FindAllString(s.kea.Log(), -1); len(errs) > 0 {
+		if errs := keaError.FindAllString(fx.kea.Log(), -1); len(errs) > 0 {
 			t.Errorf("the log of the Kea with hosts in %s has %d errors, the first: %s", target, len(errs), errs[0])
 		}
 	}
 }
 
 // kept returns what a restart of the provider changes nothing of, by KeaReservation.
-func (s *site) kept(rs []*v1alpha1.KeaReservation, target string) map[string]string {
-	s.t.Helper()
+func (fx *fixture) kept(rs []*v1alpha1.KeaReservation, target string) map[string]string {
+	fx.t.Helper()
 	out := map[string]string{}
 	for _, r := range rs {
-		host, err := s.rawHost(s.t.Context(), target, r.Spec.ForProvider.HWAddress)
-		if err := errors.Join(err, s.client.Get(s.t.Context(), client.ObjectKeyFromObject(r), r)); err != nil {
-			s.t.Fatal(err)
+		host, err := fx.rawHost(fx.t.Context(), target, r.Spec.ForProvider.HWAddress)
+		if err := errors.Join(err, fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(r), r)); err != nil {
+			fx.t.Fatal(err)
 		}
 		r.Status.LastHandledReconcileAt = ""
 		b, err := json.Marshal([]any{r.Spec, r.Status})
 		if err != nil {
-			s.t.Fatal(err)
+			fx.t.Fatal(err)
 		}
 		out[r.Name] = string(b) + host
 	}

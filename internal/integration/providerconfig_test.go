@@ -21,29 +21,29 @@ import (
 // new users.
 func TestProviderConfigDeletion(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	config, first, second := s.clusterConfig(), s.created(s.numbered(11)), s.created(s.numbered(12))
+	fx := newFixture(t, testenv.KeaOptions{})
+	config, first, second := fx.clusterConfig(), fx.created(fx.numbered(11)), fx.created(fx.numbered(12))
 	inUse := func(users string) is {
 		return is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: users + " it: delete them first"}
 	}
-	s.delete(config)
-	s.await(config, isReady, inUse("2 KeaReservations use"))
-	late := s.numbered(13)
-	s.create(late)
-	s.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "cannot begin to use"})
+	fx.delete(config)
+	fx.await(config, isReady, inUse("2 KeaReservations use"))
+	late := fx.numbered(13)
+	fx.create(late)
+	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "cannot begin to use"})
 	// As the message says to find them.
 	users := &v1alpha1.KeaReservationList{}
 	fields := client.MatchingFields{"spec.providerConfigRef.kind": v1alpha1.ClusterProviderConfigKind, "spec.providerConfigRef.name": config.Name}
-	if err := s.client.List(t.Context(), users, fields); err != nil || len(users.Items) != 3 {
+	if err := fx.client.List(t.Context(), users, fields); err != nil || len(users.Items) != 3 {
 		t.Errorf("the API server selects %d KeaReservations by their configuration: %v", len(users.Items), err)
 	}
-	s.delete(first)
-	s.await(config, inUse("1 KeaReservation uses"))
-	s.delete(second)
-	s.awaitGone(config)
-	s.awaitNotHeld(macOf(12))
-	s.delete(late)
-	s.awaitGone(late)
+	fx.delete(first)
+	fx.await(config, inUse("1 KeaReservation uses"))
+	fx.delete(second)
+	fx.awaitGone(config)
+	fx.awaitNotInKea(macOf(12))
+	fx.delete(late)
+	fx.awaitGone(late)
 }
 
 // TestNamespaceDeletion: a namespace that is deleted takes a ProviderConfig, its Secret and the
@@ -51,27 +51,27 @@ func TestProviderConfigDeletion(t *testing.T) {
 func TestNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-Wai4ahxu"}
-	s := newSite(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]})
-	s.secret("login", login)
-	config := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "own"}, Spec: s.config().Spec.ProviderConfigSpec}
-	s.credentials(config)
-	s.create(config)
+	fx := newFixture(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]})
+	fx.secret("login", login)
+	config := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
+	fx.credentials(config)
+	fx.create(config)
 	for n := range 5 {
-		r := s.numbered(11 + n)
+		r := fx.numbered(11 + n)
 		r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: config.Name}
-		s.created(r)
+		fx.created(r)
 	}
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}}
-	s.delete(ns)
-	s.awaitGone(ns)
-	s.awaitEmpty()
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
+	fx.delete(ns)
+	fx.awaitGone(ns)
+	fx.awaitEmpty()
 }
 
 // awaitEmpty waits until Kea has no host reservation.
-func (s *site) awaitEmpty() {
-	s.t.Helper()
-	testenv.Eventually(s.t, "Kea to have no host reservation", func(ctx context.Context) error {
-		for page, err := range s.at.ReservationPages(ctx, 10) {
+func (fx *fixture) awaitEmpty() {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "Kea to have no host reservation", func(ctx context.Context) error {
+		for page, err := range fx.at.ReservationPages(ctx, 10) {
 			if err != nil || len(page.Reservations()) > 0 {
 				return errors.Join(err, fmt.Errorf("it has %+v", page.Reservations()))
 			}

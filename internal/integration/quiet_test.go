@@ -15,25 +15,25 @@ import (
 
 // sent counts the commands of a kind that the provider has sent to the site's
 // servers, as its metrics tell.
-func (s *site) sent(command string) int {
-	s.t.Helper()
-	n, err := s.count(s.t.Context(), command)
+func (fx *fixture) sent(command string) int {
+	fx.t.Helper()
+	n, err := fx.count(fx.t.Context(), command)
 	if err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return n
 }
 
-func (s *site) count(ctx context.Context, commands ...string) (int, error) {
-	return s.countWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
+func (fx *fixture) count(ctx context.Context, commands ...string) (int, error) {
+	return fx.countWhere(ctx, func(command string) bool { return slices.Contains(commands, command) })
 }
 
 // countWhere counts the commands that a function picks.
-func (s *site) countWhere(ctx context.Context, pick func(command string) bool) (int, error) {
-	counts, err := s.provider.commands(ctx)
+func (fx *fixture) countWhere(ctx context.Context, pick func(command string) bool) (int, error) {
+	counts, err := fx.provider.commands(ctx)
 	sum := 0
 	for c, n := range counts {
-		if c.config == s.namespace && pick(c.command) {
+		if c.config == fx.namespace && pick(c.command) {
 			sum += n
 		}
 	}
@@ -41,9 +41,9 @@ func (s *site) countWhere(ctx context.Context, pick func(command string) bool) (
 }
 
 // writes counts what the provider has sent to make and change reservations.
-func (s *site) writes() int {
-	s.t.Helper()
-	return s.sent("reservation-add") + s.sent("reservation-update")
+func (fx *fixture) writes() int {
+	fx.t.Helper()
+	return fx.sent("reservation-add") + fx.sent("reservation-update")
 }
 
 // looks are the commands of heartbeats, snapshots and probes, which change
@@ -55,24 +55,24 @@ var looks = []string{
 }
 
 // work counts the commands that are none of these.
-func (s *site) work() int {
-	s.t.Helper()
-	n, err := s.countWhere(s.t.Context(), func(command string) bool { return !slices.Contains(looks, command) })
+func (fx *fixture) work() int {
+	fx.t.Helper()
+	n, err := fx.countWhere(fx.t.Context(), func(command string) bool { return !slices.Contains(looks, command) })
 	if err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return n
 }
 
 // awaitSnapshots waits until the provider has taken this many more snapshots.
-func (s *site) awaitSnapshots(n int) { s.t.Helper(); s.awaitSent("subnet4-list", n) }
+func (fx *fixture) awaitSnapshots(n int) { fx.t.Helper(); fx.awaitSent("subnet4-list", n) }
 
 // awaitSent waits until the provider has sent a command this many times more.
-func (s *site) awaitSent(command string, n int) {
-	s.t.Helper()
-	want := s.sent(command) + n
-	testenv.Eventually(s.t, fmt.Sprintf("%d more %s", n, command), func(ctx context.Context) error {
-		got, err := s.count(ctx, command)
+func (fx *fixture) awaitSent(command string, n int) {
+	fx.t.Helper()
+	want := fx.sent(command) + n
+	testenv.Eventually(fx.t, fmt.Sprintf("%d more %s", n, command), func(ctx context.Context) error {
+		got, err := fx.count(ctx, command)
 		if err == nil && got < want {
 			err = fmt.Errorf("there are %d less", want-got)
 		}
@@ -86,42 +86,42 @@ type stillness struct {
 	reconciles, commands int
 }
 
-func (s *site) stillness(r client.Object) stillness {
-	s.t.Helper()
-	if err := s.client.Get(s.t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
-		s.t.Fatal(err)
+func (fx *fixture) stillness(r client.Object) stillness {
+	fx.t.Helper()
+	if err := fx.client.Get(fx.t.Context(), client.ObjectKeyFromObject(r), r); err != nil {
+		fx.t.Fatal(err)
 	}
-	return stillness{r.GetResourceVersion(), s.reconciles(r.GetName()), s.work()}
+	return stillness{r.GetResourceVersion(), fx.reconciles(r.GetName()), fx.work()}
 }
 
 // checkQuiet waits until nothing is done for KeaReservations while Kea is read several times. It waits in
 // vain for one that is reconciled or written again and again.
-func (s *site) checkQuiet(rs ...*v1alpha1.KeaReservation) {
-	s.t.Helper()
-	s.awaitFollowUps(rs...)
+func (fx *fixture) checkQuiet(rs ...*v1alpha1.KeaReservation) {
+	fx.t.Helper()
+	fx.awaitFollowUps(rs...)
 	all := make([]client.Object, 0, len(rs))
 	for _, r := range rs {
 		all = append(all, r)
 	}
-	s.awaitStill(all...)
+	fx.awaitStill(all...)
 }
 
 // awaitStill is checkQuiet for resources of which nothing is due any more.
-func (s *site) awaitStill(all ...client.Object) {
-	s.t.Helper()
+func (fx *fixture) awaitStill(all ...client.Object) {
+	fx.t.Helper()
 	state := func() (out []stillness) {
-		s.t.Helper()
+		fx.t.Helper()
 		for _, r := range all {
-			if s.reconciles(r.GetName()) == 0 {
-				s.t.Fatal("the log does not tell of reconciles: this test would see nothing")
+			if fx.reconciles(r.GetName()) == 0 {
+				fx.t.Fatal("the log does not tell of reconciles: this test would see nothing")
 			}
-			out = append(out, s.stillness(r))
+			out = append(out, fx.stillness(r))
 		}
 		return out
 	}
-	testenv.Eventually(s.t, "nothing to be done any more", func(context.Context) error {
+	testenv.Eventually(fx.t, "nothing to be done any more", func(context.Context) error {
 		before := state()
-		s.awaitSnapshots(4)
+		fx.awaitSnapshots(4)
 		if after := state(); !slices.Equal(before, after) {
 			return fmt.Errorf("{resourceVersion reconciles commands} went from %v to %v", before, after)
 		}

@@ -44,12 +44,12 @@ type answer struct {
 }
 
 // ask sends Kea a command and returns its answer, whatever the result.
-func (s *site) ask(ctx context.Context, name string, arguments any) (answer, error) {
+func (fx *fixture) ask(ctx context.Context, name string, arguments any) (answer, error) {
 	body, err := json.Marshal(object{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
 	if err != nil {
 		return answer{}, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.kea.URL, strings.NewReader(escaped(body)))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, fx.kea.URL, strings.NewReader(escaped(body)))
 	if err != nil {
 		return answer{}, err
 	}
@@ -94,26 +94,26 @@ func runes(text []byte) string {
 }
 
 // mustAsk sends Kea a command that succeeds, and returns the arguments of the answer.
-func (s *site) mustAsk(name string, arguments any) json.RawMessage {
-	s.t.Helper()
-	a, err := s.ask(s.t.Context(), name, arguments)
+func (fx *fixture) mustAsk(name string, arguments any) json.RawMessage {
+	fx.t.Helper()
+	a, err := fx.ask(fx.t.Context(), name, arguments)
 	if err != nil || a.Result != 0 {
-		s.t.Fatalf("%s %v: %v, result %d: %s", name, arguments, err, a.Result, a.Text)
+		fx.t.Fatalf("%s %v: %v, result %d: %s", name, arguments, err, a.Result, a.Text)
 	}
 	return a.Arguments
 }
 
 // putHost adds a host reservation outside the provider, as the JSON object that Kea gets.
-func (s *site) putHost(target, hw, ip string, more object) {
-	s.t.Helper()
+func (fx *fixture) putHost(target, hw, ip string, more object) {
+	fx.t.Helper()
 	h := object{"subnet-id": 1, "hw-address": hw, "ip-address": ip}
 	maps.Copy(h, more)
-	s.mustAsk("reservation-add", object{"reservation": h, "operation-target": target})
+	fx.mustAsk("reservation-add", object{"reservation": h, "operation-target": target})
 }
 
 // rawHost returns a host reservation of subnet 1 as Kea writes it, or errNoHost.
-func (s *site) rawHost(ctx context.Context, target, hw string) (string, error) {
-	a, err := s.ask(ctx, "reservation-get", object{
+func (fx *fixture) rawHost(ctx context.Context, target, hw string) (string, error) {
+	a, err := fx.ask(ctx, "reservation-get", object{
 		"subnet-id": 1, "identifier-type": "hw-address", "identifier": hw, "operation-target": target,
 	})
 	switch {
@@ -128,11 +128,11 @@ func (s *site) rawHost(ctx context.Context, target, hw string) (string, error) {
 }
 
 // awaitHost waits until a check of Kea's host reservation passes. A host that is not there is nil.
-func (s *site) awaitHost(target, hw, what string, check func(object) error) {
-	s.t.Helper()
+func (fx *fixture) awaitHost(target, hw, what string, check func(object) error) {
+	fx.t.Helper()
 	var last error // of the check; the one that time ends in says nothing
-	testenv.Eventually(s.t, what, func(ctx context.Context) error {
-		text, err := s.rawHost(ctx, target, hw)
+	testenv.Eventually(fx.t, what, func(ctx context.Context) error {
+		text, err := fx.rawHost(ctx, target, hw)
 		var h object
 		if err == nil {
 			err = json.Unmarshal([]byte(text), &h)
@@ -146,16 +146,16 @@ func (s *site) awaitHost(target, hw, what string, check func(object) error) {
 }
 
 // field returns a field of a KeaReservation or ClusterProviderConfig as JSON, "" if it is not set.
-func (s *site) field(kind, name string, path ...string) string {
-	s.t.Helper()
+func (fx *fixture) field(kind, name string, path ...string) string {
+	fx.t.Helper()
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(kind))
 	k := client.ObjectKey{Name: name}
 	if kind == v1alpha1.KeaReservationKind {
-		k.Namespace = s.namespace
+		k.Namespace = fx.namespace
 	}
-	if err := s.client.Get(s.t.Context(), k, u); err != nil {
-		s.t.Fatal(err)
+	if err := fx.client.Get(fx.t.Context(), k, u); err != nil {
+		fx.t.Fatal(err)
 	}
 	v, ok, err := unstructured.NestedFieldNoCopy(u.Object, path...)
 	if err != nil || !ok {
@@ -163,23 +163,23 @@ func (s *site) field(kind, name string, path ...string) string {
 	}
 	b, err := json.Marshal(v)
 	if err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return string(b)
 }
 
 // serverWarnings returns the warnings that the site's provider configuration has about its server.
-func (s *site) serverWarnings() string {
-	s.t.Helper()
+func (fx *fixture) serverWarnings() string {
+	fx.t.Helper()
 	var servers []struct {
 		Warnings []string `json:"warnings"`
 	}
-	text := s.field(v1alpha1.ClusterProviderConfigKind, s.namespace, "status", "servers")
+	text := fx.field(v1alpha1.ClusterProviderConfigKind, fx.namespace, "status", "servers")
 	if text == "" {
 		return ""
 	}
 	if err := json.Unmarshal([]byte(text), &servers); err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	var all []string
 	for _, server := range servers {
@@ -189,10 +189,10 @@ func (s *site) serverWarnings() string {
 }
 
 // awaitWarning waits until the site's provider configuration warns with these parts in the text.
-func (s *site) awaitWarning(parts ...string) {
-	s.t.Helper()
-	testenv.Eventually(s.t, fmt.Sprintf("a warning with %q", parts), func(context.Context) error {
-		got := s.serverWarnings()
+func (fx *fixture) awaitWarning(parts ...string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("a warning with %q", parts), func(context.Context) error {
+		got := fx.serverWarnings()
 		for _, p := range parts {
 			if !strings.Contains(got, p) {
 				return fmt.Errorf("the warnings are %q", got)

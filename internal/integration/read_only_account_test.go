@@ -17,16 +17,16 @@ import (
 func TestReadOnlyAccount(t *testing.T) {
 	t.Parallel()
 	f := &filter{refuses: changesKea}
-	s := newSite(t, testenv.KeaOptions{}, f.front(t))
-	s.putHost(inMemory, mac, "10.123.0.60", nil)
-	r := s.reservation("vm01", params{HWAddress: mac})
+	fx := newFixture(t, testenv.KeaOptions{}, f.front(t))
+	fx.putHost(inMemory, mac, "10.123.0.60", nil)
+	r := fx.reservation("vm01", params{HWAddress: mac})
 	r.Spec.ManagementPolicies = observe
-	s.created(r)
+	fx.created(r)
 	equal(t, "status.atProvider.ipAddress", r.Status.AtProvider.IPAddress, "10.123.0.60")
-	s.await(s.config(), isReady)
+	fx.await(fx.config(), isReady)
 	if n, names := f.refused(); n > 0 {
 		t.Errorf("commands that write were sent: %v", names)
 	}
-	edit(s, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "reservation-update"})
+	edit(fx, r, func(r *v1alpha1.KeaReservation) { r.Spec.ManagementPolicies = nil })
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "reservation-update"})
 }

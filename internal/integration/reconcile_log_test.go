@@ -11,16 +11,16 @@ import (
 
 // reconciles counts how often the site's provider has looked at a KeaReservation, as its log tells:
 // controller_runtime_reconcile_total has those of all tests.
-func (s *site) reconciles(name string) int {
-	s.t.Helper()
+func (fx *fixture) reconciles(name string) int {
+	fx.t.Helper()
 	n := 0
-	for line := range strings.Lines(s.provider.log()) {
+	for line := range strings.Lines(fx.provider.log()) {
 		var told struct {
 			Controller string
 			Request    types.NamespacedName
 		}
-		if strings.Contains(line, `"Reconciling"`) && strings.Contains(line, s.namespace) && json.Unmarshal([]byte(line), &told) == nil &&
-			strings.HasPrefix(told.Controller, "managed/") && told.Request == s.key(name) {
+		if strings.Contains(line, `"Reconciling"`) && strings.Contains(line, fx.namespace) && json.Unmarshal([]byte(line), &told) == nil &&
+			strings.HasPrefix(told.Controller, "managed/") && told.Request == fx.key(name) {
 			n++
 		}
 	}

@@ -14,12 +14,12 @@ import (
 func TestReservationModes(t *testing.T) {
 	t.Parallel()
 	const inSubnet = "reservations-in-subnet"
-	s := newSite(t, testenv.KeaOptions{})
-	r := s.created(s.static("vm01", "10.123.0.50"))
-	s.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = false })
-	s.await(r, notReady(v1alpha1.ReasonIgnoredByKea, inSubnet)...)
-	s.awaitWarning(inSubnet, subnet)
-	s.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = true })
-	s.await(r, isReady, isSynced)
-	s.awaitHeld(mac, "10.123.0.50")
+	fx := newFixture(t, testenv.KeaOptions{})
+	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = false })
+	fx.await(r, notReady(v1alpha1.ReasonIgnoredByKea, inSubnet)...)
+	fx.awaitWarning(inSubnet, subnet)
+	fx.setConfig(func(dhcp4 object) { dhcp4[inSubnet] = true })
+	fx.await(r, isReady, isSynced)
+	fx.awaitInKea(mac, "10.123.0.50")
 }

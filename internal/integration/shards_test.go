@@ -24,23 +24,23 @@ func newTenants(t *testing.T) *cluster {
 	return c
 }
 
-// configuredSite makes a site in a cluster of its own, whose configuration has labels. Its provider is the one that was
+// configuredFixture makes a site in a cluster of its own, whose configuration has labels. Its provider is the one that was
 // started last, also when another one is started later.
-func (c *cluster) configuredSite(t *testing.T, namespace string, labels map[string]string) *site {
+func (c *cluster) configuredFixture(t *testing.T, namespace string, labels map[string]string) *fixture {
 	t.Helper()
-	s := &site{t: t, world: &world{client: c.client, provider: c.provider}, namespace: namespace}
-	s.kea = testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}})
-	s.look(s.kea, "", "")
-	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
-	config := s.config()
+	fx := &fixture{t: t, environment: &environment{client: c.client, provider: c.provider}, namespace: namespace}
+	fx.kea = testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}})
+	fx.look(fx.kea, "", "")
+	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+	config := fx.config()
 	config.Labels = labels
-	s.create(config)
-	s.awaitUsable()
-	return s
+	fx.create(config)
+	fx.awaitUsable()
+	return fx
 }
 
 // sentTo counts the commands that a provider has sent to the Kea of a site.
-func (p *provider) sentTo(t *testing.T, s *site) int {
+func (p *provider) sentTo(t *testing.T, fx *fixture) int {
 	t.Helper()
 	all, err := p.commands(t.Context())
 	if err != nil {
@@ -48,7 +48,7 @@ func (p *provider) sentTo(t *testing.T, s *site) int {
 	}
 	n := 0
 	for k, sent := range all {
-		if k.config == s.namespace {
+		if k.config == fx.namespace {
 			n += sent
 		}
 	}
@@ -62,14 +62,14 @@ func TestShards(t *testing.T) {
 	c := newTenants(t)
 	c.provider.stop()
 	c.start("--provider-config-selector=shard=a")
-	a := c.configuredSite(t, "site-a", map[string]string{"shard": "a"})
+	a := c.configuredFixture(t, "site-a", map[string]string{"shard": "a"})
 	c.start("--provider-config-selector=shard notin (a)")
-	rest := c.configuredSite(t, "site-rest", nil)
-	for _, s := range []*site{a, rest} {
-		r := s.numbered(1)
-		s.create(r)
-		s.await(r, isReady, isSynced)
-		s.awaitHeld(macOf(1), "10.123.0.1")
+	rest := c.configuredFixture(t, "site-rest", nil)
+	for _, fx := range []*fixture{a, rest} {
+		r := fx.numbered(1)
+		fx.create(r)
+		fx.await(r, isReady, isSynced)
+		fx.awaitInKea(macOf(1), "10.123.0.1")
 	}
 	equal(t, "commands to the Kea of a by the rest", rest.provider.sentTo(t, a), 0)
 	equal(t, "commands to the Kea of the rest by a", a.provider.sentTo(t, rest), 0)
@@ -89,13 +89,13 @@ func TestShards(t *testing.T) {
 
 	edit(a, a.config(), func(pc *v1alpha1.ClusterProviderConfig) { pc.Labels = map[string]string{"shard": "b"} })
 	moved := *a
-	moved.world = rest.world
+	moved.environment = rest.environment
 	moved.awaitSnapshots(2)
 	before := a.provider.sentTo(t, a)
 	r := a.numbered(2)
 	a.create(r)
 	a.await(r, isReady, isSynced)
-	a.awaitHeld(macOf(2), "10.123.0.2")
+	a.awaitInKea(macOf(2), "10.123.0.2")
 	moved.awaitSnapshots(2)
 	equal(t, "commands of the provider that does not serve the configuration any more", a.provider.sentTo(t, a)-before, 0)
 }

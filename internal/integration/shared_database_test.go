@@ -15,22 +15,22 @@ import (
 func TestSharedDatabase(t *testing.T) {
 	t.Parallel()
 	db := postgres(t)
-	s := newSite(t, testenv.KeaOptions{Postgres: db})
+	fx := newFixture(t, testenv.KeaOptions{Postgres: db})
 	dhcpv6Hosts := func(from, to int) {
 		db.Exec(t, fmt.Sprintf(`INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp6_subnet_id, hostname)
 			SELECT decode(lpad(to_hex(n), 12, '0'), 'hex'), 0, 1, 'v6-' || n FROM generate_series(%d, %d) n`, from, to))
 	}
 	dhcpv6Hosts(1, 1000)
-	s.created(s.numbered(1))
+	fx.created(fx.numbered(1))
 	dhcpv6Hosts(1001, 2000)
-	s.created(s.numbered(2))
-	s.settle()
-	writes, versions := s.writes(), s.versions()
-	s.awaitSnapshots(3)
-	equal(t, "writes to Kea while nothing happens", s.writes()-writes, 0)
-	s.checkVersions("while nothing happened", versions)
-	s.mustAsk("reservation-del", object{
+	fx.created(fx.numbered(2))
+	fx.settle()
+	writes, versions := fx.writes(), fx.versions()
+	fx.awaitSnapshots(3)
+	equal(t, "writes to Kea while nothing happens", fx.writes()-writes, 0)
+	fx.checkVersions("while nothing happened", versions)
+	fx.mustAsk("reservation-del", object{
 		"subnet-id": 1, "identifier-type": "hw-address", "identifier": macOf(2), "operation-target": inDatabase,
 	})
-	s.awaitStored(macOf(2), "10.123.0.2")
+	fx.awaitStored(macOf(2), "10.123.0.2")
 }

@@ -36,56 +36,56 @@ const lacks = "Missing permissions: get, list, watch namespaces; list, watch, pa
 func TestStart(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	s := c.site(t, testenv.StartKea(t, testenv.KeaOptions{}))
-	s.look(s.kea, "", "")
+	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
 	const comesWithPackage = " is missing: it comes with the package in Crossplane; apply package/crds without Crossplane"
 	c.awaitLog("Not serving ClusterProviderConfigs: CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io" + comesWithPackage)
 	c.install(packaged...)
-	config := s.config()
-	s.create(config)
+	config := fx.config()
+	fx.create(config)
 	const noPermission = "cannot get the namespace kube-system, whose UID marks reservations as this cluster's: apply the ClusterRole provider-kea of cluster/rbac"
-	s.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNoPermission, Message: noPermission})
+	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNoPermission, Message: noPermission})
 	c.awaitLog("Not serving KeaReservations: CustomResourceDefinition keareservations.kea.crossplane.io is missing: have a ManagedResourceActivationPolicy")
 	c.awaitEvent(lacks)
 
 	c.install(keaReservations)
-	r := s.static("vm01", "10.123.0.50")
-	s.create(r)
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: noPermission})
-	s.lease(other, "10.123.0.110")
-	s.networkNamespace(subnet)
-	nc := s.networkConfiguration("vm02", other)
-	s.create(nc)
+	r := fx.static("vm01", "10.123.0.50")
+	fx.create(r)
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: noPermission})
+	fx.lease(other, "10.123.0.110")
+	fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("vm02", other)
+	fx.create(nc)
 
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	s.await(config, isReady)
-	s.await(r, isReady, isSynced)
-	s.awaitPhase(nc, vitistack.PhaseReady)
-	s.awaitHeld(mac, "10.123.0.50")
-	s.awaitHeld(other, "10.123.0.110")
+	fx.await(config, isReady)
+	fx.await(r, isReady, isSynced)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitInKea(mac, "10.123.0.50")
+	fx.awaitInKea(other, "10.123.0.110")
 
 	c.checkOldUsages()
 
 	// The CRD goes, and all KeaReservations with it.
 	c.uninstall(keaReservations)
-	s.awaitEmpty()
+	fx.awaitEmpty()
 	c.install(keaReservations)
-	s.created(s.static("vm01", "10.123.0.50"))
-	s.awaitHeld(other, "10.123.0.110")
+	fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.awaitInKea(other, "10.123.0.110")
 
 	// A provider that starts while the CRD goes lets it go.
 	c.provider.stop()
 	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservationGroupResource.String()}}
-	s.delete(crd)
+	fx.delete(crd)
 	c.start()
-	s.awaitGone(crd)
-	s.awaitEmpty()
+	fx.awaitGone(crd)
+	fx.awaitEmpty()
 }
 
 // cluster is a control plane of its own, with a provider that may there what
 // Crossplane lets every provider do.
 type cluster struct {
-	*world
+	*environment
 
 	t     *testing.T
 	plane *testenv.ControlPlane
@@ -117,7 +117,7 @@ func newCluster(t *testing.T, crds ...string) *cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &cluster{world: &world{client: kube}, t: t, plane: plane}
+	c := &cluster{environment: &environment{client: kube}, t: t, plane: plane}
 	user, err := plane.Env.AddUser(envtest.User{Name: "provider"}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -183,8 +183,8 @@ func (c *cluster) uninstall(file string) {
 		c.t.Fatal(err)
 	}
 	group, resource, _ := strings.Cut(strings.TrimSuffix(file, ".yaml"), "_")
-	s := &site{world: c.world, t: c.t}
-	s.awaitGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: resource + "." + group}})
+	fx := &fixture{environment: c.environment, t: c.t}
+	fx.awaitGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: resource + "." + group}})
 }
 
 // allow lets the provider do something in all namespaces.

@@ -19,17 +19,17 @@ import (
 
 // awaitStored waits until the hosts-database has a device's reservation with an
 // address, and memory none.
-func (s *site) awaitStored(hw, ip string) {
-	s.t.Helper()
-	testenv.Eventually(s.t, fmt.Sprintf("the database to hold %s for %s", ip, hw), func(ctx context.Context) error {
-		r, err := s.at.Reservation(ctx, kea.TargetDatabase, 1, kea.HWAddress(hw))
+func (fx *fixture) awaitStored(hw, ip string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("the database to hold %s for %s", ip, hw), func(ctx context.Context) error {
+		r, err := fx.at.Reservation(ctx, kea.TargetDatabase, 1, kea.HWAddress(hw))
 		if err != nil {
 			return err
 		}
 		if r.IPAddress != addr(ip) {
 			return fmt.Errorf("it holds %s", r.IPAddress)
 		}
-		if r, err := s.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw)); !errors.Is(err, kea.ErrNotFound) {
+		if r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw)); !errors.Is(err, kea.ErrNotFound) {
 			return errors.Join(err, fmt.Errorf("memory has %+v too", r))
 		}
 		return nil
@@ -41,25 +41,25 @@ func (s *site) awaitStored(hw, ip string) {
 // and has removed the reservation. Rows that Kea cannot read harm no one but their devices.
 func TestDatabase(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{Postgres: postgres(t)})
-	s.putHost(inDatabase, other, "10.123.0.70", object{"option-data": []any{object{"name": "domain-name-servers", "data": "10.0.0.2,"}}})
-	s.mustAsk("reservation-add", object{"reservation": object{"subnet-id": 1, "duid": "ab"}, "operation-target": inDatabase})
-	s.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
-	r := s.created(s.reservation("vm01", params{HWAddress: mac}))
+	fx := newFixture(t, testenv.KeaOptions{Postgres: postgres(t)})
+	fx.putHost(inDatabase, other, "10.123.0.70", object{"option-data": []any{object{"name": "domain-name-servers", "data": "10.0.0.2,"}}})
+	fx.mustAsk("reservation-add", object{"reservation": object{"subnet-id": 1, "duid": "ab"}, "operation-target": inDatabase})
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), Hostname: "by-hand"})
+	r := fx.created(fx.reservation("vm01", params{HWAddress: mac}))
 	equal(t, "spec.forProvider.ipAddress", r.Spec.ForProvider.IPAddress, "10.123.0.60")
-	s.awaitStored(mac, "10.123.0.60")
-	equal(t, "hostname", s.heldIn(kea.TargetDatabase, mac).Hostname, "by-hand")
-	pc := s.config()
-	s.await(pc, isReady)
+	fx.awaitStored(mac, "10.123.0.60")
+	equal(t, "hostname", fx.observedIn(kea.TargetDatabase, mac).Hostname, "by-hand")
+	pc := fx.config()
+	fx.await(pc, isReady)
 	equal(t, "status.servers[0].storage", pc.Status.Servers[0].Storage, v1alpha1.HostStorageDatabase)
 	contains(t, "status.servers[0].warnings", fmt.Sprint(pc.Status.Servers[0].Warnings), "host_id 1-2")
 
-	s.kea.Stop()
-	s.delete(r)
-	s.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse})
-	s.kea.Start(t)
-	s.awaitGone(r)
-	if got := s.heldIn(kea.TargetDatabase, mac); got != nil {
+	fx.kea.Stop()
+	fx.delete(r)
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse})
+	fx.kea.Start(t)
+	fx.awaitGone(r)
+	if got := fx.observedIn(kea.TargetDatabase, mac); got != nil {
 		t.Errorf("the database still holds %+v", got)
 	}
 }
@@ -69,30 +69,30 @@ func TestDatabase(t *testing.T) {
 func TestReadOnlyDatabase(t *testing.T) {
 	t.Parallel()
 	db := postgres(t)
-	s := newSite(t, testenv.KeaOptions{Postgres: db, Extra: object{"hosts-database": db.HostsDatabase(object{"readonly": true})}})
-	r := s.static("vm01", "10.123.0.50")
-	s.create(r)
-	pc := s.config()
-	s.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonDatabaseReadOnly, Message: "hosts.storage to Memory"})
-	edit(s, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
-	s.await(pc, isReady)
-	s.await(r, isReady, isSynced)
-	s.awaitHeld(mac, "10.123.0.50")
+	fx := newFixture(t, testenv.KeaOptions{Postgres: db, Extra: object{"hosts-database": db.HostsDatabase(object{"readonly": true})}})
+	r := fx.static("vm01", "10.123.0.50")
+	fx.create(r)
+	pc := fx.config()
+	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonDatabaseReadOnly, Message: "hosts.storage to Memory"})
+	edit(fx, pc, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Storage = v1alpha1.HostStorageMemory })
+	fx.await(pc, isReady)
+	fx.await(r, isReady, isSynced)
+	fx.awaitInKea(mac, "10.123.0.50")
 }
 
 // TestHostCache: with libdhcp_host_cache before a database, Kea refuses to update a host that it has not
 // read since its start ("host ID 0 not found"). The resource names the hook library.
 func TestHostCache(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{
+	fx := newFixture(t, testenv.KeaOptions{
 		Hooks: []string{testenv.HookHostCache, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds}, Postgres: postgres(t),
 	}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.DHCP4Only = true })
-	s.putHost(inDatabase, mac, "10.123.0.60", object{"hostname": "by-hand"})
-	s.kea.Restart(t)
-	r := s.static("vm01", "10.123.0.60")
-	s.create(r)
-	s.await(r, notReady(v1alpha1.ReasonRefused, testenv.HookHostCache)...)
-	equal(t, "hostname", s.heldIn(kea.TargetDatabase, mac).Hostname, "by-hand")
+	fx.putHost(inDatabase, mac, "10.123.0.60", object{"hostname": "by-hand"})
+	fx.kea.Restart(t)
+	r := fx.static("vm01", "10.123.0.60")
+	fx.create(r)
+	fx.await(r, notReady(v1alpha1.ReasonRefused, testenv.HookHostCache)...)
+	equal(t, "hostname", fx.observedIn(kea.TargetDatabase, mac).Hostname, "by-hand")
 }
 
 // TestNotSaved: config-write would empty an option in Kea's configuration file whose content Kea does not
@@ -102,12 +102,12 @@ func TestNotSaved(t *testing.T) {
 	t.Parallel()
 	net := testenv.DefaultSubnet()
 	net.Extra = object{"option-data": []any{object{"code": 43, "csv-format": false, "data": vendorData}}}
-	s := newSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{net}}, func(c *v1alpha1.ClusterProviderConfig) {
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{net}}, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
 	})
-	s.created(s.static("vm01", "10.123.0.50"))
-	s.await(s.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotSaved, Message: "option 43"})
-	file, err := os.ReadFile(s.kea.Config)
+	fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.await(fx.config(), is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotSaved, Message: "option 43"})
+	file, err := os.ReadFile(fx.kea.Config)
 	if err != nil {
 		t.Fatal(err)
 	}

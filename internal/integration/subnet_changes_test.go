@@ -29,7 +29,7 @@ func TestSubnetChanges(t *testing.T) {
 	t.Parallel()
 	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}
 	relay.Configure(0, &o)
-	s := newSite(t, o)
+	fx := newFixture(t, o)
 	// offered returns an option that a device in the subnet is offered.
 	offered := func(code byte) string {
 		t.Helper()
@@ -42,49 +42,49 @@ func TestSubnetChanges(t *testing.T) {
 	pool := func(first, last string) []v1alpha1.SubnetPool {
 		return []v1alpha1.SubnetPool{{First: first, Last: last}}
 	}
-	n := s.network("web", v1alpha1.KeaSubnetParameters{
+	n := fx.network("web", v1alpha1.KeaSubnetParameters{
 		Pools: pool("10.64.3.100", "10.64.3.110"), ValidLifetime: &metav1.Duration{Duration: time.Hour},
 		OptionData: []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}},
 	})
-	s.create(n)
-	s.await(n, isReady, isSynced)
+	fx.create(n)
+	fx.await(n, isReady, isSynced)
 	has, err := relay.Lease(mac, addr("10.64.3.1"), testenv.Patience)
 	if err != nil || has.Compare(addr("10.64.3.110")) > 0 {
 		t.Fatalf("the device gets %s, %v", has, err)
 	}
 	equal(t, "the lifetime", offered(optionLifetime), "00000e10")
 	equal(t, "the vendor option", offered(optionVendor), vendorData)
-	s.checkSubnetQuiet(n)
+	fx.checkSubnetQuiet(n)
 
 	// Kea does not answer renewals of an address that is in no pool any more: the device has it until the lease ends.
-	edit(s, n, func(n *v1alpha1.KeaSubnet) {
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) {
 		n.Spec.ForProvider.Pools, n.Spec.ForProvider.ValidLifetime = pool("10.64.3.200", "10.64.3.210"), nil
 	})
-	s.await(n, isReady, isSynced)
+	fx.await(n, isReady, isSynced)
 	equal(t, "the pool's first address in the status", n.Status.AtProvider.Pools[0].First, "10.64.3.200")
 	if err := relay.Renew(mac, has, 2*time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
 		t.Errorf("the renewal of an address that is in no pool any more: %v", err)
 	}
-	if l, err := s.at.LeasesIn(t.Context(), networkID); err != nil || len(l) != 1 || l[0].IPAddress != has {
+	if l, err := fx.at.LeasesIn(t.Context(), networkID); err != nil || len(l) != 1 || l[0].IPAddress != has {
 		t.Errorf("the leases are %v, %v, want that of %s", l, err, has)
 	}
 	equal(t, "Kea's default lifetime", offered(optionLifetime), "00001c20")
 	equal(t, "the vendor option after a change of others", offered(optionVendor), vendorData)
 
-	machine := s.created(s.reservation("vm", params{HWAddress: macOf(1), Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"}))
+	machine := fx.created(fx.reservation("vm", params{HWAddress: macOf(1), Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"}))
 	const wider = "10.64.2.0/23"
-	edit(s, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
-	s.await(n, isReady, isSynced)
-	edit(s, machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
-	s.await(machine, isReady, isSynced)
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Subnet = wider })
+	fx.await(n, isReady, isSynced)
+	edit(fx, machine, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = wider })
+	fx.await(machine, isReady, isSynced)
 	equal(t, "the subnet-id of the wider subnet", *n.Status.AtProvider.SubnetID, networkID)
 	offer, err := relay.Offer(other, addr("10.64.2.1"), testenv.Patience)
 	if err != nil || offer.Address.Compare(addr("10.64.3.200")) < 0 {
 		t.Errorf("a device in the new part gets %s, %v", offer.Address, err)
 	}
-	s.checkSubnetQuiet(n)
-	s.kea.Restart(t)
-	awaitSubnet(t, s.at, networkID, true)
+	fx.checkSubnetQuiet(n)
+	fx.kea.Restart(t)
+	awaitSubnet(t, fx.at, networkID, true)
 	equal(t, "the vendor option after a restart", offered(optionVendor), vendorData)
 }
 
@@ -106,10 +106,10 @@ func TestSubnetObstacles(t *testing.T) {
 	if err := errors.Join(second.at.AddReservation(t.Context(), kea.TargetDatabase, left), second.at.DeleteSubnet(t.Context(), 99)); err != nil {
 		t.Fatal(err)
 	}
-	s := newSite(t, o1, func(c *v1alpha1.ClusterProviderConfig) {
+	fx := newFixture(t, o1, func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: second.name, URL: second.URL})
 	})
-	s.await(s.clusterConfig(), someServe, allServe)
+	fx.await(fx.clusterConfig(), someServe, allServe)
 	cases := []struct {
 		name    string
 		p       v1alpha1.KeaSubnetParameters
@@ -120,16 +120,16 @@ func TestSubnetObstacles(t *testing.T) {
 	}{
 		{
 			"overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.70.3.0/24"}, v1alpha1.ReasonSubnetOverlaps, "server kea1 has 10.70.0.0/16 (subnet-id 70)",
-			func(*v1alpha1.KeaSubnet) { s.command("subnet4-del", object{"id": 70}) },
+			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 70}) },
 		},
 		{
 			"ids", v1alpha1.KeaSubnetParameters{Subnet: "10.71.0.0/24"}, v1alpha1.ReasonSubnetIDsDiffer, "server kea1 has it under subnet-id 5, and server kea2 under 7",
-			func(*v1alpha1.KeaSubnet) { s.command("subnet4-del", object{"id": 5}) },
+			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 5}) },
 		},
 		{
 			"phones", v1alpha1.KeaSubnetParameters{Subnet: phones.Prefix}, v1alpha1.ReasonOpaqueOption, "vendor-encapsulated-options",
 			func(n *v1alpha1.KeaSubnet) {
-				edit(s, n, func(n *v1alpha1.KeaSubnet) {
+				edit(fx, n, func(n *v1alpha1.KeaSubnet) {
 					n.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Code: new(int32(optionVendor)), CSVFormat: new(false), Data: vendorData}}
 				})
 			},
@@ -137,7 +137,7 @@ func TestSubnetObstacles(t *testing.T) {
 		{
 			"network", v1alpha1.KeaSubnetParameters{Subnet: "10.74.0.0/24", SharedNetworkName: new("floor-1")}, v1alpha1.ReasonSharedNetworkNotFound, "server kea2 has no shared network floor-1",
 			func(*v1alpha1.KeaSubnet) {
-				(&site{t: t, kea: second.Kea}).command("network4-add", object{"shared-networks": []object{{"name": "floor-1", "subnet4": []object{}}}})
+				(&fixture{t: t, kea: second.Kea}).command("network4-add", object{"shared-networks": []object{{"name": "floor-1", "subnet4": []object{}}}})
 			},
 		},
 		{
@@ -155,20 +155,20 @@ func TestSubnetObstacles(t *testing.T) {
 	}
 	all := make([]*v1alpha1.KeaSubnet, len(cases))
 	for i, tc := range cases {
-		all[i] = s.network(tc.name, tc.p)
-		s.create(all[i])
+		all[i] = fx.network(tc.name, tc.p)
+		fx.create(all[i])
 	}
 	for i, tc := range cases {
-		s.await(all[i], is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: tc.reason, Message: tc.message})
+		fx.await(all[i], is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: tc.reason, Message: tc.message})
 	}
 	for _, command := range []string{"subnet4-add", "subnet4-update", "subnet4-del", "network4-add", "network4-subnet-add"} {
-		equal(t, "the number of "+command, s.sent(command), 0)
+		equal(t, "the number of "+command, fx.sent(command), 0)
 	}
 	for i, tc := range cases {
 		tc.remove(all[i])
 	}
 	for _, n := range all {
-		s.await(n, replicated...)
+		fx.await(n, replicated...)
 	}
 	offer, err := relay.Offer(other, addr("10.72.0.1"), testenv.Patience, optionVendor)
 	if got := hex.EncodeToString(offer.Options[optionVendor]); err != nil || got != vendorData {

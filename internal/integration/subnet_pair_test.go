@@ -37,7 +37,7 @@ func servingPair(t *testing.T, mode string) (*pair, *testenv.Relay) {
 		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet()}, PersistLeases: true, WaitsForPartner: true}
 		relay.Configure(i, &options[i])
 	}
-	return pairOf(t, &shared.world, mode, options[0], options[1]), relay
+	return pairOf(t, &shared.environment, mode, options[0], options[1]), relay
 }
 
 // devices ask for addresses, and renew their leases, until they are stopped.
@@ -221,7 +221,7 @@ func TestSubnetPair(t *testing.T) {
 			for _, m := range machines {
 				p.delete(m)
 			}
-			edit(p.site, n, func(n *v1alpha1.KeaSubnet) {
+			edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) {
 				metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 			})
 			p.delete(n)
@@ -289,7 +289,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 		through.ServeHTTP(w, r)
 	}))
 	t.Cleanup(way.Close)
-	edit(p.site, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = way.URL })
+	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[1].URL = way.URL })
 	p.await(p.config(), allServe)
 
 	cut.Store(true)
@@ -304,7 +304,7 @@ func TestSubnetWithoutPartner(t *testing.T) {
 	// A change waits, too, while devices are served as before.
 	cut.Store(true)
 	p.await(p.config(), someServe, is{Type: "Healthy", Status: corev1.ConditionFalse, Message: "kea2"})
-	edit(p.site, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
+	edit(p.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("new") })
 	p.await(n, isReady, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "server kea2 cannot be reached"})
 	cut.Store(false)
 	p.await(n, replicated...)

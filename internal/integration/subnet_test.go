@@ -20,29 +20,29 @@ import (
 )
 
 // network is a KeaSubnet on the site's servers, not created yet. The site's Kea does not have it.
-func (s *site) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
+func (fx *fixture) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
 	if p.Subnet == "" {
 		p.Subnet = "10.64.3.0/24"
 	}
-	r := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}}
+	r := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
 	r.Spec.ForProvider = p
-	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: s.namespace}
+	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
 	return r
 }
 
 // checkSubnetQuiet is checkQuiet for a KeaSubnet.
-func (s *site) checkSubnetQuiet(n *v1alpha1.KeaSubnet) {
-	s.t.Helper()
+func (fx *fixture) checkSubnetQuiet(n *v1alpha1.KeaSubnet) {
+	fx.t.Helper()
 	const requested = meta.AnnotationKeyReconcileRequestedAt
-	edit(s, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
-	testenv.Eventually(s.t, n.Name+" to be looked at", func(ctx context.Context) error {
-		err := s.client.Get(ctx, client.ObjectKeyFromObject(n), n)
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, requested, n.ResourceVersion) })
+	testenv.Eventually(fx.t, n.Name+" to be looked at", func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(n), n)
 		if err == nil && n.Status.LastHandledReconcileAt != n.Annotations[requested] {
 			err = fmt.Errorf("status.lastHandledReconcileAt is %q", n.Status.LastHandledReconcileAt)
 		}
 		return err
 	})
-	s.awaitStill(n)
+	fx.awaitStill(n)
 }
 
 // networkID is the subnet-id of 10.64.3.0/24 where nobody has given it another one.
@@ -65,84 +65,84 @@ func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
 func TestNetworkWithMachines(t *testing.T) {
 	t.Parallel()
 	const id = networkID
-	s := newSite(t, testenv.KeaOptions{})
+	fx := newFixture(t, testenv.KeaOptions{})
 	var machines []*v1alpha1.KeaReservation
 	for n := range 3 {
-		machines = append(machines, s.reservation(fmt.Sprintf("vm%d", n), params{HWAddress: macOf(n), Subnet: "10.64.3.0/24", IPAddress: fmt.Sprintf("10.64.3.%d", 10+n)}))
-		s.create(machines[n])
+		machines = append(machines, fx.reservation(fmt.Sprintf("vm%d", n), params{HWAddress: macOf(n), Subnet: "10.64.3.0/24", IPAddress: fmt.Sprintf("10.64.3.%d", 10+n)}))
+		fx.create(machines[n])
 	}
-	n := s.network("web", v1alpha1.KeaSubnetParameters{
+	n := fx.network("web", v1alpha1.KeaSubnetParameters{
 		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}},
 		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
 	})
-	s.create(n)
-	s.await(n, isReady, isSynced, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
+	fx.create(n)
+	fx.await(n, isReady, isSynced, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
 	equal(t, "the subnet-id", *n.Status.AtProvider.SubnetID, id)
 	for _, m := range machines {
-		s.await(m, isReady, isSynced)
+		fx.await(m, isReady, isSynced)
 	}
 
-	s.kea.Restart(t)
-	awaitSubnet(t, s.at, id, true)
+	fx.kea.Restart(t)
+	awaitSubnet(t, fx.at, id, true)
 	for _, m := range machines {
 		testenv.Eventually(t, m.Name+" to be back", func(ctx context.Context) error {
-			_, err := s.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(m.Spec.ForProvider.HWAddress))
+			_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(m.Spec.ForProvider.HWAddress))
 			return err
 		})
 	}
-	s.await(n, isReady, isSynced)
-	s.checkSubnetQuiet(n)
+	fx.await(n, isReady, isSynced)
+	fx.checkSubnetQuiet(n)
 
 	for i := range 12 {
-		s.command("lease4-add", object{"ip-address": fmt.Sprintf("10.64.3.%d", 100+i), "hw-address": macOf(100 + i), "subnet-id": id, "valid-lft": 3600})
+		fx.command("lease4-add", object{"ip-address": fmt.Sprintf("10.64.3.%d", 100+i), "hw-address": macOf(100 + i), "subnet-id": id, "valid-lft": 3600})
 	}
-	s.delete(n)
+	fx.delete(n)
 	left := func(message string) is {
 		return is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: message}
 	}
-	s.await(n, left("3 reservations ("), left("12 active leases ("))
+	fx.await(n, left("3 reservations ("), left("12 active leases ("))
 	for _, m := range machines {
-		s.delete(m)
+		fx.delete(m)
 	}
-	s.await(n, left("which has 12 active leases ("), left(v1alpha1.AnnotationKeyConfirmRemovals))
-	edit(s, n, func(n *v1alpha1.KeaSubnet) {
+	fx.await(n, left("which has 12 active leases ("), left(v1alpha1.AnnotationKeyConfirmRemovals))
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) {
 		metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationKeyConfirmRemovals, "true")
 	})
-	s.awaitGone(n)
-	awaitSubnet(t, s.at, id, false)
+	fx.awaitGone(n)
+	awaitSubnet(t, fx.at, id, false)
 }
 
 // TestSubnetOfTwo: of two namespaces that want the same subnet one has it, and the other one names it. It gets the subnet when the
 // first one lets go, and from then on it is restored for the second, unless the management policies forbid that.
 func TestSubnetOfTwo(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, testenv.KeaOptions{})
-	first, second := s.network("web", v1alpha1.KeaSubnetParameters{}), s.network("db", v1alpha1.KeaSubnetParameters{})
-	s.create(first)
-	s.await(first, isReady, isSynced)
+	fx := newFixture(t, testenv.KeaOptions{})
+	first, second := fx.network("web", v1alpha1.KeaSubnetParameters{}), fx.network("db", v1alpha1.KeaSubnetParameters{})
+	fx.create(first)
+	fx.await(first, isReady, isSynced)
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
-	s.create(ns)
+	fx.create(ns)
 	second.Namespace = ns.Name
-	s.create(second)
-	s.await(second, notReady(v1alpha1.ReasonOwnedByAnother, "server kea1 has it for KeaSubnet "+s.namespace+"/web")...)
-	s.delete(first)
-	s.awaitGone(first)
-	s.await(second, isReady, isSynced)
-	s.kea.Restart(t)
-	awaitSubnet(t, s.at, networkID, true)
+	fx.create(second)
+	fx.await(second, notReady(v1alpha1.ReasonOwnedByAnother, "server kea1 has it for KeaSubnet "+fx.namespace+"/web")...)
+	fx.delete(first)
+	fx.awaitGone(first)
+	fx.await(second, isReady, isSynced)
+	fx.kea.Restart(t)
+	awaitSubnet(t, fx.at, networkID, true)
 
 	setPolicies := func(p xpv2.ManagementPolicies) {
 		t.Helper()
-		edit(s, second, func(n *v1alpha1.KeaSubnet) { n.Spec.ManagementPolicies = p })
-		s.await(second, isReady, isSynced)
+		edit(fx, second, func(n *v1alpha1.KeaSubnet) { n.Spec.ManagementPolicies = p })
+		fx.await(second, isReady, isSynced)
 	}
 	setPolicies(observe)
-	s.kea.Restart(t)
-	s.awaitSnapshots(3)
-	awaitSubnet(t, s.at, networkID, false)
+	fx.kea.Restart(t)
+	fx.awaitSnapshots(3)
+	awaitSubnet(t, fx.at, networkID, false)
 	setPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
-	awaitSubnet(t, s.at, networkID, true)
-	s.delete(second)
-	s.awaitGone(second)
-	awaitSubnet(t, s.at, networkID, false)
+	awaitSubnet(t, fx.at, networkID, true)
+	fx.delete(second)
+	fx.awaitGone(second)
+	awaitSubnet(t, fx.at, networkID, false)
 }

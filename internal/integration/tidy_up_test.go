@@ -28,18 +28,18 @@ import (
 func TestTidyUp(t *testing.T) {
 	t.Parallel()
 	login := map[string]string{"username": "provider", "password": "s3cret-eiT8ohgh"}
-	s := shared.site(t, testenv.StartKea(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]}))
-	s.look(s.kea, login["username"], login["password"])
-	config := s.config()
-	s.credentials(config)
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "login"}, StringData: login}
+	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Username: login["username"], Password: login["password"]}))
+	fx.look(fx.kea, login["username"], login["password"])
+	config := fx.config()
+	fx.credentials(config)
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "login"}, StringData: login}
 	objects, reservations := []client.Object{secret, config}, []*v1alpha1.KeaReservation{}
 	for n := range 20 {
-		r := s.numbered(11 + n)
+		r := fx.numbered(11 + n)
 		objects, reservations = append(objects, r), append(reservations, r)
 	}
 	dir := t.TempDir()
-	s.write(filepath.Join(dir, "all.yaml"), objects...)
+	fx.write(filepath.Join(dir, "all.yaml"), objects...)
 	run := func(command string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
@@ -53,65 +53,65 @@ func TestTidyUp(t *testing.T) {
 	}
 	run("kubectl apply --filename=all.yaml")
 	for _, r := range reservations {
-		s.await(r, isReady, isSynced)
+		fx.await(r, isReady, isSynced)
 	}
-	s.settle()
-	before, written := s.versions(), s.writes()
+	fx.settle()
+	before, written := fx.versions(), fx.writes()
 	untouched := func(what string) {
 		t.Helper()
-		s.awaitSnapshots(2)
-		after := s.versions()
+		fx.awaitSnapshots(2)
+		after := fx.versions()
 		maps.DeleteFunc(after, func(name, version string) bool { return before[name] == version })
-		if len(after) > 0 || s.writes() != written {
-			t.Errorf("%s: %d KeaReservations were written to, and %d reservations in Kea", what, len(after), s.writes()-written)
+		if len(after) > 0 || fx.writes() != written {
+			t.Errorf("%s: %d KeaReservations were written to, and %d reservations in Kea", what, len(after), fx.writes()-written)
 		}
 	}
 
-	run("kubectl delete secret login --namespace=" + s.namespace)
-	s.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "/login: create it"})
-	late := s.numbered(99)
-	s.create(late)
-	s.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})
+	run("kubectl delete secret login --namespace=" + fx.namespace)
+	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "/login: create it"})
+	late := fx.numbered(99)
+	fx.create(late)
+	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})
 	run("kubectl apply --filename=all.yaml")
-	s.await(config, isReady)
-	s.await(late, isReady, isSynced)
-	s.delete(late)
-	s.awaitGone(late)
+	fx.await(config, isReady)
+	fx.await(late, isReady, isSynced)
+	fx.delete(late)
+	fx.awaitGone(late)
 	written++ // for that one
 	untouched("the Secret was made again")
 
 	run("kubectl delete --wait=false clusterproviderconfigs.kea.crossplane.io " + config.Name)
-	s.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "keeps everything: "})
+	fx.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "keeps everything: "})
 	deleted := config.UID
 	_, undo, _ := strings.Cut(config.GetCondition("Terminating").Message, "keeps everything: ")
 	run(undo)
-	s.await(config, isReady)
+	fx.await(config, isReady)
 	if config.UID == deleted || config.DeletionTimestamp != nil {
 		t.Errorf("the provider configuration is not another one: %+v", config.ObjectMeta)
 	}
 	untouched("the deletion was undone")
 
 	run("kubectl delete --filename=all.yaml") // It waits until all are gone.
-	s.awaitEmpty()
+	fx.awaitEmpty()
 }
 
 // write writes the manifests of objects to a file.
-func (s *site) write(file string, objects ...client.Object) {
-	s.t.Helper()
+func (fx *fixture) write(file string, objects ...client.Object) {
+	fx.t.Helper()
 	var all strings.Builder
 	for _, o := range objects {
-		gvk, err := apiutil.GVKForObject(o, s.client.Scheme())
+		gvk, err := apiutil.GVKForObject(o, fx.client.Scheme())
 		if err != nil {
-			s.t.Fatal(err)
+			fx.t.Fatal(err)
 		}
 		o.GetObjectKind().SetGroupVersionKind(gvk)
 		manifest, err := yaml.Marshal(o)
 		if err != nil {
-			s.t.Fatal(err)
+			fx.t.Fatal(err)
 		}
 		fmt.Fprintf(&all, "---\n%s", manifest)
 	}
 	if err := os.WriteFile(file, []byte(all.String()), 0o600); err != nil {
-		s.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 }

@@ -30,15 +30,15 @@ const (
 type params = v1alpha1.KeaReservationParameters
 
 // static is a KeaReservation of mac with an address of its own.
-func (s *site) static(name, ip string) *v1alpha1.KeaReservation {
-	return s.reservation(name, params{HWAddress: mac, IPAddress: ip})
+func (fx *fixture) static(name, ip string) *v1alpha1.KeaReservation {
+	return fx.reservation(name, params{HWAddress: mac, IPAddress: ip})
 }
 
 // created creates a KeaReservation and waits until it is Ready.
-func (s *site) created(r *v1alpha1.KeaReservation) *v1alpha1.KeaReservation {
-	s.t.Helper()
-	s.create(r)
-	s.await(r, isReady, isSynced)
+func (fx *fixture) created(r *v1alpha1.KeaReservation) *v1alpha1.KeaReservation {
+	fx.t.Helper()
+	fx.create(r)
+	fx.await(r, isReady, isSynced)
 	return r
 }
 
@@ -58,18 +58,18 @@ func withAddress(ip string) func(*v1alpha1.KeaReservation) {
 }
 
 // awaitUsable waits until the site's configuration is Ready.
-func (s *site) awaitUsable() {
-	s.t.Helper()
-	s.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}}, isReady)
+func (fx *fixture) awaitUsable() {
+	fx.t.Helper()
+	fx.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
 }
 
 // awaitMarked waits until Kea's reservation of a device carries the mark of the
 // site's KeaReservation.
-func (s *site) awaitMarked(hw, name string) {
-	s.t.Helper()
-	testenv.Eventually(s.t, "the mark of "+name, func(ctx context.Context) error {
-		r, err := s.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
-		if err == nil && owner(&r) != s.key(name).String() {
+func (fx *fixture) awaitMarked(hw, name string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "the mark of "+name, func(ctx context.Context) error {
+		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
+		if err == nil && owner(&r) != fx.key(name).String() {
 			err = fmt.Errorf("it belongs to %q", owner(&r))
 		}
 		return err
@@ -89,18 +89,18 @@ func marked(resource string) map[string]any {
 }
 
 // remove deletes a reservation behind the provider's back.
-func (s *site) remove(hw string) {
-	s.t.Helper()
-	if err := s.at.DeleteReservation(s.t.Context(), kea.TargetMemory, 1, kea.HWAddress(hw)); err != nil {
-		s.t.Fatal(err)
+func (fx *fixture) remove(hw string) {
+	fx.t.Helper()
+	if err := fx.at.DeleteReservation(fx.t.Context(), kea.TargetMemory, 1, kea.HWAddress(hw)); err != nil {
+		fx.t.Fatal(err)
 	}
 }
 
-// awaitNotHeld waits until Kea's memory has nothing of a device.
-func (s *site) awaitNotHeld(hw string) {
-	s.t.Helper()
-	testenv.Eventually(s.t, "Kea to let go of "+hw, func(ctx context.Context) error {
-		r, err := s.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
+// awaitNotInKea waits until Kea's memory has nothing of a device.
+func (fx *fixture) awaitNotInKea(hw string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "Kea to let go of "+hw, func(ctx context.Context) error {
+		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
 		if errors.Is(err, kea.ErrNotFound) {
 			return nil
 		}

@@ -26,7 +26,7 @@ func ipOf(n int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
-// fleetOf returns marked hosts and their leases.
+// listerOf returns marked hosts and their leases.
 func fleetOf(n int) content {
 	c := content{subnets: []kea.Subnet{wide}}
 	for i := range n {
@@ -36,22 +36,22 @@ func fleetOf(n int) content {
 	return c
 }
 
-func fleetIntent(n int) mirror.Query {
+func fleetQuery(n int) mirror.Query {
 	return mirror.Query{Device: hwOf(n), Subnet: subnet(kea.SubnetRef{Prefix: wide.Prefix}), Addresses: []netip.Addr{ipOf(n)}}
 }
 
-// BenchmarkScan is a scan of an idle fleet, from pages that have been decoded, and its comparison with the
+// BenchmarkSnapshot is a scan of an idle fleet, from pages that have been decoded, and its comparison with the
 // last one.
-func BenchmarkScan(b *testing.B) {
+func BenchmarkSnapshot(b *testing.B) {
 	c := fleetOf(fleet)
 	page := pageOf(c.memory)
 	m := mirror.New(cluster)
-	scan(m, c, inMemory, noon)
+	takeSnapshot(m, c, inMemory, noon)
 	at := noon
 	b.ReportAllocs()
 	for b.Loop() {
 		at = at.Add(time.Second)
-		if ch := scanPage(m, c, page, at); !ch.Empty() {
+		if ch := snapshotPage(m, c, page, at); !ch.Empty() {
 			b.Fatalf("%+v", ch)
 		}
 	}
@@ -61,13 +61,13 @@ func BenchmarkScan(b *testing.B) {
 func BenchmarkCommit(b *testing.B) {
 	c := fleetOf(fleet)
 	m := mirror.New(cluster)
-	scan(m, c, inMemory, noon)
+	takeSnapshot(m, c, inMemory, noon)
 	b.ReportAllocs()
 	b.ResetTimer()
 	for n := range b.N {
 		b.StopTimer()
 		at := noon.Add(time.Duration(n+1) * time.Second)
-		sc := m.BeginScan("kea1", at)
+		sc := m.BeginSnapshot("kea1", at)
 		fill(sc, c, at)
 		b.StartTimer()
 		if ch := m.Commit(sc, inMemory, at); !ch.Empty() {
@@ -79,11 +79,11 @@ func BenchmarkCommit(b *testing.B) {
 // BenchmarkViews is what is known of one device of a fleet.
 func BenchmarkViews(b *testing.B) {
 	m := mirror.New(cluster)
-	scan(m, fleetOf(fleet), inMemory, noon)
+	takeSnapshot(m, fleetOf(fleet), inMemory, noon)
 	names := []string{"kea1"}
 	b.ReportAllocs()
 	for b.Loop() {
-		if v, errs := m.Views(names, fleetIntent(77), noon); len(v) != 1 || v[0].Host == nil || len(v[0].Leases) != 1 {
+		if v, errs := m.Views(names, fleetQuery(77), noon); len(v) != 1 || v[0].Host == nil || len(v[0].Leases) != 1 {
 			b.Fatalf("%+v %v", v, errs)
 		}
 	}

@@ -23,7 +23,7 @@ func heap() int {
 func keeps(c *content, n int) int {
 	before := heap()
 	m := mirror.New(cluster)
-	scan(m, *c, inMemory, noon)
+	takeSnapshot(m, *c, inMemory, noon)
 	after := heap()
 	runtime.KeepAlive(m)
 	runtime.KeepAlive(c)
@@ -58,23 +58,23 @@ func TestMemoryPerLease(t *testing.T) {
 // TestIdleAllocations: a scan that finds all as it was allocates nothing for a host, and once for the lease of a
 // device. A view costs the same whatever the size of the fleet.
 func TestIdleAllocations(t *testing.T) {
-	const n, perScan, perView = 2000, 2000 + 200, 60
+	const n, perSnapshot, perView = 2000, 2000 + 200, 60
 	c := fleetOf(n)
 	page := pageOf(c.memory)
 	m := mirror.New(cluster)
-	scan(m, c, inMemory, noon)
+	takeSnapshot(m, c, inMemory, noon)
 	at := noon
 	got := testing.AllocsPerRun(5, func() {
 		at = at.Add(time.Second)
-		if changes := scanPage(m, c, page, at); !changes.Empty() {
+		if changes := snapshotPage(m, c, page, at); !changes.Empty() {
 			t.Errorf("Commit(...): %+v, want no changes", changes)
 		}
 	})
-	if got > perScan {
-		t.Errorf("a scan of %d hosts that changes nothing allocates %.0f times, want %d at most", n, got, perScan)
+	if got > perSnapshot {
+		t.Errorf("a scan of %d hosts that changes nothing allocates %.0f times, want %d at most", n, got, perSnapshot)
 	}
 	names := []string{"kea1"}
-	got = testing.AllocsPerRun(100, func() { m.Views(names, fleetIntent(77), noon) })
+	got = testing.AllocsPerRun(100, func() { m.Views(names, fleetQuery(77), noon) })
 	if got > perView {
 		t.Errorf("a view allocates %.0f times, want %d at most", got, perView)
 	}

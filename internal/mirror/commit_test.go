@@ -37,61 +37,61 @@ func TestCommit(t *testing.T) {
 			reason: "A new host concerns its device and its address.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Gone": {
 			reason: "One that is gone as well; others do not hear of it.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1)), host(mac2, ip(2))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(2))}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Moved": {
 			reason: "Another address concerns the device, and both addresses.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(2))}},
-			want:   woken([]kea.Identifier{mac1}, ip(1), ip(2)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
 		"Field": {
 			reason: "Another field concerns the device.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("a"))}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"WithoutAddress": {
 			reason: "A host without an address has none that could concern anything.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, memory: []kea.Reservation{{SubnetID: 1, Identifier: mac1}}},
-			want:   woken([]kea.Identifier{mac1}),
+			want:   enqueued([]kea.Identifier{mac1}),
 		},
 		"LeaseAdded": {
 			reason: "A new lease concerns its device and its address.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseGone": {
 			reason: "So does one that is gone.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseOver": {
 			reason: "So does one whose time is over, though Kea still lists it.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = time.Second })}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeasePassedOn": {
 			reason: "An address that another device leases now concerns both.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac2, ip(1), noon)}},
-			want:   woken(both, ip(1)),
+			want:   enqueued(both, ip(1)),
 		},
 		"LeaseDeclined": {
 			reason: "A declined lease is no longer its device's, and occupies the address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(kea.Identifier{}, ip(1), noon, state(kea.LeaseStateDeclined))}},
-			want:   woken([]kea.Identifier{mac1}, ip(1)),
+			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseReclaimed": {
 			reason: "Leases of the past concern nothing.",
@@ -142,14 +142,14 @@ func TestCommit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := mirror.New(cluster)
 			settings := inMemory
-			if first := scan(m, tc.before, settings, noon); !first.Empty() {
+			if first := takeSnapshot(m, tc.before, settings, noon); !first.Empty() {
 				t.Errorf("Commit(...) of the first scan: %+v, want no changes", first)
 			}
 			if tc.settings != nil {
 				tc.settings(&settings)
 			}
-			checkChanges(t, tc.reason, tc.want, scan(m, tc.after, settings, noon.Add(30*time.Second)))
-			if again := scan(m, tc.after, settings, noon.Add(40*time.Second)); !again.Empty() {
+			checkChanges(t, tc.reason, tc.want, takeSnapshot(m, tc.after, settings, noon.Add(30*time.Second)))
+			if again := takeSnapshot(m, tc.after, settings, noon.Add(40*time.Second)); !again.Empty() {
 				t.Errorf("Commit(...) of the same scan again: %+v, want no changes", again)
 			}
 			if diff := cmp.Diff(settings, m.Settings("kea1"), equate()); diff != "" {
@@ -168,38 +168,38 @@ func TestCommitPlaces(t *testing.T) {
 		database: []kea.Reservation{host(mac1, ip(1), ownedBy(me)), host(mac2, ip(2), ownedBy(me))},
 	}
 	cases := map[string]struct {
-		reason   string
-		after    content
-		settings mirror.Settings
-		want     changes
-		vanished map[kea.Identifier]bool
+		reason     string
+		after      content
+		settings   mirror.Settings
+		want       changes
+		tombstones map[kea.Identifier]bool
 	}{
 		"GoneInOne": {
 			reason: "A host that is left in the other place has not vanished.", settings: inDatabase,
-			after:    content{subnets: subnets, database: before.database},
-			want:     woken([]kea.Identifier{mac1}, ip(1)),
-			vanished: map[kea.Identifier]bool{mac1: false, mac2: false},
+			after:      content{subnets: subnets, database: before.database},
+			want:       enqueued([]kea.Identifier{mac1}, ip(1)),
+			tombstones: map[kea.Identifier]bool{mac1: false, mac2: false},
 		},
 		"GoneInBoth": {
 			reason: "One that is in neither has.", settings: inDatabase,
-			after:    content{subnets: subnets},
-			want:     woken([]kea.Identifier{mac1, mac2}, ip(1), ip(2)),
-			vanished: map[kea.Identifier]bool{mac1: true, mac2: true},
+			after:      content{subnets: subnets},
+			want:       enqueued([]kea.Identifier{mac1, mac2}, ip(1), ip(2)),
+			tombstones: map[kea.Identifier]bool{mac1: true, mac2: true},
 		},
 		"NoDatabase": {
 			reason: "Where the database is no longer there, its hosts have gone with it.", settings: inMemory,
-			after:    content{subnets: subnets, memory: before.memory},
-			want:     changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true, Devices: woken([]kea.Identifier{mac1, mac2}).Devices, Addresses: woken(nil, ip(1), ip(2)).Addresses},
-			vanished: map[kea.Identifier]bool{mac1: false, mac2: true},
+			after:      content{subnets: subnets, memory: before.memory},
+			want:       changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true, Devices: enqueued([]kea.Identifier{mac1, mac2}).Devices, Addresses: enqueued(nil, ip(1), ip(2)).Addresses},
+			tombstones: map[kea.Identifier]bool{mac1: false, mac2: true},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(before, inDatabase)
-			checkChanges(t, tc.reason, tc.want, scan(m, tc.after, tc.settings, noon.Add(time.Minute)))
-			for hw, want := range tc.vanished {
-				if v := viewOf(t, m, hw, noon); (v.Vanished != nil) != want {
-					t.Errorf("%s\nViews(...) of %s: vanished: %+v, want one: %t", tc.reason, hw, v.Vanished, want)
+			m := withSnapshot(before, inDatabase)
+			checkChanges(t, tc.reason, tc.want, takeSnapshot(m, tc.after, tc.settings, noon.Add(time.Minute)))
+			for hw, want := range tc.tombstones {
+				if v := viewOf(t, m, hw, noon); (v.Tombstone != nil) != want {
+					t.Errorf("%s\nViews(...) of %s: vanished: %+v, want one: %t", tc.reason, hw, v.Tombstone, want)
 				}
 			}
 		})
@@ -251,8 +251,8 @@ func TestCommitSingleReads(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
-			sc := m.BeginScan("kea1", noon.Add(time.Minute))
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
+			sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 			fill(sc, content{subnets: []kea.Subnet{subnet1}, memory: tc.listed}, noon.Add(time.Minute))
 			tc.put(m)
 			checkChanges(t, tc.reason, changes{}, m.Commit(sc, inMemory, noon.Add(time.Minute)))
@@ -270,8 +270,8 @@ func TestCommitSingleReads(t *testing.T) {
 // TestAbandon: what a scan that failed has read is not known, and single reads go on.
 func TestAbandon(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
-	sc := m.BeginScan("kea1", noon.Add(time.Minute))
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
+	sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 	fill(sc, content{}, noon.Add(time.Minute))
 	m.PutHost(memory, key(mac2), new(host(mac2, ip(2))), "ns/a")
 	m.Abandon(sc)
@@ -280,10 +280,10 @@ func TestAbandon(t *testing.T) {
 			t.Errorf("Views(...) of %s: %+v, want %s", hw, v.Host, want)
 		}
 	}
-	if got := m.Scanned("kea1"); !got.Equal(noon) {
+	if got := m.LastSnapshot("kea1"); !got.Equal(noon) {
 		t.Errorf("Scanned(...): %s, want that of the scan before, %s", got, noon)
 	}
 	// A read before the next scan counts less than that scan.
-	checkChanges(t, "The next scan is compared with all that was known.", woken([]kea.Identifier{mac2}, ip(2)),
-		scan(m, content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute)))
+	checkChanges(t, "The next scan is compared with all that was known.", enqueued([]kea.Identifier{mac2}, ip(2)),
+		takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute)))
 }

@@ -11,14 +11,14 @@ func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.
 	if before == now {
 		return
 	}
-	room := s.roomForVanished()
+	room := s.roomForTombstones()
 	for k, o := range before.byKey {
 		n, ok := now.byKey[k]
 		switch {
 		case !ok:
 			c.host(&o.Host)
 			if room -= o.Memory(); room >= 0 {
-				m.noteVanished(at, o)
+				m.addTombstone(at, o)
 			}
 		case o != n && (o.unreadable != n.unreadable || !o.Same(&n.Host)):
 			c.host(&o.Host)
@@ -51,13 +51,13 @@ func compareAddresses(c *Changes, before, now *hosts) {
 // leastRoom is how many bytes hosts that have gone may take in any case.
 const leastRoom = 1 << 20
 
-// roomForVanished returns how many bytes the hosts that a scan lacks may take when they are remembered. With those
+// roomForTombstones returns how many bytes the hosts that a scan lacks may take when they are remembered. With those
 // that are remembered already, that is as many as the server has ever had: all of them can go at once, but a server
 // that lists others each time must not make them more and more. It needs the lock.
-func (s *server) roomForVanished() int {
+func (s *server) roomForTombstones() int {
 	room := max(s.maxSize, leastRoom)
 	for _, st := range s.stores {
-		for _, e := range st.vanished {
+		for _, e := range st.tombstones {
 			room -= e.Memory()
 		}
 	}

@@ -18,12 +18,12 @@ func TestConcurrent(t *testing.T) {
 	t.Parallel()
 	const rounds, readers = 200, 4
 	always := host(mac1, ip(1), ownedBy(me))
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{always}}, inDatabase)
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{always}}, inDatabase)
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		for n := range rounds {
 			at := noon.Add(time.Duration(n) * time.Second)
-			sc := m.BeginScan("kea1", at)
+			sc := m.BeginSnapshot("kea1", at)
 			c := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{always}}
 			if n%2 == 0 {
 				c.memory = append(c.memory, host(mac2, ip(2), ownedBy(other)))
@@ -37,7 +37,7 @@ func TestConcurrent(t *testing.T) {
 			}
 			changes := m.Commit(sc, inDatabase, at)
 			changes.Merge(m.PutLeases("kea1", listing(at, c.leases...)))
-			if _, woken := changes.Topics[mirror.DeviceTopic(mac1)]; woken {
+			if _, enqueued := changes.Topics[mirror.DeviceTopic(mac1)]; enqueued {
 				t.Errorf("Commit(...): %s is woken, though it has not changed", mac1)
 			}
 		}
@@ -52,11 +52,11 @@ func TestConcurrent(t *testing.T) {
 				m.PutHolders(memory, 1, ip(1), []kea.Reservation{always.Clone()})
 				m.PutLeasesOf("kea1", hw, []kea.Lease{lease(hw, ip(byte(10+reader)), at)}, at)
 				m.PutRefusal(memory, key(hw), mirror.Refusal{})
-				m.PutRewrite(memory, key(hw), mirror.Rewrite{})
+				m.PutNormalizedForm(memory, key(hw), mirror.NormalizedForm{})
 				m.PutSubnetOptions("kea1", 1, kea.SubnetOptions{})
 				m.Forget(about(hw), me)
 				m.Copies("kea1", hw)
-				m.Witness(memory, key(hw))
+				m.Canary(memory, key(hw))
 				m.Unconfirmed("kea1", key(hw))
 				views, errs := m.Views([]string{"kea1"}, about(mac1), at)
 				if len(errs) > 0 || len(views) != 2 || views[1].Host == nil {
@@ -69,7 +69,7 @@ func TestConcurrent(t *testing.T) {
 	if v, _ := m.Views([]string{"kea1"}, about(mac2), noon); len(v) != 2 {
 		t.Errorf("Views(...): %d, want 2", len(v))
 	}
-	if _, ok := mirror.New(cluster).Witness(memory, key(mac1)); ok {
+	if _, ok := mirror.New(cluster).Canary(memory, key(mac1)); ok {
 		t.Error("Witness(...): one of a server that was never read")
 	}
 }

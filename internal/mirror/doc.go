@@ -27,5 +27,5 @@
 //   - A Scan belongs to the goroutine that fills it, until Commit takes it over.
 //   - Entries are never modified, only replaced: scans share them. The hosts of a View are parsed for
 //     its caller; all else in it is shared, and must not be modified.
-//   - Single reads that arrive between BeginScan and Commit win over the scan. Commit alone merges them.
+//   - Single reads that arrive between BeginSnapshot and Commit win over the scan. Commit alone merges them.
 package mirror

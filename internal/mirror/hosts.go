@@ -111,9 +111,9 @@ func (h *hosts) holdersBut(k addressKey, id kea.Identifier) []kea.Reservation {
 	return out
 }
 
-// Rewrite records that Kea answered Got after it was given Want: it writes some values in its own
+// NormalizedForm records that Kea answered Got after it was given Want: it writes some values in its own
 // way.
-type Rewrite struct {
+type NormalizedForm struct {
 	Want, Got kea.Reservation
 }
 
@@ -131,58 +131,58 @@ type Refusal struct {
 type store struct {
 	*hosts
 
-	// vanished are the last known reservations, with a mark of this cluster, of hosts that have
+	// tombstones are the last known reservations, with a mark of this cluster, of hosts that have
 	// gone without the provider's doing.
-	vanished map[Key]*entry
+	tombstones map[Key]*entry
 	// withMemory are those of vanished that were there when they were last read, and went with the
 	// server's memory.
 	withMemory map[Key]*entry
-	// rewrites are hosts that Kea keeps in another form than they were written, and refusals are changes that it
+	// normalizedForms are hosts that Kea keeps in another form than they were written, and refusals are changes that it
 	// did not accept.
-	rewrites map[Key]*Rewrite
-	refusals map[Key]*Refusal
+	normalizedForms map[Key]*NormalizedForm
+	refusals        map[Key]*Refusal
 	// unconfirmed are hosts of which a write's outcome is not known.
 	unconfirmed map[Key]struct{}
-	// putDuringScan are the hosts that were read by themselves while scans run, which may have
+	// putDuringSnapshot are the hosts that were read by themselves while scans run, which may have
 	// read them before; nil while none runs. scans is how many do, and commits how often one has replaced the hosts.
-	putDuringScan  map[Key]struct{}
-	scans, commits int
+	putDuringSnapshot  map[Key]struct{}
+	snapshots, commits int
 }
 
 func newStore() *store {
 	return &store{
-		hosts:       newHosts(0),
-		vanished:    map[Key]*entry{},
-		withMemory:  map[Key]*entry{},
-		rewrites:    map[Key]*Rewrite{},
-		refusals:    map[Key]*Refusal{},
-		unconfirmed: map[Key]struct{}{},
+		hosts:           newHosts(0),
+		tombstones:      map[Key]*entry{},
+		withMemory:      map[Key]*entry{},
+		normalizedForms: map[Key]*NormalizedForm{},
+		refusals:        map[Key]*Refusal{},
+		unconfirmed:     map[Key]struct{}{},
 	}
 }
 
 // forget drops the vanished reservation, rewrite and refusal of a host that no resource wants any longer.
 func (s *store) forget(k Key) {
-	delete(s.vanished, k)
-	delete(s.rewrites, k)
+	delete(s.tombstones, k)
+	delete(s.normalizedForms, k)
 	delete(s.refusals, k)
 }
 
 // settle records that a host is read or written now: this is newer than any earlier write to it, and than the scan
 // that may run.
 func (s *store) settle(k Key) {
-	if s.putDuringScan != nil {
-		s.putDuringScan[k] = struct{}{}
+	if s.putDuringSnapshot != nil {
+		s.putDuringSnapshot[k] = struct{}{}
 	}
 	delete(s.unconfirmed, k)
 }
 
 // noteWithMemory brings withMemory up to date after a scan, before which Kea may have lost its memory.
 func (s *store) noteWithMemory(before *hosts, memoryLost bool) {
-	maps.DeleteFunc(s.withMemory, func(k Key, e *entry) bool { return s.vanished[k] != e })
+	maps.DeleteFunc(s.withMemory, func(k Key, e *entry) bool { return s.tombstones[k] != e })
 	if !memoryLost {
 		return
 	}
-	for k, e := range s.vanished {
+	for k, e := range s.tombstones {
 		if before.byKey[k] == e && !e.unread {
 			s.withMemory[k] = e
 		}

@@ -18,7 +18,7 @@ func TestPutHost(t *testing.T) {
 	t.Parallel()
 	const cause = "ns/writer"
 	caused := func(devices []kea.Identifier, addresses ...netip.Addr) changes {
-		c := woken(devices, addresses...)
+		c := enqueued(devices, addresses...)
 		for hw := range c.Devices {
 			c.Devices[hw] = cause
 		}
@@ -31,12 +31,12 @@ func TestPutHost(t *testing.T) {
 		return new(host(mac1, ip(1), append([]func(*kea.Reservation){ownedBy(me)}, change...)...))
 	}
 	cases := map[string]struct {
-		reason   string
-		known    *kea.Reservation
-		read     *kea.Reservation
-		cause    string
-		want     changes
-		vanished bool
+		reason    string
+		known     *kea.Reservation
+		read      *kea.Reservation
+		cause     string
+		want      changes
+		tombstone bool
 	}{
 		"Same":         {reason: "A read that confirms what is known concerns nothing.", known: mine(), read: mine()},
 		"Found":        {reason: "A host that was not known concerns none but the reader.", read: mine(), cause: cause},
@@ -45,9 +45,9 @@ func TestPutHost(t *testing.T) {
 		"TakenOver":    {reason: "Another owner concerns those that share the device.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
 		"Adopted":      {reason: "The first owner as well.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
 		"Removed":      {reason: "A host that was removed concerns both, and has not vanished.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
-		"Gone":         {reason: "One that is gone without a cause has vanished.", known: mine(), want: woken([]kea.Identifier{mac1}, ip(1)), vanished: true},
-		"GoneUnmarked": {reason: "One without a mark is not missed.", known: new(host(mac1, ip(1))), want: woken([]kea.Identifier{mac1}, ip(1))},
-		"GoneAbroad":   {reason: "Nor is one of another cluster.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: woken([]kea.Identifier{mac1}, ip(1))},
+		"Gone":         {reason: "One that is gone without a cause has vanished.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
+		"GoneUnmarked": {reason: "One without a mark is not missed.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
+		"GoneAbroad":   {reason: "Nor is one of another cluster.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
 		"NeverThere":   {reason: "One that was not there is not missed.", want: changes{}},
 	}
 	for name, tc := range cases {
@@ -56,20 +56,20 @@ func TestPutHost(t *testing.T) {
 			if tc.known != nil {
 				c.memory = []kea.Reservation{*tc.known}
 			}
-			m := scanned(c, inMemory)
+			m := withSnapshot(c, inMemory)
 			checkChanges(t, tc.reason, tc.want, m.PutHost(memory, key(mac1), tc.read, tc.cause))
 			v := viewOf(t, m, mac1, noon)
 			if diff := cmp.Diff(tc.read, v.Host, equate()); diff != "" {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
 			}
-			if (v.Vanished != nil) != tc.vanished {
-				t.Errorf("%s\nViews(...): vanished: %+v, want one: %t", tc.reason, v.Vanished, tc.vanished)
+			if (v.Tombstone != nil) != tc.tombstone {
+				t.Errorf("%s\nViews(...): vanished: %+v, want one: %t", tc.reason, v.Tombstone, tc.tombstone)
 			}
 			after := content{subnets: c.subnets}
 			if tc.read != nil {
 				after.memory = []kea.Reservation{*tc.read}
 			}
-			if next := scan(m, after, inMemory, noon.Add(time.Minute)); !next.Empty() {
+			if next := takeSnapshot(m, after, inMemory, noon.Add(time.Minute)); !next.Empty() {
 				t.Errorf("%s\nCommit(...): %+v, want no changes, as the read has reported them", tc.reason, next)
 			}
 		})
@@ -98,32 +98,32 @@ func TestPutHolders(t *testing.T) {
 		},
 		"Found": {
 			reason: "A host that was not known concerns its device, and those that wait for the address.",
-			found:  []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value}, want: woken([]kea.Identifier{mac1}, ip(1)),
+			found:  []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value}, want: enqueued([]kea.Identifier{mac1}, ip(1)),
 			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"Moved": {
 			reason: "One that has moved here leaves its former address.",
 			known:  []kea.Reservation{host(mac1, ip(2))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
-			want: woken([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+			want: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"MovedAway": {
 			reason: "The next scan says where one that is not here any more is.",
 			known:  []kea.Reservation{host(mac1, ip(1))},
-			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: woken([]kea.Identifier{mac1}, ip(1), ip(2)),
+			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
 		"Gone": {
 			reason: "Also where it is gone.",
-			known:  []kea.Reservation{host(mac1, ip(1))}, later: woken([]kea.Identifier{mac1}, ip(1)),
+			known:  []kea.Reservation{host(mac1, ip(1))}, later: enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Two": {
 			reason: "Kea can have two hosts with one address (ip-reservations-unique false).",
 			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1)), client}, holders: []string{mac1.Value, "01AA"},
-			want: woken([]kea.Identifier{client.Identifier}, ip(1)), next: content{memory: []kea.Reservation{host(mac1, ip(1)), client}},
+			want: enqueued([]kea.Identifier{client.Identifier}, ip(1)), next: content{memory: []kea.Reservation{host(mac1, ip(1)), client}},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: tc.known}, inMemory)
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: tc.known}, inMemory)
 			checkChanges(t, tc.reason, tc.want, m.PutHolders(memory, 1, ip(1), tc.found))
 			asks := about(mac3)
 			asks.Addresses = []netip.Addr{ip(1)}
@@ -136,7 +136,7 @@ func TestPutHolders(t *testing.T) {
 				t.Errorf("%s\nViews(...): holders: -want, +got:\n%s", tc.reason, diff)
 			}
 			tc.next.subnets = []kea.Subnet{subnet1}
-			checkChanges(t, tc.reason, tc.later, scan(m, tc.next, inMemory, noon.Add(time.Minute)))
+			checkChanges(t, tc.reason, tc.later, takeSnapshot(m, tc.next, inMemory, noon.Add(time.Minute)))
 		})
 	}
 	if got := mirror.New(cluster).PutHolders(memory, 1, ip(1), []kea.Reservation{client}); !got.Empty() {
@@ -160,7 +160,7 @@ func TestHoldersLeft(t *testing.T) {
 						want = append(want, hw)
 					}
 				}
-				m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: known}, inMemory)
+				m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: known}, inMemory)
 				m.PutHost(memory, key(all[gone]), nil, "")
 				asks := about(mac3)
 				asks.Addresses = []netip.Addr{ip(1)}
@@ -177,20 +177,20 @@ func TestHoldersLeft(t *testing.T) {
 	}
 }
 
-// TestWitness is about another host that shows that a store is there.
-func TestWitness(t *testing.T) {
+// TestCanary is about another host that shows that a store is there.
+func TestCanary(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1))}}, inDatabase)
-	if k, ok := m.Witness(database, key(mac2)); !ok || k != key(mac1) {
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1))}}, inDatabase)
+	if k, ok := m.Canary(database, key(mac2)); !ok || k != key(mac1) {
 		t.Errorf("Witness(...): %v, %t, want %v", k, ok, key(mac1))
 	}
-	if k, ok := m.Witness(database, key(mac1)); ok {
+	if k, ok := m.Canary(database, key(mac1)); ok {
 		t.Errorf("Witness(...): %v, want none beside the host itself", k)
 	}
-	if k, ok := m.Witness(memory, key(mac2)); ok {
+	if k, ok := m.Canary(memory, key(mac2)); ok {
 		t.Errorf("Witness(...): %v, want none in memory", k)
 	}
-	sc := m.BeginScan("kea1", noon)
+	sc := m.BeginSnapshot("kea1", noon)
 	fill(sc, content{database: []kea.Reservation{host(mac2, ip(2)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}}}}, noon)
 	if inDB, inMem := sc.Count(kea.TargetDatabase), sc.Count(kea.TargetMemory); inDB != 2 || inMem != 0 {
 		t.Errorf("Count(...): %d in the database and %d in memory, want 2 and 0", inDB, inMem)

@@ -44,7 +44,7 @@ func TestWrittenDifferently(t *testing.T) {
 	const first = `{"hostname": "", "hw-address": "00:00:00:00:00:01", "ip-address": "10.1.0.1", "subnet-id": 1, "user-context": {"a": "\u00e9", "b": 1}}`
 	for name, tc := range map[string]struct {
 		reason, host string
-		woken        bool
+		enqueued     bool
 	}{
 		"Layout":   {"Layout does not matter.", strings.ReplaceAll(first, " ", "\n"), false},
 		"Order":    {"Nor does the order of members.", `{"subnet-id": 1, "user-context": {"b": 1, "a": "\u00e9"}, "ip-address": "10.1.0.1", "hw-address": "00:00:00:00:00:01"}`, false},
@@ -59,15 +59,15 @@ func TestWrittenDifferently(t *testing.T) {
 			at := noon
 			read := func(host string) mirror.Changes {
 				at = at.Add(time.Second)
-				sc := m.BeginScan("kea1", at)
+				sc := m.BeginSnapshot("kea1", at)
 				sc.SetSubnets([]kea.Subnet{subnet1})
 				sc.AddHosts(kea.TargetMemory, listed(t, host))
 				return m.Commit(sc, inMemory, at)
 			}
 			read(first)
 			want := changes{}
-			if tc.woken {
-				want = woken([]kea.Identifier{mac1}, ip(1))
+			if tc.enqueued {
+				want = enqueued([]kea.Identifier{mac1}, ip(1))
 			}
 			checkChanges(t, tc.reason, want, read(tc.host))
 			checkChanges(t, "And again.", changes{}, read(tc.host))

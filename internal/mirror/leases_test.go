@@ -52,7 +52,7 @@ func TestLeases(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(content{subnets: []kea.Subnet{subnet1}, leases: tc.leases}, inMemory)
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: tc.leases}, inMemory)
 			got := addresses(viewOf(t, m, mac1, noon.Add(tc.at)).Leases)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
@@ -81,7 +81,7 @@ func TestPutLeases(t *testing.T) {
 		return m.PutLeasesOf("kea1", mac1, leases, noon.Add(after))
 	}
 	first, second := lease(mac1, ip(1), noon), lease(mac1, ip(2), noon.Add(time.Second))
-	both := woken([]kea.Identifier{mac1}, ip(1), ip(2))
+	both := enqueued([]kea.Identifier{mac1}, ip(1), ip(2))
 	cases := map[string]struct {
 		reason string
 		do     func(*mirror.Mirror) mirror.Changes
@@ -110,7 +110,7 @@ func TestPutLeases(t *testing.T) {
 			do: func(m *mirror.Mirror) mirror.Changes { return all(m, 10*time.Second, second) },
 		},
 		"None": {
-			reason: "That a device has none is known as well.", age: 50 * time.Second, want: woken([]kea.Identifier{mac1}, ip(1)),
+			reason: "That a device has none is known as well.", age: 50 * time.Second, want: enqueued([]kea.Identifier{mac1}, ip(1)),
 			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second) },
 		},
 		"AskedBefore": {
@@ -141,7 +141,7 @@ func TestPutLeases(t *testing.T) {
 		"ScanByPages": {
 			reason: "So do those of a scan.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				sc := m.BeginScan("kea1", noon)
+				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
 				all(m, 10*time.Second, second)
 				return m.Commit(sc, inMemory, noon.Add(11*time.Second))
@@ -157,7 +157,7 @@ func TestPutLeases(t *testing.T) {
 		"ScanOvertaken": {
 			reason: "The same holds for the pages of a scan.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				sc := m.BeginScan("kea1", noon)
+				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
 				of(m, 10*time.Second, second)
 				return m.Commit(sc, inMemory, noon.Add(11*time.Second))
@@ -178,7 +178,7 @@ func TestPutLeases(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, inMemory)
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, inMemory)
 			checkChanges(t, tc.reason, tc.want, tc.do(m))
 			if diff := cmp.Diff(tc.leases, addresses(viewOf(t, m, mac1, noon).Leases)); diff != "" {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
@@ -197,7 +197,7 @@ func TestPutLeases(t *testing.T) {
 // the first one is read later.
 func TestPutLeasesOfPassedOn(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{lease(mac1, ip(9), noon)}}, inMemory)
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{lease(mac1, ip(9), noon)}}, inMemory)
 	m.PutLeasesOf("kea1", mac2, []kea.Lease{lease(mac2, ip(9), noon.Add(time.Second))}, noon.Add(2*time.Second))
 	m.PutLeasesOf("kea1", mac1, nil, noon.Add(3*time.Second))
 	in := about(mac1)
@@ -227,7 +227,7 @@ func TestOccupants(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(content{subnets: []kea.Subnet{subnet1}, leases: tc.leases}, inMemory)
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, leases: tc.leases}, inMemory)
 			in := about(mac1)
 			in.Addresses = []netip.Addr{ip(9)}
 			views, _ := m.Views([]string{"kea1"}, in, noon.Add(tc.at))

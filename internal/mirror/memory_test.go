@@ -31,18 +31,18 @@ func TestMemoryOfHostile(t *testing.T) {
 	const hosts, rounds = 300, 5
 	m := mirror.New(cluster)
 	for round := range rounds {
-		scan(m, content{subnets: []kea.Subnet{subnet1}, memory: hostile(round, hosts, subnet1.ID)}, inMemory, noon.Add(time.Duration(round)*time.Minute))
+		takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, memory: hostile(round, hosts, subnet1.ID)}, inMemory, noon.Add(time.Duration(round)*time.Minute))
 	}
-	vanished := 0
+	tombstone := 0
 	for round := range rounds {
 		for _, r := range hostile(round, hosts, subnet1.ID) {
-			if v := viewOf(t, m, r.Identifier, noon); v.Vanished != nil {
-				vanished++
+			if v := viewOf(t, m, r.Identifier, noon); v.Tombstone != nil {
+				tombstone++
 			}
 		}
 	}
-	if vanished == 0 || vanished > hosts {
-		t.Errorf("%d hosts are remembered, want %d at most", vanished, hosts)
+	if tombstone == 0 || tombstone > hosts {
+		t.Errorf("%d hosts are remembered, want %d at most", tombstone, hosts)
 	}
 }
 
@@ -54,7 +54,7 @@ func TestMemoryOfMissing(t *testing.T) {
 	for round := range rounds {
 		sub := kea.Subnet{ID: uint32(round) + 1, Prefix: subnet2.Prefix}
 		sub.Prefix, _ = ip(0).Prefix(24 + round)
-		scan(m, content{subnets: []kea.Subnet{sub}, memory: hostile(round, hosts, sub.ID)}, inMemory, noon.Add(time.Duration(round)*time.Second))
+		takeSnapshot(m, content{subnets: []kea.Subnet{sub}, memory: hostile(round, hosts, sub.ID)}, inMemory, noon.Add(time.Duration(round)*time.Second))
 	}
 	for round := range rounds {
 		for _, r := range hostile(round, hosts, uint32(round)+1) {
@@ -71,7 +71,7 @@ func TestMemoryOfMissing(t *testing.T) {
 // TestManyHolders: of the hosts that have one address, a view has as many as it takes to say that
 // it is taken.
 func TestManyHolders(t *testing.T) {
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: hostile(0, 500, subnet1.ID)}, inMemory)
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: hostile(0, 500, subnet1.ID)}, inMemory)
 	in := about(mac1)
 	in.Addresses = []netip.Addr{ip(1)}
 	views, _ := m.Views([]string{"kea1"}, in, noon)
@@ -82,7 +82,7 @@ func TestManyHolders(t *testing.T) {
 
 // TestRepeated: a scan counts the hosts that are listed again.
 func TestRepeated(t *testing.T) {
-	s := mirror.New(cluster).BeginScan("kea1", noon)
+	s := mirror.New(cluster).BeginSnapshot("kea1", noon)
 	for range 3 {
 		s.AddHosts(kea.TargetMemory, pageOf(hostile(0, 10, subnet1.ID)))
 	}

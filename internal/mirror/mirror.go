@@ -36,10 +36,10 @@ type server struct {
 	putSubnets map[uint32]*kea.Subnet
 	// options are those of the subnets that were asked for. There are none if the settings have the policies of
 	// the subnets.
-	options map[uint32]kea.SubnetOptions
-	stores  map[kea.Target]*store
-	leases  *leases
-	scanned time.Time
+	options      map[uint32]kea.SubnetOptions
+	stores       map[kea.Target]*store
+	leases       *leases
+	lastSnapshot time.Time
 	// maxSize is how many bytes the largest scan took.
 	maxSize int
 }
@@ -84,12 +84,12 @@ func New(cluster string) *Mirror {
 	return &Mirror{cluster: cluster, servers: map[string]*server{}}
 }
 
-// Scanned returns when the last scan of a server began; the zero time if it has never been scanned.
-func (m *Mirror) Scanned(name string) time.Time {
+// LastSnapshot returns when the last scan of a server began; the zero time if it has never been scanned.
+func (m *Mirror) LastSnapshot(name string) time.Time {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	if s, ok := m.servers[name]; ok {
-		return s.scanned
+		return s.lastSnapshot
 	}
 	return time.Time{}
 }
@@ -202,7 +202,7 @@ func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 		}
 		for _, st := range s.stores {
 			k := Key{sub.ID, q.Device}
-			if other, marked := st.vanished[k].owner(); !marked || other == owner {
+			if other, marked := st.tombstones[k].owner(); !marked || other == owner {
 				st.forget(k)
 			}
 		}

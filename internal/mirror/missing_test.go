@@ -35,7 +35,7 @@ func TestSubnetGrace(t *testing.T) {
 		"Removed": {
 			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
 			{"The time counts from when it was first missed.", 69 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"After that it is gone, and its hosts with it.", 70 * time.Second, without, changes{Subnets: []string{"1:10.1.0.0/24"}, Devices: woken([]kea.Identifier{mac1}).Devices, Addresses: woken(nil, ip(1)).Addresses}, stands{}},
+			{"After that it is gone, and its hosts with it.", 70 * time.Second, without, changes{Subnets: []string{"1:10.1.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{}},
 		},
 		"Back": {
 			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
@@ -46,23 +46,23 @@ func TestSubnetGrace(t *testing.T) {
 			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
 			{
 				"If it comes back without its hosts, they are gone.", 40 * time.Second, content{subnets: full.subnets},
-				woken([]kea.Identifier{mac1}, ip(1)), stands{},
+				enqueued([]kea.Identifier{mac1}, ip(1)), stands{},
 			},
 		},
 		"Replaced": {
 			{
 				"A subnet whose id has another prefix now is gone at once.", 10 * time.Second,
 				content{subnets: []kea.Subnet{{ID: 1, Prefix: subnet2.Prefix}}},
-				changes{Subnets: []string{"1:10.1.0.0/24", "1:10.2.0.0/24", "2:10.2.0.0/24"}, Devices: woken([]kea.Identifier{mac1}).Devices, Addresses: woken(nil, ip(1)).Addresses}, stands{Missing: 0},
+				changes{Subnets: []string{"1:10.1.0.0/24", "1:10.2.0.0/24", "2:10.2.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{Missing: 0},
 			},
 		},
 	}
 	for name, script := range steps {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(full, inMemory)
+			m := withSnapshot(full, inMemory)
 			for _, step := range script {
 				at := noon.Add(step.after)
-				checkChanges(t, step.reason, step.want, scan(m, step.has, inMemory, at))
+				checkChanges(t, step.reason, step.want, takeSnapshot(m, step.has, inMemory, at))
 				if diff := cmp.Diff(step.stands, standsAt(m, at)); diff != "" {
 					t.Errorf("%s\n-want, +got:\n%s", step.reason, diff)
 				}
@@ -101,8 +101,8 @@ func TestDoubtful(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(before, inDatabase)
-			sc := m.BeginScan("kea1", noon)
+			m := withSnapshot(before, inDatabase)
+			sc := m.BeginSnapshot("kea1", noon)
 			fill(sc, tc.listed, noon)
 			if tc.put != nil {
 				tc.put(m)
@@ -112,7 +112,7 @@ func TestDoubtful(t *testing.T) {
 			}
 		})
 	}
-	if got := mirror.New(cluster).Doubtful(mirror.New(cluster).BeginScan("kea1", noon), false); got != nil {
+	if got := mirror.New(cluster).Doubtful(mirror.New(cluster).BeginSnapshot("kea1", noon), false); got != nil {
 		t.Errorf("Doubtful(...) of the first scan: %v, want none", got)
 	}
 }

@@ -27,15 +27,15 @@ type Orphan struct {
 // created again later would prefer their address to a newer lease of the device.
 func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, error)) ([]Orphan, error) {
 	var out []Orphan
-	vanished := m.marked(func(st *store) map[Key]*entry { return st.vanished })
-	for i, e := range append(vanished, m.owned()...) {
+	tombstone := m.marked(func(st *store) map[Key]*entry { return st.tombstones })
+	for i, e := range append(tombstone, m.owned()...) {
 		ok, err := exists(e.resource, e.Identifier)
 		switch {
 		case err != nil:
 			return nil, err
 		case ok:
-		case i < len(vanished):
-			m.forgetVanished(e)
+		case i < len(tombstone):
+			m.forgetTombstones(e)
 		default:
 			out = append(out, Orphan{e.resource, e.Identifier, e.IPAddress, e.SubnetID, e.at})
 		}
@@ -78,11 +78,11 @@ func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
 	return out
 }
 
-// forgetVanished drops a reservation that has gone from Kea, unless it has been replaced meanwhile.
-func (m *Mirror) forgetVanished(e storedEntry) {
+// forgetTombstones drops a reservation that has gone from Kea, unless it has been replaced meanwhile.
+func (m *Mirror) forgetTombstones(e storedEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if st := m.store(e.at); st != nil && st.vanished[e.key()] == e.entry {
-		delete(st.vanished, e.key())
+	if st := m.store(e.at); st != nil && st.tombstones[e.key()] == e.entry {
+		delete(st.tombstones, e.key())
 	}
 }

@@ -49,8 +49,8 @@ func TestOrphans(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			subnets := []kea.Subnet{subnet1, subnet2}
-			m := scanned(content{subnets: subnets, memory: tc.memory, database: tc.database}, inDatabase)
-			second := m.BeginScan("kea2", noon)
+			m := withSnapshot(content{subnets: subnets, memory: tc.memory, database: tc.database}, inDatabase)
+			second := m.BeginSnapshot("kea2", noon)
 			fill(second, content{subnets: subnets, memory: tc.kea2}, noon)
 			m.Commit(second, inMemory, noon)
 			got, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
@@ -75,7 +75,7 @@ func TestOrphans(t *testing.T) {
 // TestOrphansUnknown: nothing is returned if it is unknown whether a resource exists.
 func TestOrphansUnknown(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}, inMemory)
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}, inMemory)
 	unknown := errors.New("unknown")
 	if _, err := m.Orphans(func(string, kea.Identifier) (bool, error) { return false, unknown }); !errors.Is(err, unknown) {
 		t.Errorf("Orphans(...): error %v, want %v", err, unknown)
@@ -86,14 +86,14 @@ func TestOrphansUnknown(t *testing.T) {
 	}
 }
 
-// TestOrphansForgetsVanished: the address of a reservation that has gone is kept for its resource alone.
-func TestOrphansForgetsVanished(t *testing.T) {
+// TestOrphansForgetsTombstones: the address of a reservation that has gone is kept for its resource alone.
+func TestOrphansForgetsTombstones(t *testing.T) {
 	t.Parallel()
 	for _, exists := range []bool{true, false} {
 		full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}
-		m := scanned(full, inMemory)
-		scan(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
-		if viewOf(t, m, mac1, noon).Vanished == nil {
+		m := withSnapshot(full, inMemory)
+		takeSnapshot(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
+		if viewOf(t, m, mac1, noon).Tombstone == nil {
 			t.Fatal("what has gone is not known")
 		}
 		if _, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
@@ -101,7 +101,7 @@ func TestOrphansForgetsVanished(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-		if got := viewOf(t, m, mac1, noon).Vanished != nil; got != exists {
+		if got := viewOf(t, m, mac1, noon).Tombstone != nil; got != exists {
 			t.Errorf("Orphans(...) of a resource that exists %t: kept %t", exists, got)
 		}
 	}

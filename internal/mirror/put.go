@@ -24,13 +24,13 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 	if r == nil {
 		st.remove(k)
 		if cause == "" {
-			m.noteVanished(at, old)
+			m.addTombstone(at, old)
 		}
 		return changesOfMove(old, nil, cause)
 	}
 	now := m.newEntry(kea.HostOf(r))
 	st.put(now)
-	delete(st.vanished, k)
+	delete(st.tombstones, k)
 	return changesOfMove(old, now, cause)
 }
 
@@ -44,13 +44,13 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	if st == nil {
 		return false
 	}
-	was := st.vanished[k]
+	was := st.tombstones[k]
 	if was == nil || st.withMemory[k] != was || !was.Same(&accepted) {
 		return false
 	}
 	st.settle(k)
 	st.put(&entry{Host: was.Host, resource: was.resource, unread: true})
-	delete(st.vanished, k)
+	delete(st.tombstones, k)
 	return true
 }
 
@@ -82,24 +82,24 @@ func hwOf(old, now *entry) kea.Identifier {
 	return now.Identifier
 }
 
-// noteVanished remembers a reservation of this cluster that is in no store of a server any more: a new one starts
+// addTombstone remembers a reservation of this cluster that is in no store of a server any more: a new one starts
 // from it. It needs the lock.
-func (m *Mirror) noteVanished(at kea.Store, e *entry) {
+func (m *Mirror) addTombstone(at kea.Store, e *entry) {
 	if e == nil || !e.ours() {
 		return
 	}
 	for name, s := range m.servers {
-		if has := name == at.Server || at.Server == "" && s.settings.Shared; !has || s.held(e.key()) {
+		if has := name == at.Server || at.Server == "" && s.settings.Shared; !has || s.contains(e.key()) {
 			continue
 		}
 		if st, ok := s.stores[s.settings.Primary]; ok {
-			st.vanished[e.key()] = e
+			st.tombstones[e.key()] = e
 		}
 	}
 }
 
-// held reports whether any store of the server has a reservation of the host.
-func (s *server) held(k Key) bool {
+// contains reports whether any store of the server has a reservation of the host.
+func (s *server) contains(k Key) bool {
 	for _, st := range s.stores {
 		if _, ok := st.byKey[k]; ok {
 			return true
@@ -121,10 +121,10 @@ func (m *Mirror) PutHolders(at kea.Store, subnetID uint32, a netip.Addr, holders
 		e := m.newEntry(kea.HostOf(&holders[i]))
 		entries = append(entries, e)
 		k := e.key()
-		if st.putDuringScan != nil {
-			st.putDuringScan[k] = struct{}{}
+		if st.putDuringSnapshot != nil {
+			st.putDuringSnapshot[k] = struct{}{}
 		}
-		delete(st.vanished, k)
+		delete(st.tombstones, k)
 	}
 	return st.putHolders(addressKey{subnetID, a}, entries)
 }
@@ -139,11 +139,11 @@ func (m *Mirror) SetUnconfirmed(at kea.Store, k Key, before *kea.Reservation) {
 		return
 	}
 	st.unconfirmed[k] = struct{}{}
-	if st.putDuringScan != nil {
-		st.putDuringScan[k] = struct{}{}
+	if st.putDuringSnapshot != nil {
+		st.putDuringSnapshot[k] = struct{}{}
 	}
 	if before != nil {
-		st.vanished[k] = m.newEntry(kea.HostOf(before))
+		st.tombstones[k] = m.newEntry(kea.HostOf(before))
 	}
 }
 
@@ -163,12 +163,12 @@ func (m *Mirror) Unconfirmed(name string, k Key) bool {
 	return false
 }
 
-// PutRewrite records that Kea keeps a host in another form than it was written.
-func (m *Mirror) PutRewrite(at kea.Store, k Key, r Rewrite) {
+// PutNormalizedForm records that Kea keeps a host in another form than it was written.
+func (m *Mirror) PutNormalizedForm(at kea.Store, k Key, r NormalizedForm) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if st := m.store(at); st != nil {
-		st.rewrites[k] = &r
+		st.normalizedForms[k] = &r
 	}
 }
 
@@ -231,8 +231,8 @@ func (m *Mirror) KeepHost(at kea.Store, k Key, unreadable bool) Changes {
 	if st == nil {
 		return c
 	}
-	if st.putDuringScan != nil {
-		st.putDuringScan[k] = struct{}{}
+	if st.putDuringSnapshot != nil {
+		st.putDuringSnapshot[k] = struct{}{}
 	}
 	if e := st.byKey[k]; e != nil && e.unreadable != unreadable {
 		now := *e

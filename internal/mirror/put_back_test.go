@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// scanAfterStart is scan for a Kea that has been started since the last one.
-func scanAfterStart(m *mirror.Mirror, c content, at time.Time) {
-	sc := m.BeginScan("kea1", at)
+// snapshotAfterStart is scan for a Kea that has been started since the last one.
+func snapshotAfterStart(m *mirror.Mirror, c content, at time.Time) {
+	sc := m.BeginSnapshot("kea1", at)
 	sc.SetMemoryLost()
 	fill(sc, c, at)
 	m.Commit(sc, inMemory, at)
@@ -24,11 +24,11 @@ func TestPutBack(t *testing.T) {
 	had := host(mac1, ip(1), ownedBy(me), named("vm1"))
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{had}}
 	gone := content{subnets: full.subnets}
-	start := func(m *mirror.Mirror) { scanAfterStart(m, gone, noon.Add(time.Minute)) }
-	startAgain := func(m *mirror.Mirror) { scanAfterStart(m, gone, noon.Add(5*time.Minute)) }
+	start := func(m *mirror.Mirror) { snapshotAfterStart(m, gone, noon.Add(time.Minute)) }
+	startAgain := func(m *mirror.Mirror) { snapshotAfterStart(m, gone, noon.Add(5*time.Minute)) }
 	putBack := func(m *mirror.Mirror) { m.PutBack(memory, key(mac1), had) }
-	listed := func(m *mirror.Mirror) { scan(m, full, inMemory, noon.Add(2*time.Minute)) }
-	goes := func(m *mirror.Mirror) { scan(m, gone, inMemory, noon.Add(3*time.Minute)) }
+	listed := func(m *mirror.Mirror) { takeSnapshot(m, full, inMemory, noon.Add(2*time.Minute)) }
+	goes := func(m *mirror.Mirror) { takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute)) }
 	cases := map[string]struct {
 		reason string
 		before []func(*mirror.Mirror)
@@ -89,7 +89,7 @@ func TestPutBack(t *testing.T) {
 		"ScanFailed": {
 			reason: "A scan that fails after the start is repeated.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
-				sc := m.BeginScan("kea1", noon.Add(time.Minute))
+				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				sc.SetMemoryLost()
 				m.Abandon(sc)
 			}, start}, added: had, want: true,
@@ -97,7 +97,7 @@ func TestPutBack(t *testing.T) {
 		"DatabaseGone": {
 			reason: "What was in a database that Kea was started without was not in its memory.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
-				scan(m, content{subnets: full.subnets, database: full.memory}, inDatabase, noon.Add(time.Minute))
+				takeSnapshot(m, content{subnets: full.subnets, database: full.memory}, inDatabase, noon.Add(time.Minute))
 			}, startAgain}, added: had,
 		},
 		"ScannedAgain": {
@@ -119,7 +119,7 @@ func TestPutBack(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(full, inMemory)
+			m := withSnapshot(full, inMemory)
 			for _, do := range tc.before {
 				do(m)
 			}
@@ -130,23 +130,23 @@ func TestPutBack(t *testing.T) {
 				t.Errorf("%s\nPutBack(...): %t, unconfirmed after it: %t; want %t, %t", tc.reason, ok, m.Unconfirmed("kea1", k), tc.want, !tc.want)
 			}
 			v := viewOf(t, m, mac1, noon)
-			if tc.want && (v.Host == nil || v.Host.Hostname != "vm1" || v.Vanished != nil) {
+			if tc.want && (v.Host == nil || v.Host.Hostname != "vm1" || v.Tombstone != nil) {
 				t.Errorf("%s\nViews(...): %+v, want the host, and none that vanished", tc.reason, v)
 			}
 		})
 	}
 }
 
-// TestPutBackWhileScanned: a scan that has read the place of a host before it was put back says nothing
+// TestPutBackDuringSnapshot: a scan that has read the place of a host before it was put back says nothing
 // about it.
-func TestPutBackWhileScanned(t *testing.T) {
+func TestPutBackDuringSnapshot(t *testing.T) {
 	t.Parallel()
 	had := host(mac1, ip(1), ownedBy(me))
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{had}}
 	gone := content{subnets: full.subnets}
-	m := scanned(full, inMemory)
-	scanAfterStart(m, gone, noon.Add(time.Minute))
-	sc := m.BeginScan("kea1", noon.Add(2*time.Minute))
+	m := withSnapshot(full, inMemory)
+	snapshotAfterStart(m, gone, noon.Add(time.Minute))
+	sc := m.BeginSnapshot("kea1", noon.Add(2*time.Minute))
 	fill(sc, gone, noon.Add(2*time.Minute))
 	if !m.PutBack(memory, key(mac1), had) {
 		t.Fatal("PutBack(...): false, want true")

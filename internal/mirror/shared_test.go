@@ -18,8 +18,8 @@ func TestSharedDatabase(t *testing.T) {
 	settings.Shared = true
 	full := content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}
 	m := mirror.New(cluster)
-	begin := func(name string, c content, at time.Time) *mirror.Scan {
-		sc := m.BeginScan(name, at)
+	begin := func(name string, c content, at time.Time) *mirror.Snapshot {
+		sc := m.BeginSnapshot(name, at)
 		fill(sc, c, at)
 		return sc
 	}
@@ -54,7 +54,7 @@ func TestSharedDatabase(t *testing.T) {
 	}
 	hosts("after a scan that did not read the database", "new")
 	changed := content{subnets: full.subnets, database: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("changed"))}}
-	checkChanges(t, "What others change is reported once.", woken([]kea.Identifier{mac1}, ip(1)), m.Commit(begin("kea1", changed, later), settings, later))
+	checkChanges(t, "What others change is reported once.", enqueued([]kea.Identifier{mac1}, ip(1)), m.Commit(begin("kea1", changed, later), settings, later))
 	hosts("after a scan of kea1", "changed")
 
 	// Two scans at once: what the first brings stays, with the single reads since.
@@ -79,7 +79,7 @@ func TestSharedDatabase(t *testing.T) {
 		t.Error("Commit(...) of a database of its own that is empty: no changes")
 	}
 	views, _ := m.Views([]string{"kea1", "kea2"}, about(mac1), noon)
-	if views[0].Host == nil || views[2].Host != nil || views[2].Vanished == nil {
+	if views[0].Host == nil || views[2].Host != nil || views[2].Tombstone == nil {
 		t.Errorf("Views(...): %+v, want the host on kea1 alone, and that kea2 has lost it", views)
 	}
 }

@@ -18,7 +18,7 @@ func TestSubnetOptions(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1, subnet2}}
 	router, other, none := [][4]byte{{10, 1, 0, 1}}, [][4]byte{{10, 1, 0, 254}}, [][4]byte{}
-	m := scanned(full, inMemory)
+	m := withSnapshot(full, inMemory)
 	check := func(reason string, want kea.SubnetOptions, wantAsked bool) {
 		t.Helper()
 		if got, asked := m.SubnetOptions("kea1", 1); !cmp.Equal(want, got) || asked != wantAsked {
@@ -46,7 +46,7 @@ func TestSubnetOptions(t *testing.T) {
 		t.Errorf("SubnetsToReread(...): %v and %v, want one and two", one, all)
 	}
 
-	scan(m, content{subnets: []kea.Subnet{subnet1}}, inMemory, noon.Add(time.Minute))
+	takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}}, inMemory, noon.Add(time.Minute))
 	check("A scan changes nothing.", kea.SubnetOptions{Routers: none, DNSServers: router}, true)
 	if left := m.SubnetsToReread("kea1", 10); len(left) != 1 {
 		t.Errorf("SubnetsToReread(...) without a subnet: %v, want the other one", left)
@@ -54,7 +54,7 @@ func TestSubnetOptions(t *testing.T) {
 	known := inMemory
 	known.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, Options: kea.SubnetOptions{Routers: router}}}
 	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
-	scan(m, full, known, noon.Add(2*time.Minute))
+	takeSnapshot(m, full, known, noon.Add(2*time.Minute))
 	check("The configuration says more.", kea.SubnetOptions{Routers: router}, true)
 	if left := m.SubnetsToReread("kea1", 10); !slices.Equal(left, []uint32{2}) {
 		t.Errorf("SubnetsToReread(...) with the configuration of subnet 1: %v, want subnet 2", left)

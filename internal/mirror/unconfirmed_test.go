@@ -16,10 +16,10 @@ func TestUnconfirmed(t *testing.T) {
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("known"))}}
 	mark := func(m *mirror.Mirror) { m.SetUnconfirmed(memory, key(mac1), new(host(mac1, ip(1), named("before")))) }
 	cases := map[string]struct {
-		reason   string
-		do       func(*mirror.Mirror)
-		want     bool
-		vanished string
+		reason    string
+		do        func(*mirror.Mirror)
+		want      bool
+		tombstone string
 	}{
 		"Marked": {reason: "It is not known until the host is read.", do: mark, want: true},
 		"Read": {
@@ -28,24 +28,24 @@ func TestUnconfirmed(t *testing.T) {
 		},
 		"ReadAndGone": {
 			reason: "If the host turns out to be gone, what it was before the write is remembered.",
-			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), nil, "ns/a") }, vanished: "before",
+			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), nil, "ns/a") }, tombstone: "before",
 		},
 		"Scanned": {
 			reason: "A scan that began after it settles it.",
-			do:     func(m *mirror.Mirror) { mark(m); scan(m, full, inMemory, noon.Add(time.Minute)) },
+			do:     func(m *mirror.Mirror) { mark(m); takeSnapshot(m, full, inMemory, noon.Add(time.Minute)) },
 		},
 		"ScannedAndGone": {
 			reason: "Also where the host is gone: the last that was known of it is remembered.",
 			do: func(m *mirror.Mirror) {
 				mark(m)
-				scan(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
+				takeSnapshot(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
 			},
-			vanished: "known",
+			tombstone: "known",
 		},
 		"DuringScan": {
 			reason: "A scan that runs meanwhile does not.", want: true,
 			do: func(m *mirror.Mirror) {
-				sc := m.BeginScan("kea1", noon.Add(time.Minute))
+				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				fill(sc, full, noon.Add(time.Minute))
 				mark(m)
 				m.Commit(sc, inMemory, noon.Add(time.Minute))
@@ -53,7 +53,7 @@ func TestUnconfirmed(t *testing.T) {
 		},
 		"DuringFailedScan": {
 			reason: "Nor does one that fails.", want: true,
-			do: func(m *mirror.Mirror) { sc := m.BeginScan("kea1", noon.Add(time.Minute)); mark(m); m.Abandon(sc) },
+			do: func(m *mirror.Mirror) { sc := m.BeginSnapshot("kea1", noon.Add(time.Minute)); mark(m); m.Abandon(sc) },
 		},
 		"NotThereBefore": {
 			reason: "A write of a new host remembers nothing.", want: true,
@@ -62,7 +62,7 @@ func TestUnconfirmed(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m := scanned(full, inMemory)
+			m := withSnapshot(full, inMemory)
 			tc.do(m)
 			if got := m.Unconfirmed("kea1", key(mac1)); got != tc.want {
 				t.Errorf("%s\nUnconfirmed(...): %t, want %t", tc.reason, got, tc.want)
@@ -71,11 +71,11 @@ func TestUnconfirmed(t *testing.T) {
 				t.Errorf("%s\nUnconfirmed(...): true for another host or server", tc.reason)
 			}
 			got := ""
-			if v := viewOf(t, m, mac1, noon); v.Vanished != nil {
-				got = v.Vanished.Hostname
+			if v := viewOf(t, m, mac1, noon); v.Tombstone != nil {
+				got = v.Tombstone.Hostname
 			}
-			if got != tc.vanished {
-				t.Errorf("%s\nViews(...): vanished %q, want %q", tc.reason, got, tc.vanished)
+			if got != tc.tombstone {
+				t.Errorf("%s\nViews(...): vanished %q, want %q", tc.reason, got, tc.tombstone)
 			}
 		})
 	}
@@ -86,19 +86,19 @@ func TestUnconfirmed(t *testing.T) {
 func TestWritesRemembered(t *testing.T) {
 	t.Parallel()
 	full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}
-	m := scanned(full, inMemory)
-	m.PutRewrite(memory, key(mac1), mirror.Rewrite{Want: host(mac1, ip(1), named("a")), Got: host(mac1, ip(1), named("a."))})
+	m := withSnapshot(full, inMemory)
+	m.PutNormalizedForm(memory, key(mac1), mirror.NormalizedForm{Want: host(mac1, ip(1), named("a")), Got: host(mac1, ip(1), named("a."))})
 	m.PutRefusal(memory, key(mac1), mirror.Refusal{Want: host(mac1, ip(1)), Message: "no"})
-	scan(m, full, inMemory, noon.Add(time.Minute))
+	takeSnapshot(m, full, inMemory, noon.Add(time.Minute))
 	v := viewOf(t, m, mac1, noon)
-	if v.Rewrite == nil || v.Rewrite.Got.Hostname != "a." || v.Refusal == nil || v.Refusal.Message != "no" {
-		t.Errorf("Views(...): %+v and %+v, want what was recorded", v.Rewrite, v.Refusal)
+	if v.NormalizedForm == nil || v.NormalizedForm.Got.Hostname != "a." || v.Refusal == nil || v.Refusal.Message != "no" {
+		t.Errorf("Views(...): %+v and %+v, want what was recorded", v.NormalizedForm, v.Refusal)
 	}
-	if v := viewOf(t, m, mac2, noon); v.Rewrite != nil || v.Refusal != nil {
-		t.Errorf("Views(...) of another device: %+v and %+v, want none", v.Rewrite, v.Refusal)
+	if v := viewOf(t, m, mac2, noon); v.NormalizedForm != nil || v.Refusal != nil {
+		t.Errorf("Views(...) of another device: %+v and %+v, want none", v.NormalizedForm, v.Refusal)
 	}
 	m.Forget(about(mac1), me)
-	if v := viewOf(t, m, mac1, noon); v.Rewrite != nil || v.Refusal != nil || v.Host == nil {
-		t.Errorf("Views(...) after Forget: %+v and %+v, want none, and the host", v.Rewrite, v.Refusal)
+	if v := viewOf(t, m, mac1, noon); v.NormalizedForm != nil || v.Refusal != nil || v.Host == nil {
+		t.Errorf("Views(...) after Forget: %+v and %+v, want none, and the host", v.NormalizedForm, v.Refusal)
 	}
 }

@@ -89,12 +89,12 @@ type content struct {
 }
 
 // fill reads what a server holds into a scan. The leases are asked for at the same time.
-func fill(scan *mirror.Scan, c content, at time.Time) {
-	scan.SetSubnets(c.subnets)
+func fill(snapshot *mirror.Snapshot, c content, at time.Time) {
+	snapshot.SetSubnets(c.subnets)
 	for place, hosts := range map[kea.Target][]kea.Reservation{kea.TargetMemory: c.memory, kea.TargetDatabase: c.database} {
-		scan.AddHosts(place, pageOf(hosts))
+		snapshot.AddHosts(place, pageOf(hosts))
 	}
-	scan.BeginLeases(at).Add(c.leases)
+	snapshot.BeginLeases(at).Add(c.leases)
 }
 
 // pageOf returns reservations as a page has them.
@@ -106,26 +106,26 @@ func pageOf(all []kea.Reservation) []kea.Host {
 	return page
 }
 
-// scan reads what kea1 holds at a time, and commits it.
-func scan(m *mirror.Mirror, c content, s mirror.Settings, at time.Time) mirror.Changes {
-	sc := m.BeginScan("kea1", at)
+// takeSnapshot reads what kea1 holds at a time, and commits it.
+func takeSnapshot(m *mirror.Mirror, c content, s mirror.Settings, at time.Time) mirror.Changes {
+	sc := m.BeginSnapshot("kea1", at)
 	fill(sc, c, at)
 	return m.Commit(sc, s, at)
 }
 
-// scanPage is scan for hosts that have been decoded.
-func scanPage(m *mirror.Mirror, c content, page []kea.Host, at time.Time) mirror.Changes {
-	sc := m.BeginScan("kea1", at)
+// snapshotPage is scan for hosts that have been decoded.
+func snapshotPage(m *mirror.Mirror, c content, page []kea.Host, at time.Time) mirror.Changes {
+	sc := m.BeginSnapshot("kea1", at)
 	sc.SetSubnets(c.subnets)
 	sc.AddHosts(memory.Place, page)
 	sc.BeginLeases(at).Add(c.leases)
 	return m.Commit(sc, inMemory, at)
 }
 
-// scanned returns a mirror that has scanned kea1 once, at noon.
-func scanned(c content, s mirror.Settings) *mirror.Mirror {
+// withSnapshot returns a mirror that has scanned kea1 once, at noon.
+func withSnapshot(c content, s mirror.Settings) *mirror.Mirror {
 	m := mirror.New(cluster)
-	scan(m, c, s, noon)
+	takeSnapshot(m, c, s, noon)
 	return m
 }
 
@@ -153,8 +153,8 @@ func (c changes) topics() map[mirror.Topic]string {
 	return out
 }
 
-// woken returns changes without a cause.
-func woken(devices []kea.Identifier, addresses ...netip.Addr) changes {
+// enqueued returns changes without a cause.
+func enqueued(devices []kea.Identifier, addresses ...netip.Addr) changes {
 	out := changes{Devices: map[kea.Identifier]string{}, Addresses: map[string]string{}}
 	for _, hw := range devices {
 		out.Devices[hw] = ""

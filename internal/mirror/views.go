@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-var errNeverScanned = errors.New("it has not been read yet")
+var errNoSnapshot = errors.New("it has not been read yet")
 
 // A Query asks for what is known of a device in a subnet.
 type Query struct {
@@ -42,10 +42,10 @@ type View struct {
 	Unreadable bool
 	// Former is the device's reservation under the subnet-id that the query names, where the subnet has another one.
 	Former *kea.Reservation
-	// Vanished is the last known reservation, if it has gone without the provider's doing and there is no Host.
-	Vanished *kea.Reservation
-	Rewrite  *Rewrite
-	Refusal  *Refusal
+	// Tombstone is the last known reservation, if it has gone without the provider's doing and there is no Host.
+	Tombstone      *kea.Reservation
+	NormalizedForm *NormalizedForm
+	Refusal        *Refusal
 	// Holders are the hosts, other than the device, that have one of the addresses.
 	Holders []kea.Reservation
 
@@ -64,7 +64,7 @@ func (m *Mirror) Views(names []string, q Query, now time.Time) ([]View, map[stri
 	for _, name := range names {
 		s, ok := m.servers[name]
 		if !ok {
-			errs[name] = fmt.Errorf("cannot use server %s: %w", name, errNeverScanned)
+			errs[name] = fmt.Errorf("cannot use server %s: %w", name, errNoSnapshot)
 			continue
 		}
 		if err := s.checkMissing(q.Subnet(name)); err != nil {
@@ -95,13 +95,13 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 		v := base
 		v.Server, v.Store, v.Primary = name, s.settings.storeAt(name, place), place == s.settings.Primary
 		if v.SubnetFound {
-			v.Host, v.Rewrite, v.Refusal = st.byKey[k].reservation(), st.rewrites[k], st.refusals[k]
+			v.Host, v.NormalizedForm, v.Refusal = st.byKey[k].reservation(), st.normalizedForms[k], st.refusals[k]
 			v.Unreadable = v.Host != nil && st.byKey[k].unreadable
 			if ref.Prefix.IsValid() && ref.ID != k.SubnetID {
 				v.Former = st.byKey[Key{ref.ID, k.ID}].reservation()
 			}
 			if v.Host == nil {
-				v.Vanished = st.vanished[k].reservation()
+				v.Tombstone = st.tombstones[k].reservation()
 			}
 		}
 		out = append(out, v)
@@ -116,7 +116,7 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 func (q Query) addresses(views []View) []netip.Addr {
 	out := slices.Clone(q.Addresses)
 	for _, v := range views {
-		for _, r := range []*kea.Reservation{v.Host, v.Former, v.Vanished} {
+		for _, r := range []*kea.Reservation{v.Host, v.Former, v.Tombstone} {
 			if r != nil {
 				out = append(out, r.IPAddress)
 			}
@@ -219,29 +219,29 @@ func (m *Mirror) Holds(at kea.Store, k Key) bool {
 	return st != nil && st.byKey[k] != nil
 }
 
-// Witness returns a host, other than k, that is known to be in a store: while Kea still finds it,
+// Canary returns a host, other than k, that is known to be in a store: while Kea still finds it,
 // the store is there. False if none is known.
-func (m *Mirror) Witness(at kea.Store, k Key) (Key, bool) {
+func (m *Mirror) Canary(at kea.Store, k Key) (Key, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	var witness Key
+	var canary Key
 	seen := 0
 	if st := m.store(at); st != nil {
 		for other, e := range st.byKey {
 			if other == k || e.unreadable {
 				continue
 			}
-			if seen++; seen == 1 || other.less(witness) {
-				witness = other
+			if seen++; seen == 1 || other.less(canary) {
+				canary = other
 			}
-			if seen == maxWitnesses {
+			if seen == maxCanaries {
 				break
 			}
 		}
 	}
-	return witness, seen > 0
+	return canary, seen > 0
 }
 
-// maxWitnesses bounds how many hosts are considered as a witness. The least of them is taken, so that
+// maxCanaries bounds how many hosts are considered as a witness. The least of them is taken, so that
 // which one it is does not depend on chance where there are few.
-const maxWitnesses = 8
+const maxCanaries = 8

@@ -148,7 +148,7 @@ func TestViews(t *testing.T) {
 			for i := range tc.want {
 				slices.Sort(tc.want[i].Holders)
 			}
-			views, errs := scanned(tc.content, settings).Views([]string{"kea1"}, in, noon)
+			views, errs := withSnapshot(tc.content, settings).Views([]string{"kea1"}, in, noon)
 			if diff := cmp.Diff(tc.want, seenOf(views), equate()); diff != "" || len(errs) > 0 {
 				t.Errorf("%s\nViews(...): %v, -want, +got:\n%s", tc.reason, errs, diff)
 			}
@@ -160,7 +160,7 @@ func TestViews(t *testing.T) {
 // just stopped listing the subnet.
 func TestViewsOfServers(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{subnets: []kea.Subnet{subnet1}}, inMemory)
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}}, inMemory)
 	for _, c := range []struct {
 		server  string
 		at      time.Time
@@ -170,7 +170,7 @@ func TestViewsOfServers(t *testing.T) {
 		{"kea3", noon, content{subnets: []kea.Subnet{subnet1}}},
 		{"kea3", noon.Add(time.Second), content{}},
 	} {
-		sc := m.BeginScan(c.server, c.at)
+		sc := m.BeginSnapshot(c.server, c.at)
 		fill(sc, c.content, c.at)
 		m.Commit(sc, inMemory, c.at)
 	}
@@ -204,7 +204,7 @@ func TestStores(t *testing.T) {
 		"Memory":   {inMemory, []kea.Store{memory}},
 		"Database": {inDatabase, []kea.Store{database, memory}},
 	} {
-		if diff := cmp.Diff(tc.want, scanned(content{}, tc.settings).Stores("kea1")); diff != "" {
+		if diff := cmp.Diff(tc.want, withSnapshot(content{}, tc.settings).Stores("kea1")); diff != "" {
 			t.Errorf("Stores(...), %s: -want, +got:\n%s", name, diff)
 		}
 	}
@@ -216,7 +216,7 @@ func TestStores(t *testing.T) {
 // TestCopies is about the reservations of a device under any subnet-id.
 func TestCopies(t *testing.T) {
 	t.Parallel()
-	m := scanned(content{
+	m := withSnapshot(content{
 		subnets:  []kea.Subnet{subnet1},
 		memory:   []kea.Reservation{host(mac1, ip(1), named("copy")), host(mac2, ip(2), named("other device"))},
 		database: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 8, Identifier: mac1, Hostname: "in a subnet that is gone"}},

@@ -11,13 +11,13 @@ import (
 // WithAcceptedSpelling returns merged options with each wanted one as Kea has it, where Kea has it as it once answered to
 // the same wanted options (accepted). Such an option has not drifted, though it is spelled in another way than in the
 // spec.
-func WithAcceptedSpelling(merged, want, have, accepted []kea.OptionData) []kea.OptionData {
+func WithAcceptedSpelling(merged, want, observed, accepted []kea.OptionData) []kea.OptionData {
 	out := slices.Clone(merged)
 	for i, o := range out {
 		if !Wanted(o, want) {
 			continue
 		}
-		if h := acceptedOption(o, have, accepted); h != nil {
+		if h := acceptedOption(o, observed, accepted); h != nil {
 			out[i] = *h
 		}
 	}
@@ -25,17 +25,17 @@ func WithAcceptedSpelling(merged, want, have, accepted []kea.OptionData) []kea.O
 }
 
 // acceptedOption returns Kea's entry for the option o, if it is among those that were accepted.
-func acceptedOption(o kea.OptionData, have, accepted []kea.OptionData) *kea.OptionData {
+func acceptedOption(o kea.OptionData, observed, accepted []kea.OptionData) *kea.OptionData {
 	var found *kea.OptionData
-	for i, h := range have {
+	for i, h := range observed {
 		if !Same(h, o) || !Wanted(h, accepted) {
 			continue
 		}
 		if satisfies(h, o) {
-			return &have[i]
+			return &observed[i]
 		}
 		if found == nil && sameClasses(h, o) && h.Whole().Data == h.Data { // Else a device does not get all of it.
-			found = &have[i]
+			found = &observed[i]
 		}
 	}
 	return found

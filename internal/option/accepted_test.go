@@ -25,41 +25,41 @@ func TestWithAcceptedSpelling(t *testing.T) {
 	other := change(change(keaRouters, gold), func(o *kea.OptionData) { o.Data = "10.123.0.7" })
 	otherWant := kea.OptionData{Code: 3, Data: "10.123.0.8", ClientClasses: []string{"gold"}}
 	cases := map[string]struct {
-		reason               string
-		want, have, accepted []kea.OptionData
+		reason                   string
+		want, observed, accepted []kea.OptionData
 		// unknown is how many differ while nothing is known of a write, and differs how many do then.
 		unknown, differs int
 	}{
 		"Hex": {
 			reason: "Hexadecimal data is the same in every spelling.",
-			want:   []kea.OptionData{{Code: 222, Data: "0xcafe", CSVFormat: new(false)}}, have: []kea.OptionData{{Code: 222, Space: "dhcp4", Data: "CAFE", CSVFormat: new(false)}},
+			want:   []kea.OptionData{{Code: 222, Data: "0xcafe", CSVFormat: new(false)}}, observed: []kea.OptionData{{Code: 222, Space: "dhcp4", Data: "CAFE", CSVFormat: new(false)}},
 		},
-		"Blanks": {reason: "Kea writes a blank after a comma.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2,10.0.0.3"}}, have: []kea.OptionData{keaDNS}},
+		"Blanks": {reason: "Kea writes a blank after a comma.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2,10.0.0.3"}}, observed: []kea.OptionData{keaDNS}},
 		"NeverSend": {
 			reason: "Kea answers an option that it never sends without its data.",
-			want:   []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}}, have: []kea.OptionData{never}, accepted: []kea.OptionData{never}, unknown: 1,
+			want:   []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}}, observed: []kea.OptionData{never}, accepted: []kea.OptionData{never}, unknown: 1,
 		},
 		"OneOfTwo": {
 			reason: "Of two entries each is judged by the one that Kea made of it.",
-			want:   []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant}, have: []kea.OptionData{keaRouters, other}, accepted: []kea.OptionData{keaRouters, other}, unknown: 1,
+			want:   []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant}, observed: []kea.OptionData{keaRouters, other}, accepted: []kea.OptionData{keaRouters, other}, unknown: 1,
 		},
 		"TwoHidden": {
 			reason: "So are two entries whose data Kea does not return.", want: []kea.OptionData{raw("0104"), raw("0105", "gold")},
-			have: []kea.OptionData{opaque(), change(opaque(), gold)}, accepted: []kea.OptionData{opaque(), change(opaque(), gold)}, unknown: 2,
+			observed: []kea.OptionData{opaque(), change(opaque(), gold)}, accepted: []kea.OptionData{opaque(), change(opaque(), gold)}, unknown: 2,
 		},
 		"Drifted": {
 			reason: "What differs from both has drifted.", want: []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
-			have: []kea.OptionData{keaRouters}, accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })}, unknown: 1, differs: 1,
+			observed: []kea.OptionData{keaRouters}, accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })}, unknown: 1, differs: 1,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			merged := option.Merge(tc.have, tc.want, option.Marks(tc.have, tc.want))
-			if all := option.Differences(tc.have, merged); len(all) != tc.unknown {
+			merged := option.Merge(tc.observed, tc.want, option.Marks(tc.observed, tc.want))
+			if all := option.Differences(tc.observed, merged); len(all) != tc.unknown {
 				t.Errorf("%s\nDifferences(...): %v, want %d", tc.reason, all, tc.unknown)
 			}
-			if all := option.Differences(tc.have, option.WithAcceptedSpelling(merged, tc.want, tc.have, tc.accepted)); len(all) != tc.differs {
+			if all := option.Differences(tc.observed, option.WithAcceptedSpelling(merged, tc.want, tc.observed, tc.accepted)); len(all) != tc.differs {
 				t.Errorf("%s\nDifferences(...) from what was accepted: %v, want %d", tc.reason, all, tc.differs)
 			}
 		})

@@ -13,9 +13,9 @@ import (
 
 // satisfies reports whether an option as Kea answers it is the wanted one, in data, flags and
 // client classes. A field that the wanted one leaves out has Kea's default.
-func satisfies(have, want kea.OptionData) bool {
-	return normalData(have) == normalData(want) && sameFlags(have, want) &&
-		(want.CSVFormat == nil || have.CSVFormat == nil || *want.CSVFormat == *have.CSVFormat)
+func satisfies(observed, want kea.OptionData) bool {
+	return normalData(observed) == normalData(want) && sameFlags(observed, want) &&
+		(want.CSVFormat == nil || observed.CSVFormat == nil || *want.CSVFormat == *observed.CSVFormat)
 }
 
 // sameClasses reports whether two options are for the same client classes.
@@ -30,27 +30,27 @@ func isSet(b *bool) bool { return b != nil && *b }
 
 // Same reports whether an option as Kea answers it is the option that is wanted. Entries of a
 // vendor option are for the same option only if they are for the same vendor.
-func Same(have, want kea.OptionData) bool {
-	return sameCode(have, want) && enterprise(have) == enterprise(want)
+func Same(observed, want kea.OptionData) bool {
+	return sameCode(observed, want) && enterprise(observed) == enterprise(want)
 }
 
 // sameEntry reports whether an option as Kea answers it is the wanted one, for the same client
 // classes.
-func sameEntry(have, want kea.OptionData) bool {
-	return Same(have, want) && sameClasses(have, want)
+func sameEntry(observed, want kea.OptionData) bool {
+	return Same(observed, want) && sameClasses(observed, want)
 }
 
 // sameCode reports whether an option as Kea answers it, with name and code, has the code of the
 // option that is wanted, which may have only one of them. An option that has neither, which Kea does
 // not answer, is the same as another one.
-func sameCode(have, want kea.OptionData) bool {
-	if space(have) != space(want) {
+func sameCode(observed, want kea.OptionData) bool {
+	if space(observed) != space(want) {
 		return false
 	}
-	if want.Code != 0 && have.Code != 0 {
-		return have.Code == want.Code
+	if want.Code != 0 && observed.Code != 0 {
+		return observed.Code == want.Code
 	}
-	return have.Name == want.Name && (want.Name != "" || have.Code == want.Code)
+	return observed.Name == want.Name && (want.Name != "" || observed.Code == want.Code)
 }
 
 // Options that stand once for each vendor, whose enterprise number their data starts with (RFC

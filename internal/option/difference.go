@@ -13,16 +13,16 @@ import (
 type Difference struct {
 	// Option is its name for people, as kea.OptionName returns it.
 	Option string
-	// Have and Want are the contents, for people; empty where the option is not there.
-	Have, Want string
+	// Observed and Want are the contents, for people; empty where the option is not there.
+	Observed, Want string
 }
 
 // Differences lists the options in which want differs from have, in the order of their names.
-func Differences(have, want []kea.OptionData) []Difference {
-	gone, left := except(have, want), except(want, have)
+func Differences(observed, want []kea.OptionData) []Difference {
+	gone, left := except(observed, want), except(want, observed)
 	out := make([]Difference, 0, len(gone)+len(left))
 	for _, h := range gone {
-		d := Difference{Option: kea.OptionName(h), Have: content(h)}
+		d := Difference{Option: kea.OptionName(h), Observed: content(h)}
 		if i := slices.IndexFunc(left, func(w kea.OptionData) bool { return sameEntry(h, w) }); i >= 0 {
 			d.Want = content(left[i])
 			left = slices.Delete(left, i, i+1)

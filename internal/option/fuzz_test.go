@@ -26,9 +26,9 @@ func FuzzMerge(f *testing.F) {
 	} {
 		f.Add([]byte(seed[0]), []byte(seed[1]))
 	}
-	f.Fuzz(func(t *testing.T, have, want []byte) {
+	f.Fuzz(func(t *testing.T, observed, want []byte) {
 		var has, wants []kea.OptionData
-		if json.Unmarshal(have, &has) != nil || json.Unmarshal(want, &wants) != nil {
+		if json.Unmarshal(observed, &has) != nil || json.Unmarshal(want, &wants) != nil {
 			return
 		}
 		for _, o := range wants {

@@ -12,14 +12,14 @@ import (
 // longer wanted. before has their names in the mark of ownership (see Marks). One code may stand there several
 // times, with other data (125 for two vendors) or other client classes: entries that are not wanted by name stay. The
 // result is nil if no option is left.
-func Merge(have, want []kea.OptionData, before []string) []kea.OptionData {
-	paired := pairOptions(have, want, before)
-	out := make([]kea.OptionData, 0, len(have)+len(want))
-	for i, h := range have {
+func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
+	paired := pairOptions(observed, want, before)
+	out := make([]kea.OptionData, 0, len(observed)+len(want))
+	for i, h := range observed {
 		switch w := slices.Index(paired, i); {
 		case w >= 0:
 			out = append(out, mergeOption(h, want[w]))
-		case !wasManaged(h, have, before) || twin(h, have, paired):
+		case !wasManaged(h, observed, before) || twin(h, observed, paired):
 			out = append(out, h.Clone())
 		}
 	}
@@ -35,20 +35,20 @@ func Merge(have, want []kea.OptionData, before []string) []kea.OptionData {
 }
 
 // pairOptions returns for each wanted option the index of the entry that it replaces; -1 for none.
-func pairOptions(have, want []kea.OptionData, before []string) []int {
-	paired, taken := make([]int, len(want)), make([]bool, len(have))
+func pairOptions(observed, want []kea.OptionData, before []string) []int {
+	paired, taken := make([]int, len(want)), make([]bool, len(observed))
 	for i := range paired {
 		paired[i] = -1
 	}
 	for _, fits := range []func(h, w kea.OptionData) bool{
 		satisfies,
-		func(h, w kea.OptionData) bool { return sameClasses(h, w) && wasManaged(h, have, before) },
+		func(h, w kea.OptionData) bool { return sameClasses(h, w) && wasManaged(h, observed, before) },
 		func(h, w kea.OptionData) bool {
-			return sameClasses(h, w) && alone(h, have, sameEntry) && alone(w, want, sameEntry)
+			return sameClasses(h, w) && alone(h, observed, sameEntry) && alone(w, want, sameEntry)
 		},
 	} {
 		for i, w := range want {
-			for j, h := range have {
+			for j, h := range observed {
 				if paired[i] < 0 && !taken[j] && Same(h, w) && fits(h, w) {
 					paired[i], taken[j] = j, true
 				}
@@ -59,9 +59,9 @@ func pairOptions(have, want []kea.OptionData, before []string) []int {
 }
 
 // twin reports whether an entry is as one that is paired, which is the one that the mark names then.
-func twin(o kea.OptionData, have []kea.OptionData, paired []int) bool {
+func twin(o kea.OptionData, observed []kea.OptionData, paired []int) bool {
 	return slices.ContainsFunc(paired, func(i int) bool {
-		return i >= 0 && Same(have[i], o) && fingerprint(have[i]) == fingerprint(o)
+		return i >= 0 && Same(observed[i], o) && fingerprint(observed[i]) == fingerprint(o)
 	})
 }
 
@@ -78,11 +78,11 @@ func alone(o kea.OptionData, list []kea.OptionData, same func(a, b kea.OptionDat
 
 // mergeOption returns the wanted option in place of the one Kea has. If they differ in spelling alone, Kea's
 // stays. Otherwise only its user-context survives.
-func mergeOption(have, want kea.OptionData) kea.OptionData {
-	if satisfies(have, want) {
-		return have.Clone()
+func mergeOption(observed, want kea.OptionData) kea.OptionData {
+	if satisfies(observed, want) {
+		return observed.Clone()
 	}
 	out := want.Clone()
-	out.Name, out.Code, out.Extra = have.Name, have.Code, have.Clone().Extra
+	out.Name, out.Code, out.Extra = observed.Name, observed.Code, observed.Clone().Extra
 	return out
 }

@@ -13,19 +13,19 @@ import (
 // WithoutSuboptions returns the options of a reservation without the data that Kea adds itself: with the first DHCP exchange of a
 // device, a Kea with the host in memory puts sub-options into the data of the option that they belong to, beside those
 // that are there (seen on 3.0.3: written 05, read 05010107). That is no difference from the intent.
-func WithoutSuboptions(have, want []kea.OptionData) []kea.OptionData {
+func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 	isSuboption := func(o kea.OptionData) bool { return space(o) != kea.DefaultSpace }
-	if !slices.ContainsFunc(have, isSuboption) || !slices.ContainsFunc(want, inBytes) {
-		return have
+	if !slices.ContainsFunc(observed, isSuboption) || !slices.ContainsFunc(want, inBytes) {
+		return observed
 	}
-	out := slices.Clone(have)
-	for i, h := range have {
+	out := slices.Clone(observed)
+	for i, h := range observed {
 		for _, w := range want {
 			if !inBytes(h) || !inBytes(w) || !Same(h, w) {
 				continue
 			}
 			own := normalData(w)
-			if added, ok := strings.CutPrefix(normalData(h), own); ok && added != "" && areSuboptions(added, have) {
+			if added, ok := strings.CutPrefix(normalData(h), own); ok && added != "" && areSuboptions(added, observed) {
 				out[i].Data = own
 			}
 		}

@@ -13,10 +13,10 @@ import (
 // A decided case is what Decide is asked for most: about a reservation that is as it should be, and
 // about one that is to be made.
 type decided struct {
-	name  string
-	views []reservation.View
-	in    reservation.Intent
-	want  reservation.State
+	name    string
+	views   []reservation.View
+	desired reservation.Desired
+	want    reservation.State
 	// most is how many allocations it may take, a little above what it took when this was written.
 	most float64
 }
@@ -38,7 +38,7 @@ func BenchmarkDecide(b *testing.B) {
 		b.Run(tc.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if p := reservation.Decide(tc.views, tc.in, me); p.State != tc.want {
+				if p := reservation.Decide(tc.views, tc.desired, me); p.State != tc.want {
 					b.Fatalf("Decide(...): %s %q, want %s", p.State, p.Message, tc.want)
 				}
 			}
@@ -59,7 +59,7 @@ func TestDecideAllocations(t *testing.T) {
 			}
 			views[i].Identifiers = append(views[i].Identifiers, "hw-address")
 		}
-		if got := testing.AllocsPerRun(100, func() { reservation.Decide(views, tc.in, me) }); got > tc.most {
+		if got := testing.AllocsPerRun(100, func() { reservation.Decide(views, tc.desired, me) }); got > tc.most {
 			t.Errorf("%s: Decide(...) allocates %.0f times, want %.0f at most", tc.name, got, tc.most)
 		}
 	}

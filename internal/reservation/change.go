@@ -31,16 +31,16 @@ func (s *situation) changeOf(server serverViews) change {
 	switch {
 	case v.Host != nil:
 		c.base = *v.Host
-		c.base.OptionData = option.WithoutSuboptions(c.base.OptionData, s.in.OptionData)
+		c.base.OptionData = option.WithoutSuboptions(c.base.OptionData, s.desired.OptionData)
 	case server.copy != nil && server.copy.Host != nil:
 		c.base = *server.copy.Host
 	default:
 		if lost := s.lost(server); lost != nil {
-			c.base = withoutOpaque(*lost, s.in)
-			c.warnings = lostWarnings(*lost, s.in)
+			c.base = withoutOpaque(*lost, s.desired)
+			c.warnings = lostWarnings(*lost, s.desired)
 		}
 	}
-	c.want = desired(c.base, v.Subnet.ID, s.address, s.in, s.owner)
+	c.want = merged(c.base, v.Subnet.ID, s.address, s.desired, s.owner)
 	s.addWrite(&c)
 	s.addRemoval(&c)
 	s.addMove(&c)
@@ -51,17 +51,17 @@ func (s *situation) changeOf(server serverViews) change {
 func (s *situation) addWrite(c *change) {
 	v := c.server.primary
 	if v.Host == nil {
-		if s.address.IsValid() || s.in.setsMore() && !v.OthersVanished {
+		if s.address.IsValid() || s.desired.setsMore() && !v.ForeignTombstone {
 			c.steps = append(c.steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: c.want})
 		}
 		return
 	}
-	accepted := s.in.Accepted
-	if v.Rewrite != nil && len(differences(v.Rewrite.Want, c.want)) == 0 {
-		accepted = &v.Rewrite.Got
+	accepted := s.desired.Accepted
+	if v.NormalizedForm != nil && len(differences(v.NormalizedForm.Want, c.want)) == 0 {
+		accepted = &v.NormalizedForm.Got
 	}
-	c.differences = differences(c.base, settled(c.want, c.base, accepted, s.in))
-	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.in.Adopt {
+	c.differences = differences(c.base, settled(c.want, c.base, accepted, s.desired))
+	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
 		c.spared = true
 		c.differences = slices.DeleteFunc(c.differences, func(d Difference) bool { return d.Field == fieldMark })
 	}
@@ -102,11 +102,11 @@ func (s *situation) addMove(c *change) {
 		return
 	}
 	for _, at := range []*View{v, c.server.copy} {
-		if at == nil || at.Former == nil || len(lostOpaque(*at.Former, s.in)) > 0 {
+		if at == nil || at.Former == nil || len(lostOpaque(*at.Former, s.desired)) > 0 {
 			continue
 		}
 		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})
-		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("it is under subnet-id %d, and %s has %d now", at.Former.SubnetID, s.in.Subnet, v.Subnet.ID)})
+		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("it is under subnet-id %d, and %s has %d now", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
 	}
 }
 
@@ -114,19 +114,19 @@ func (s *situation) addMove(c *change) {
 // first of these: the one under the subnet-id that the network had before, the one that the mirror has seen go, the one
 // of another server, since all are to have the same, and the one that was last accepted for the intent.
 func (s *situation) lost(server serverViews) *kea.Reservation {
-	if v := server.primary; v.Former != nil || v.Vanished != nil {
-		return cmp.Or(v.Former, v.Vanished)
+	if v := server.primary; v.Former != nil || v.Tombstone != nil {
+		return cmp.Or(v.Former, v.Tombstone)
 	}
-	for _, other := range append(slices.Clone(s.servers), s.away...) {
+	for _, other := range append(slices.Clone(s.servers), s.unavailable...) {
 		r := other.inForce()
 		if r == nil || other.name() == server.name() {
 			continue
 		}
-		if _, others := ownedByOther(r, s.owner, s.in.Grant); !others || s.takes(r) {
+		if _, others := ownedByOther(r, s.owner, s.desired.Grant); !others || s.takes(r) {
 			return r
 		}
 	}
-	return s.in.Accepted
+	return s.desired.Accepted
 }
 
 // what returns the purpose of the steps, in words.

@@ -22,39 +22,39 @@ func TestDecideAwaitingLease(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"NoLease": {
-			reason: "Without address and lease nothing is written.",
-			views:  []reservation.View{view("memory@kea1"), view("memory@kea2")},
-			in:     in(none),
-			want:   waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
+			reason:  "Without address and lease nothing is written.",
+			views:   []reservation.View{view("memory@kea1"), view("memory@kea2")},
+			desired: in(none),
+			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"Marked": {
-			reason: "A reservation without an address is marked meanwhile, so that it goes with its resource.",
-			views:  []reservation.View{view("memory@kea1"), view("memory@kea2", has(host(none)))},
-			in:     in(none),
-			want:   waiting([]string{"update memory@kea2 none"}, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
+			reason:  "A reservation without an address is marked meanwhile, so that it goes with its resource.",
+			views:   []reservation.View{view("memory@kea1"), view("memory@kea2", has(host(none)))},
+			desired: in(none),
+			want:    waiting([]string{"update memory@kea2 none"}, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"NothingLeftToDo": {
-			reason: "Once it is marked there is nothing to write.",
-			views:  []reservation.View{view("memory@kea1", has(host(none, ownedBy(me))))},
-			in:     in(none),
-			want:   waiting(nil, []string{"kea1 AwaitingLease"}),
+			reason:  "Once it is marked there is nothing to write.",
+			views:   []reservation.View{view("memory@kea1", has(host(none, ownedBy(me))))},
+			desired: in(none),
+			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Opaque": {
-			reason: "It stays without a mark if writing would erase an option.",
-			views:  []reservation.View{view("memory@kea1", has(host(none, withOptions(opaque()))))},
-			in:     in(none),
-			want:   waiting(nil, []string{"kea1 AwaitingLease"}),
+			reason:  "It stays without a mark if writing would erase an option.",
+			views:   []reservation.View{view("memory@kea1", has(host(none, withOptions(opaque()))))},
+			desired: in(none),
+			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Refused": {
-			reason: "A mark that Kea refused is not sent again.",
-			views:  []reservation.View{view("memory@kea1", has(host(none)), refused)},
-			in:     in(none),
-			want:   waiting(nil, []string{"kea1 AwaitingLease"}),
+			reason:  "A mark that Kea refused is not sent again.",
+			views:   []reservation.View{view("memory@kea1", has(host(none)), refused)},
+			desired: in(none),
+			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"LeaseOnTheOther": {
-			reason: "The lease of one server is reserved on all.",
-			views:  []reservation.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
-			in:     in(none),
+			reason:  "The lease of one server is reserved on all.",
+			views:   []reservation.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
+			desired: in(none),
 			want: plan{
 				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.60",
 				Steps:   []string{"add memory@kea1 10.123.0.60", "add memory@kea2 10.123.0.60"},
@@ -62,9 +62,9 @@ func TestDecideAwaitingLease(t *testing.T) {
 			},
 		},
 		"HookMissing": {
-			reason: "A server that cannot list its leases is not one without the lease.",
-			views:  []reservation.View{view("memory@kea1", noHook)},
-			in:     in(none),
+			reason:  "A server that cannot list its leases is not one without the lease.",
+			views:   []reservation.View{view("memory@kea1", noHook)},
+			desired: in(none),
 			want: plan{
 				State: reservation.HookMissing, Message: "server kea1 does not load libdhcp_lease_cmds.so, so the lease of 00:02:12:34:56:78 cannot be looked up: " +
 					"load it in hooks-libraries, or set ipAddress",
@@ -72,15 +72,15 @@ func TestDecideAwaitingLease(t *testing.T) {
 			},
 		},
 		"HookOnOneOfTwo": {
-			reason: "One server that lists its leases is enough to wait for one.",
-			views:  []reservation.View{view("memory@kea1", noHook), view("memory@kea2")},
-			in:     in(none),
-			want:   waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
+			reason:  "One server that lists its leases is enough to wait for one.",
+			views:   []reservation.View{view("memory@kea1", noHook), view("memory@kea2")},
+			desired: in(none),
+			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"HookNotNeeded": {
-			reason: "An address that is given needs no lease.",
-			views:  []reservation.View{view("memory@kea1", noHook)},
-			in:     in(ip(50)),
+			reason:  "An address that is given needs no lease.",
+			views:   []reservation.View{view("memory@kea1", noHook)},
+			desired: in(ip(50)),
 			want: plan{
 				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
@@ -132,9 +132,9 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 	t.Parallel()
 	runDecide(t, map[string]decideCase{
 		"Renumbered": {
-			reason: "A lease can be outside the prefix of its subnet-id: its address is not reserved.",
-			views:  []reservation.View{view("memory@kea1", leased(lease(netip.MustParseAddr("10.9.0.5"), noon))), view("memory@kea2")},
-			in:     in(none),
+			reason:  "A lease can be outside the prefix of its subnet-id: its address is not reserved.",
+			views:   []reservation.View{view("memory@kea1", leased(lease(netip.MustParseAddr("10.9.0.5"), noon))), view("memory@kea2")},
+			desired: in(none),
 			want: plan{
 				State: reservation.AddressNotInSubnet, Message: "10.9.0.5 is not inside 10.123.0.0/24", Address: "10.9.0.5",
 				Servers: []string{"kea1 AddressNotInSubnet", "kea2 Pending"},

@@ -12,7 +12,7 @@ import (
 
 func TestDecideHonored(t *testing.T) {
 	t.Parallel()
-	held := host(ip(50), ownedBy(me))
+	observed := host(ip(50), ownedBy(me))
 	policy := func(change func(*kea.SubnetPolicy)) func(*reservation.View) {
 		return func(v *reservation.View) {
 			p := kea.SubnetPolicy{Prefix: subnet.Prefix, ReservationsInSubnet: true, Pools: []kea.Pool{{First: ip(50), Last: ip(99)}}}
@@ -31,55 +31,55 @@ func TestDecideHonored(t *testing.T) {
 	fine := plan{State: reservation.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
 	runDecide(t, map[string]decideCase{
 		"Honored": {
-			reason: "Kea's defaults honor a reservation inside a pool.",
-			views:  []reservation.View{view("memory@kea1", has(held), policy(func(*kea.SubnetPolicy) {}), identifiers("duid", "hw-address"))},
-			in:     in(ip(50)),
-			want:   fine,
+			reason:  "Kea's defaults honor a reservation inside a pool.",
+			views:   []reservation.View{view("memory@kea1", has(observed), policy(func(*kea.SubnetPolicy) {}), identifiers("duid", "hw-address"))},
+			desired: in(ip(50)),
+			want:    fine,
 		},
 		"Unknown": {
-			reason: "What is not known is not judged.",
-			views:  []reservation.View{view("memory@kea1", has(held))},
-			in:     in(ip(50)),
-			want:   fine,
+			reason:  "What is not known is not judged.",
+			views:   []reservation.View{view("memory@kea1", has(observed))},
+			desired: in(ip(50)),
+			want:    fine,
 		},
 		"Identifiers": {
-			reason: "Kea that does not look for hardware addresses ignores all of ours.",
-			views:  []reservation.View{view("memory@kea1", has(held), identifiers("client-id"))},
-			in:     in(ip(50)),
-			want:   ignored("host-reservation-identifiers does not include hw-address: add it in Kea's configuration"),
+			reason:  "Kea that does not look for hardware addresses ignores all of ours.",
+			views:   []reservation.View{view("memory@kea1", has(observed), identifiers("client-id"))},
+			desired: in(ip(50)),
+			want:    ignored("host-reservation-identifiers does not include hw-address: add it in Kea's configuration"),
 		},
 		"NotInSubnet": {
-			reason: "A subnet whose reservations Kea does not look for.",
-			views:  []reservation.View{view("memory@kea1", has(held), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false }))},
-			in:     in(ip(50)),
-			want:   ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
+			reason:  "A subnet whose reservations Kea does not look for.",
+			views:   []reservation.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false }))},
+			desired: in(ip(50)),
+			want:    ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
 		},
 		"InPool": {
-			reason: "Kea does not look for reservations of addresses in pools.",
-			views:  []reservation.View{view("memory@kea1", has(held), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
-			in:     in(ip(50)),
+			reason:  "Kea does not look for reservations of addresses in pools.",
+			views:   []reservation.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
+			desired: in(ip(50)),
 			want: ignored("reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
 				"set it to false in Kea's configuration, or choose an address outside the pools"),
 		},
 		"OutOfPool": {
-			reason: "It looks for those outside.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
-			in:     in(ip(49)),
-			want:   plan{State: reservation.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
+			reason:  "It looks for those outside.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
+			desired: in(ip(49)),
+			want:    plan{State: reservation.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
 		},
 		"NeverSend": {
-			reason: "Kea sends three options to every device.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{Name: "routers", Code: 3, NeverSend: new(true)}))))},
-			in:     in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
+			reason:  "Kea sends three options to every device.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{Name: "routers", Code: 3, NeverSend: new(true)}))))},
+			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
 			want: plan{
 				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
 				Message: "Kea ignores neverSend of option routers, and sends it all the same: to keep it from the device, remove it here, and set it in Kea for client classes that the device is not in, not for the subnet",
 			},
 		},
 		"NoDevice": {
-			reason: "So virtualisation reports an interface that has no address yet.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("00:00:00:00:00:00") })))},
-			in:     in(ip(50), func(i *reservation.Intent) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
+			reason:  "So virtualisation reports an interface that has no address yet.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("00:00:00:00:00:00") })))},
+			desired: in(ip(50), func(i *reservation.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
 			want: plan{
 				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
 				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create one with that of the device",
@@ -88,18 +88,18 @@ func TestDecideHonored(t *testing.T) {
 		"OnOneOfTwo": {
 			reason: "The server that ignores it is named.",
 			views: []reservation.View{
-				view("memory@kea1", has(held)), view("memory@kea2", has(held), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })),
+				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })),
 			},
-			in: in(ip(50)),
+			desired: in(ip(50)),
 			want: plan{
 				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 Reserved", "kea2 IgnoredByKea"},
 				Message: "on server kea2: Kea ignores the reservation: reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration",
 			},
 		},
 		"WrittenAllTheSame": {
-			reason: "What Kea is configured to ignore is made: the configuration may change.",
-			views:  []reservation.View{view("memory@kea1", identifiers("client-id"))},
-			in:     in(ip(50)),
+			reason:  "What Kea is configured to ignore is made: the configuration may change.",
+			views:   []reservation.View{view("memory@kea1", identifiers("client-id"))},
+			desired: in(ip(50)),
 			want: plan{
 				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
@@ -118,28 +118,28 @@ func TestDecideOccupant(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"Leased": {
-			reason: "The note says which device has the address for now.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
-			in:     in(ip(50)),
-			want:   reserved("10.123.0.50 is leased to 00:02:12:34:56:79: the device gets another address until that lease ends"),
+			reason:  "The note says which device has the address for now.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79: the device gets another address until that lease ends"),
 		},
 		"NoHardwareAddress": {
-			reason: "A lease need not say whose it is.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50)}))},
-			in:     in(ip(50)),
-			want:   reserved("10.123.0.50 is leased to another device: the device gets another address until that lease ends"),
+			reason:  "A lease need not say whose it is.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50)}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 is leased to another device: the device gets another address until that lease ends"),
 		},
 		"Declined": {
-			reason: "A declined address is not offered for a while.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined}))},
-			in:     in(ip(50)),
-			want:   reserved("10.123.0.50 was declined: a device found it in use by an unknown host; Kea offers it again when the declined lease ends"),
+			reason:  "A declined address is not offered for a while.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 was declined: a device found it in use by an unknown host; Kea offers it again when the declined lease ends"),
 		},
 		"OtherAddress": {
-			reason: "A lease of another address looked up says nothing.",
-			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(51), HWAddress: otherMAC}))},
-			in:     in(ip(50)),
-			want:   reserved(""),
+			reason:  "A lease of another address looked up says nothing.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(51), HWAddress: otherMAC}))},
+			desired: in(ip(50)),
+			want:    reserved(""),
 		},
 	})
 }

@@ -14,7 +14,7 @@ import (
 func checkOwner(s *situation) *finding {
 	for _, server := range s.servers {
 		for _, r := range server.hosts() {
-			if owner, other := ownedByOther(r, s.owner, s.in.Grant); other && !s.takes(r) {
+			if owner, other := ownedByOther(r, s.owner, s.desired.Grant); other && !s.takes(r) {
 				return s.ownedBy(server, owner)
 			}
 		}
@@ -25,14 +25,14 @@ func checkOwner(s *situation) *finding {
 // takes reports whether the resource takes over a reservation that is marked as another's.
 func (s *situation) takes(r *kea.Reservation) bool {
 	owner, _ := ownership.OwnerOf(r)
-	spared := owner.Cluster == s.owner.Cluster && slices.Contains(s.in.Spare, owner.Resource)
-	return s.in.Adopt && s.takeover == ownership.TakeAny && !spared
+	spared := owner.Cluster == s.owner.Cluster && slices.Contains(s.desired.Spare, owner.Resource)
+	return s.desired.Adopt && s.takeover == ownership.TakeAny && !spared
 }
 
 // ownedBy is the finding of a reservation on a server that belongs to another owner.
 func (s *situation) ownedBy(server serverViews, owner ownership.Owner) *finding {
 	f := &finding{state: OwnedByAnother, server: server.name()}
-	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.in.Device, s.in.Subnet, owner.NameFor(s.owner, "KeaReservation"))
+	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation"))
 	if owner.IsSibling(s.owner) {
 		f.state = OwnedBySibling
 		return f
@@ -51,7 +51,7 @@ func (s *situation) ownedBy(server serverViews, owner ownership.Owner) *finding 
 
 // annotationIgnored says why the adopt annotation is ignored; "" if the resource does not have it.
 func (s *situation) annotationIgnored(why string) string {
-	if !s.in.Adopt {
+	if !s.desired.Adopt {
 		return ""
 	}
 	return why + ": the annotation kea.crossplane.io/adopt is ignored"
@@ -60,11 +60,11 @@ func (s *situation) annotationIgnored(why string) string {
 // checkUnmarked finds a reservation without a mark that the resource never held, and may not take
 // over as it is. A reservation that it held has drifted, and is restored.
 func checkUnmarked(s *situation) *finding {
-	if s.in.WasReserved || s.holdsOne() {
+	if s.desired.WasReserved || s.holdsOne() {
 		return nil
 	}
 	for _, server := range s.servers {
-		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.in.Device, s.in.Subnet)
+		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.desired.Device, s.desired.Subnet)
 		if s.takeover == ownership.TakeNothing && slices.ContainsFunc(server.hosts(), unmarked) {
 			return &finding{state: AdoptionNotAllowed, server: server.name(),
 				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored("")}
@@ -82,17 +82,17 @@ func checkUnmarked(s *situation) *finding {
 // checkPromised finds that the device has been promised another address. The address of the intent was
 // filled in before that was known, and gives way.
 func checkPromised(s *situation) *finding {
-	if !s.in.LateInitialized || !s.promised.IsValid() || s.promised == s.address {
+	if !s.desired.LateInitialized || !s.promised.IsValid() || s.promised == s.address {
 		return nil
 	}
 	return &finding{state: AddressDiffers, message: fmt.Sprintf(
-		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.in.Device, s.in.Subnet, s.promised, s.address)}
+		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, s.promised, s.address)}
 }
 
 // moves reports whether a reservation would get another address, which the adopt annotation does
 // not ask for.
 func (s *situation) moves(r *kea.Reservation) bool {
-	return !s.in.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && r.IPAddress != s.address
+	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && r.IPAddress != s.address
 }
 
 func unmarked(r *kea.Reservation) bool {
@@ -102,10 +102,10 @@ func unmarked(r *kea.Reservation) bool {
 
 // holdsOne reports whether a reservation has the resource's own mark, on any server.
 func (s *situation) holdsOne() bool {
-	return slices.ContainsFunc(append(slices.Clone(s.servers), s.away...), func(server serverViews) bool {
+	return slices.ContainsFunc(append(slices.Clone(s.servers), s.unavailable...), func(server serverViews) bool {
 		return slices.ContainsFunc(server.hosts(), func(r *kea.Reservation) bool {
 			owner, marked := ownership.OwnerOf(r)
-			return marked && s.in.Grant.IsOwn(owner, s.owner)
+			return marked && s.desired.Grant.IsOwn(owner, s.owner)
 		})
 	})
 }
@@ -113,14 +113,14 @@ func (s *situation) holdsOne() bool {
 // withoutOthersLosses returns views without the vanished reservations that the resource could not
 // have taken over while they were there: it is not the one to restore them.
 func (s *situation) withoutOthersLosses(views []View) []View {
-	others := func(v View) bool { return v.Vanished != nil && s.othersLoss(v.Vanished) }
+	others := func(v View) bool { return v.Tombstone != nil && s.othersLoss(v.Tombstone) }
 	if !slices.ContainsFunc(views, others) {
 		return views
 	}
 	out := slices.Clone(views)
 	for i, v := range out {
 		if others(v) {
-			out[i].Vanished = nil
+			out[i].Tombstone = nil
 		}
 	}
 	return out
@@ -128,15 +128,15 @@ func (s *situation) withoutOthersLosses(views []View) []View {
 
 func (s *situation) othersLoss(r *kea.Reservation) bool {
 	_, marked := ownership.OwnerOf(r)
-	_, other := ownedByOther(r, s.owner, s.in.Grant)
-	differs := r.IPAddress.IsValid() && s.in.Address.IsValid() && r.IPAddress != s.in.Address
+	_, other := ownedByOther(r, s.owner, s.desired.Grant)
+	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && r.IPAddress != s.desired.Address
 	switch {
 	case other:
-		return s.in.Adopt && !s.takes(r)
-	case marked || s.in.WasReserved:
+		return s.desired.Adopt && !s.takes(r)
+	case marked || s.desired.WasReserved:
 		return false
 	default:
-		return s.takeover == ownership.TakeNothing || differs && !s.in.Adopt
+		return s.takeover == ownership.TakeNothing || differs && !s.desired.Adopt
 	}
 }
 

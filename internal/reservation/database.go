@@ -25,7 +25,7 @@ func checkDatabase(s *situation) *finding {
 				continue
 			}
 			if why := unfitForDatabase(step.Want); why != "" {
-				return &finding{state: Refused, server: c.server.name(), steps: s.restoreVanished(), message: s.on(c.server) + why}
+				return &finding{state: Refused, server: c.server.name(), steps: s.restoreFromTombstone(), message: s.on(c.server) + why}
 			}
 		}
 	}

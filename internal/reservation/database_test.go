@@ -20,19 +20,19 @@ func TestDecideDatabaseLimits(t *testing.T) {
 		tooLongOption = "option 222 has 254 bytes, and Kea's hosts-database keeps 253 of what is written as bytes; values of an option that Kea has a definition of (option-def), " +
 			"and reservations in memory (spec.hosts.storage of the provider configuration), may have more"
 	)
-	classes := func(lengths ...int) func(*reservation.Intent) {
-		return func(i *reservation.Intent) {
+	classes := func(lengths ...int) func(*reservation.Desired) {
+		return func(i *reservation.Desired) {
 			for _, n := range lengths {
 				i.ClientClasses = append(i.ClientClasses, strings.Repeat("c", n))
 			}
 		}
 	}
-	raw := func(data string) func(*reservation.Intent) {
+	raw := func(data string) func(*reservation.Desired) {
 		return options(kea.OptionData{Code: 222, Data: data, CSVFormat: new(false)})
 	}
 	cases := map[string]struct {
 		reason string
-		change func(*reservation.Intent)
+		change func(*reservation.Desired)
 		want   string // "" if a database keeps it
 	}{
 		"Classes":       {reason: "127 + 1 + 127 are 255.", change: classes(127, 127)},

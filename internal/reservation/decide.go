@@ -14,7 +14,7 @@ import (
 // situation is the input of the checks.
 type situation struct {
 	views   []View
-	in      Intent
+	desired Desired
 	owner   ownership.Owner
 	address netip.Addr
 	// promised is the address that there would be if none were asked for, leases aside.
@@ -28,10 +28,10 @@ type situation struct {
 	// misnumbered are servers that have another subnet-id than the first server with the same database. Nothing is
 	// planned for them.
 	misnumbered []serverViews
-	// away are the servers that had the subnet when they were last read, and cannot be reached; pending
+	// unavailable are the servers that had the subnet when they were last read, and cannot be reached; pending
 	// has the change that each needs when it returns.
-	away    []serverViews
-	pending []change
+	unavailable []serverViews
+	pending     []change
 }
 
 // finding is the result of a check: the reservation is in this state, whatever the checks after it
@@ -68,16 +68,16 @@ var checks = []func(*situation) *finding{
 
 // Decide returns the plan for an intent, given the views of all stores. At least one view
 // must be of the primary store of a server that can be reached.
-func Decide(views []View, in Intent, owner ownership.Owner) Plan {
-	s := &situation{in: in, owner: owner}
-	if s.takeover, s.allowed = takeover(views, in); !s.allowed {
+func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
+	s := &situation{desired: desired, owner: owner}
+	if s.takeover, s.allowed = takeover(views, desired); !s.allowed {
 		return s.plan(checkAllowed(s))
 	}
 	views = s.withoutOthersLosses(views)
-	here, away := split(views)
-	s.views, s.away, s.address = here, byServer(away), Address(views, in)
-	s.promised = in.promisedBy(views)
-	all := byServer(here)
+	available, unavailable := split(views)
+	s.views, s.unavailable, s.address = available, byServer(unavailable), Address(views, desired)
+	s.promised = desired.promisedBy(views)
+	all := byServer(available)
 	s.servers = all[:0]
 	for _, server := range all {
 		if i := firstWith(s.servers, server.primary.Store); i >= 0 && s.servers[i].primary.Subnet.ID != server.primary.Subnet.ID {
@@ -89,7 +89,7 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 	for _, server := range s.servers {
 		s.changes = append(s.changes, s.changeOf(server))
 	}
-	for _, server := range s.away {
+	for _, server := range s.unavailable {
 		s.pending = append(s.pending, s.changeOf(server))
 	}
 	found := &finding{state: Reserved}
@@ -109,11 +109,11 @@ func checkSubnet(s *situation) *finding {
 	}
 	for _, v := range s.views {
 		if v.Primary && v.SubnetsKnown {
-			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; it has %s", v.Server, s.in.Subnet, prefixes(v.Subnets, s.in.Grant))}
+			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; it has %s", v.Server, s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
 		}
 	}
 	return &finding{state: HookMissing, message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-		"load it in hooks-libraries, or name the subnet by subnetId", firstServer(s.views), kea.HookSubnetCmds, s.in.Subnet)}
+		"load it in hooks-libraries, or name the subnet by subnetId", firstServer(s.views), kea.HookSubnetCmds, s.desired.Subnet)}
 }
 
 // checkSharedSubnet finds that servers which share a database have different ids for the subnet: a
@@ -123,7 +123,7 @@ func checkSharedSubnet(s *situation) *finding {
 		first := s.servers[firstWith(s.servers, server.primary.Store)]
 		return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + fmt.Sprintf(
 			"Kea ignores the reservation: it has %s with subnet-id %d, and the shared hosts-database has it under %d, as server %s does: give the subnet the same id on all servers",
-			s.in.Subnet, server.primary.Subnet.ID, first.primary.Subnet.ID, first.name())}
+			s.desired.Subnet, server.primary.Subnet.ID, first.primary.Subnet.ID, first.name())}
 	}
 	return nil
 }
@@ -142,25 +142,25 @@ func checkAwaitingLease(s *situation) *finding {
 	if s.address.IsValid() {
 		return nil
 	}
-	if s.in.setsMore() {
+	if s.desired.setsMore() {
 		for _, check := range []func(*situation) *finding{checkDatabase, checkRefusal} {
 			if f := check(s); f != nil {
 				return f
 			}
 		}
 	}
-	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.in.Device, s.in.Subnet)}
+	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
 	known := false
 	for _, c := range s.changes {
 		known = known || c.server.primary.LeasesKnown
-		if len(lostOpaque(c.want, s.in)) == 0 && !c.updatesSpared() && !c.refused() {
+		if len(lostOpaque(c.want, s.desired)) == 0 && !c.updatesSpared() && !c.refused() {
 			f.steps = append(f.steps, c.steps...)
 		}
 	}
 	if !known {
 		f.state = HookMissing
 		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: load it in hooks-libraries, or set ipAddress",
-			firstServer(s.views), kea.HookLeaseCmds, s.in.Device)
+			firstServer(s.views), kea.HookLeaseCmds, s.desired.Device)
 	}
 	return f
 }
@@ -182,23 +182,23 @@ func checkConflict(s *situation) *finding {
 		if holder == nil {
 			continue
 		}
-		return &finding{state: AddressConflict, server: server.name(), steps: s.restoreVanished(),
+		return &finding{state: AddressConflict, server: server.name(), steps: s.restoreFromTombstone(),
 			message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", s.address, describe(holder, s.owner), conflictRemedy(holder, s.owner))}
 	}
 	return nil
 }
 
-// restoreVanished returns steps that bring a vanished reservation back as it was, on every server
+// restoreFromTombstone returns steps that bring a vanished reservation back as it was, on every server
 // that has lost it. While the wanted one cannot be made, the device is better off with its former
 // one than with none.
-func (s *situation) restoreVanished() []Step {
+func (s *situation) restoreFromTombstone() []Step {
 	var steps []Step
 	for _, server := range s.servers {
-		lost := server.primary.Vanished
+		lost := server.primary.Tombstone
 		if len(server.hosts()) > 0 || lost == nil || !lost.IPAddress.IsValid() || server.holder(lost.IPAddress) != nil {
 			continue
 		}
-		want := withoutOpaque(*lost, s.in)
+		want := withoutOpaque(*lost, s.desired)
 		if server.primary.Refusal.covers(want) {
 			want.OptionData = nil // Kea may no longer know an option of it: the address alone is better than nothing.
 		}
@@ -237,9 +237,9 @@ func (s *situation) opaqueIn(c change) []kea.OptionData {
 	if len(c.steps) == 0 {
 		return nil
 	}
-	lost := lostOpaque(c.want, s.in)
+	lost := lostOpaque(c.want, s.desired)
 	if hiding := c.server.hidingCopy(); len(lost) == 0 && hiding != nil {
-		lost = lostOpaque(*hiding, s.in)
+		lost = lostOpaque(*hiding, s.desired)
 	}
 	return lost
 }
@@ -249,7 +249,7 @@ func checkDHCPv6(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.updatesSpared() {
 			return &finding{state: MayServeDHCPv6, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
-				"Kea's hosts-database has a reservation of %s in %s that belongs to no resource, and has %s", s.in.Device, s.in.Subnet, c.what())}
+				"Kea's hosts-database has a reservation of %s in %s that belongs to no resource, and has %s", s.desired.Device, s.desired.Subnet, c.what())}
 		}
 	}
 	return nil
@@ -264,7 +264,7 @@ func (c change) updatesSpared() bool {
 func checkRefusal(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.refused() {
-			return &finding{state: Refused, server: c.server.name(), steps: s.restoreVanished(),
+			return &finding{state: Refused, server: c.server.name(), steps: s.restoreFromTombstone(),
 				message: s.on(c.server) + c.server.primary.Refusal.Message}
 		}
 	}

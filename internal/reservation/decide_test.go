@@ -20,7 +20,7 @@ func TestDecidePrecedence(t *testing.T) {
 	t.Parallel()
 	v := view("memory@kea1", noSubnet(),
 		has(host(none, ownedBy(vm02), withOptions(opaque()))),
-		heldBy(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}),
+		observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}),
 		func(v *reservation.View) { v.Identifiers = []string{"client-id"} },
 	)
 	i := in(none, limit())
@@ -60,7 +60,7 @@ func TestDecideTogether(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		trouble func(*reservation.View)
-		change  func(*reservation.Intent)
+		change  func(*reservation.Desired)
 		want    reservation.State
 	}{
 		"OwnedByAnother": {reason: "Another owner.", trouble: has(host(ip(50), ownedBy(vm02))), want: reservation.OwnedByAnother},
@@ -70,7 +70,7 @@ func TestDecideTogether(t *testing.T) {
 				v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24")
 			},
 		},
-		"AddressConflict": {reason: "Another host has the address.", trouble: heldBy(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}), want: reservation.AddressConflict},
+		"AddressConflict": {reason: "Another host has the address.", trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}), want: reservation.AddressConflict},
 		"OpaqueOption":    {reason: "An option would be erased.", trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))), want: reservation.OpaqueOption},
 		"Refused": {
 			reason: "Kea has refused it.", want: reservation.Refused,
@@ -99,25 +99,25 @@ func TestPlanDifference(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		reason        string
-		have          *kea.Reservation
-		change        func(*reservation.Intent)
+		observed      *kea.Reservation
+		change        func(*reservation.Desired)
 		address       byte
 		want, ofField string
 	}{
-		"None":     {reason: "What is as wanted differs in nothing.", have: host(ip(50), ownedBy(me)), address: 50},
+		"None":     {reason: "What is as wanted differs in nothing.", observed: host(ip(50), ownedBy(me)), address: 50},
 		"Missing":  {reason: "What is not there differs in nothing that can be named.", address: 50},
-		"Address":  {reason: "Both values are named.", have: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
-		"Mark":     {reason: "The mark is named if it is all.", have: host(ip(50)), address: 50, want: "the mark of ownership is missing or differs"},
-		"Hostname": {reason: "It is left out beside a field.", have: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
-		"NoValue":  {reason: "A field without a value has none.", have: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
+		"Address":  {reason: "Both values are named.", observed: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
+		"Mark":     {reason: "The mark is named if it is all.", observed: host(ip(50)), address: 50, want: "the mark of ownership is missing or differs"},
+		"Hostname": {reason: "It is left out beside a field.", observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
+		"NoValue":  {reason: "A field without a value has none.", observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
 		"Classes": {
-			reason: "Classes are named all.", address: 50, have: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
-			change: func(i *reservation.Intent) { i.ClientClasses = []string{"b"} },
+			reason: "Classes are named all.", address: 50, observed: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
+			change: func(i *reservation.Desired) { i.ClientClasses = []string{"b"} },
 			want:   "client-classes a,b, wanted b", ofField: "client-classes a,b, wanted b",
 		},
 		"Boot": {
-			reason: "Every text field is one.", address: 50, have: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
-			change: func(i *reservation.Intent) {
+			reason: "Every text field is one.", address: 50, observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
+			change: func(i *reservation.Desired) {
 				i.Texts["next-server"], i.Texts["server-hostname"], i.Texts["boot-file-name"] = new("10.0.0.7"), new("s"), new("f")
 			},
 			want:    "next-server none, wanted 10.0.0.7; server-hostname none, wanted s; boot-file-name none, wanted f",
@@ -125,19 +125,19 @@ func TestPlanDifference(t *testing.T) {
 		},
 		"Option": {
 			reason: "Of options only those that differ are named.", address: 50,
-			have: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)), change: options(kea.OptionData{Code: 6, Data: "10.0.0.9", AlwaysSend: new(true)}),
+			observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)), change: options(kea.OptionData{Code: 6, Data: "10.0.0.9", AlwaysSend: new(true)}),
 			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
 			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
 		},
 		"OptionAdded": {
 			reason: "One that is missing, by what the spec says of it.", address: 50,
-			have:    host(ip(50), ownedBy(me, "option-data/vendor-4491/2"), withOptions(keaRouters)),
-			change:  options(kea.OptionData{Code: 2, Space: "vendor-4491", Data: "10.0.0.9", NeverSend: new(true), ClientClasses: []string{"gold", "vip"}}),
-			want:    "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
-			ofField: "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
+			observed: host(ip(50), ownedBy(me, "option-data/vendor-4491/2"), withOptions(keaRouters)),
+			change:   options(kea.OptionData{Code: 2, Space: "vendor-4491", Data: "10.0.0.9", NeverSend: new(true), ClientClasses: []string{"gold", "vip"}}),
+			want:     "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
+			ofField:  "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
 		},
 		"OptionNoLongerWanted": {
-			reason: "One that goes.", address: 50, have: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
+			reason: "One that goes.", address: 50, observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
 			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
 			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
 		},
@@ -148,7 +148,7 @@ func TestPlanDifference(t *testing.T) {
 			if tc.change != nil {
 				tc.change(&i)
 			}
-			p := reservation.Decide([]reservation.View{view("memory@kea1", has(tc.have))}, i, me)
+			p := reservation.Decide([]reservation.View{view("memory@kea1", has(tc.observed))}, i, me)
 			if diff := cmp.Diff(tc.want, p.Difference()); diff != "" {
 				t.Errorf("%s\nDifference(): -want, +got:\n%s", tc.reason, diff)
 			}

@@ -4,95 +4,77 @@ package reservation
 
 import (
 	"net/netip"
-	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Names of fields in a mark, in differences and in messages: Kea's own (Kea ARM, "Host Reservations
-// in DHCPv4"). Those of text fields are in Reservation.TextFields.
-const (
-	fieldAddress       = "ip-address"
-	fieldClientClasses = "client-classes"
-)
+// SubnetOn returns how to find the intent's subnet on a server.
+func (desired Desired) SubnetOn(server string) kea.SubnetRef {
+	ref := desired.Subnet
+	if id, ok := desired.SubnetIDs[server]; ok && ref.Prefix.IsValid() {
+		ref.ID = id
+	}
+	return ref
+}
 
-// desired returns the reservation that the intent makes of base, which is the zero value where Kea
-// has none: managed fields as wanted, fields that were managed and no longer are back at Kea's
-// defaults, all else as it was.
-func desired(base kea.Reservation, subnetID uint32, address netip.Addr, in Intent, owner ownership.Owner) kea.Reservation {
-	r := base // Its maps and lists are replaced, not changed.
-	r.SubnetID, r.Identifier, r.IPAddress = subnetID, in.Device, address
-
-	before := ownership.ManagedFields(&base)
-	var manages []string
-	for _, f := range r.TextFields() {
-		switch want := in.Texts[f.Name]; {
-		case want != nil:
-			*f.Text = *want
-			manages = append(manages, f.Name)
-		case slices.Contains(before, f.Name):
-			*f.Text = ""
+// setsMore reports whether the intent sets more than the address. The device gets that also before it has
+// one: a boot file is for its very first boot.
+func (desired Desired) setsMore() bool {
+	for _, text := range desired.Texts {
+		if text != nil && *text != "" {
+			return true
 		}
 	}
-	switch {
-	case in.ClientClasses != nil:
-		r.ClientClasses = slices.Clone(in.ClientClasses)
-		if len(r.ClientClasses) == 0 {
-			r.ClientClasses = nil
-		}
-		manages = append(manages, fieldClientClasses)
-	case slices.Contains(before, fieldClientClasses):
-		r.ClientClasses = nil
-	}
-	r.OptionData = option.Merge(base.OptionData, in.OptionData, before)
-	manages = append(manages, option.Marks(r.OptionData, in.OptionData)...)
-	r.UserContext = ownership.WithMark(r.UserContext, owner, manages)
-	return r
+	return len(desired.ClientClasses) > 0 || len(desired.OptionData) > 0
 }
 
-// settled returns want with each managed field as Kea has it, where Kea has it as it once answered
-// to the same intent (accepted; nil if not known): such a field has not drifted, though it is
-// spelled in another way than the spec.
-func settled(want, have kea.Reservation, accepted *kea.Reservation, in Intent) kea.Reservation {
-	if accepted == nil {
-		return want
-	}
-	out := want.Clone()
-	haveTexts, acceptedTexts := have.TextFields(), accepted.TextFields()
-	for i, f := range out.TextFields() {
-		if in.Texts[f.Name] != nil && *haveTexts[i].Text == *acceptedTexts[i].Text {
-			*f.Text = *haveTexts[i].Text
-		}
-	}
-	if in.ClientClasses != nil && slices.Equal(have.ClientClasses, accepted.ClientClasses) {
-		out.ClientClasses = have.ClientClasses
-	}
-	out.OptionData = option.WithAcceptedSpelling(want.OptionData, in.OptionData, have.OptionData, accepted.OptionData)
-	return out
+// Desired is a host reservation as a resource wants it. A field that is nil is not managed: its value in
+// Kea stays.
+type Desired struct {
+	Subnet kea.SubnetRef
+	// SubnetIDs has the id of the subnet on each server that is known to have, or have had, another one than
+	// Subnet says.
+	SubnetIDs map[string]uint32
+	Device    kea.Identifier
+
+	// Address to reserve. The zero Addr asks for the address that is already reserved for the
+	// device, or else for the one of its active lease.
+	Address netip.Addr
+	// LateInitialized means that Address was filled in just now, from the last known reservation or lease of
+	// the device: it gives way to the address of a reservation that turns up.
+	LateInitialized bool
+
+	// Texts has the text fields, by the names of kea.TextField.
+	Texts map[string]*string
+	// ClientClasses is managed as a whole where it is not nil. Its names are as Kea keeps them (kea.ClassNames).
+	ClientClasses []string
+	// OptionData is managed option by option, each as a whole: an attribute that is left out is
+	// Kea's default. Options that it does not name stay as they are.
+	OptionData []kea.OptionData
+
+	// Resource that wants it, as "namespace/name".
+	Resource string
+	// Grant has the rights of the resource.
+	Grant ownership.Grant
+	// Adopt takes over a reservation that is marked as owned by another resource, and changes the
+	// address of one without a mark, as far as Grant allows.
+	Adopt bool
+	// Spare names resources of this cluster, as "namespace/name", from which Adopt takes nothing.
+	Spare []string
+	// WasReserved means that Kea held the reservation for the resource when it was last observed:
+	// one without a mark is not another's then.
+	WasReserved bool
+	// Begun means that a write to Kea has been begun for the resource at some time.
+	Begun bool
+	// Abandon names servers that a deletion does not wait for.
+	Abandon []string
+
+	// Accepted is the reservation that Kea had for exactly this intent when it was last found to be as
+	// wanted; nil if that is not known. Kea writes some values in its own way ("0xcafe" becomes
+	// "CAFE"): a managed field that still is as it was accepted has not drifted.
+	Accepted *kea.Reservation
 }
 
-// lostOpaque returns the options that writing want would erase.
-func lostOpaque(want kea.Reservation, in Intent) []kea.OptionData {
-	return option.Lost(want.OptionData, in.OptionData)
-}
-
-// withoutOpaque returns a reservation without the options whose content is not known.
-func withoutOpaque(r kea.Reservation, in Intent) kea.Reservation {
-	r.OptionData = option.WithoutLost(r.OptionData, in.OptionData)
-	return r
-}
-
-// lostWarnings says which options a restored reservation lacks, since Kea had not returned their
-// content, and the intent does not set them.
-func lostWarnings(r kea.Reservation, in Intent) []string {
-	var out []string
-	for _, o := range r.OptionData {
-		if o.Opaque() && !slices.ContainsFunc(in.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
-			out = append(out, "the lost reservation is restored without "+kea.OptionName(o)+
-				", whose content Kea had not returned: set it again in Kea, or in spec.forProvider.optionData")
-		}
-	}
-	return out
-}
+// Cause names the resource as the cause of a change in Kea: it need not hear of that.
+func (desired Desired) Cause() string { return "KeaReservation " + desired.Resource }

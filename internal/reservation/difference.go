@@ -16,8 +16,8 @@ import (
 // Difference is a field in which Kea differs from the intent.
 type Difference struct {
 	Field string
-	// Have and Want are for people; empty for a field that has no value.
-	Have, Want string
+	// Observed and Want are for people; empty for a field that has no value.
+	Observed, Want string
 	// Text replaces the others where the difference is not one of a field's values.
 	Text string
 }
@@ -27,7 +27,7 @@ func (d Difference) String() string {
 	if d.Text != "" {
 		return d.Text
 	}
-	return fmt.Sprintf("%s %s, wanted %s", d.Field, orNone(d.Have), orNone(d.Want))
+	return fmt.Sprintf("%s %s, wanted %s", d.Field, orNone(d.Observed), orNone(d.Want))
 }
 
 const fieldMark = "user-context"
@@ -49,25 +49,25 @@ func describeAll(all []Difference) string {
 }
 
 // differences lists the fields in which want differs from have.
-func differences(have, want kea.Reservation) []Difference {
+func differences(observed, want kea.Reservation) []Difference {
 	var out []Difference
 	add := func(field, h, w string) {
 		if h != w {
-			out = append(out, Difference{Field: field, Have: h, Want: w})
+			out = append(out, Difference{Field: field, Observed: h, Want: w})
 		}
 	}
-	if have.IPAddress != want.IPAddress {
-		add(fieldAddress, addressText(have.IPAddress), addressText(want.IPAddress))
+	if observed.IPAddress != want.IPAddress {
+		add(fieldAddress, addressText(observed.IPAddress), addressText(want.IPAddress))
 	}
 	wanted := want.TextFields()
-	for i, f := range have.TextFields() {
+	for i, f := range observed.TextFields() {
 		add(f.Name, *f.Text, *wanted[i].Text)
 	}
-	add(fieldClientClasses, strings.Join(have.ClientClasses, ","), strings.Join(want.ClientClasses, ","))
-	for _, d := range option.Differences(have.OptionData, want.OptionData) {
-		out = append(out, Difference{Field: d.Option, Have: d.Have, Want: d.Want})
+	add(fieldClientClasses, strings.Join(observed.ClientClasses, ","), strings.Join(want.ClientClasses, ","))
+	for _, d := range option.Differences(observed.OptionData, want.OptionData) {
+		out = append(out, Difference{Field: d.Option, Observed: d.Observed, Want: d.Want})
 	}
-	if !ownership.SameMark(&have, &want) {
+	if !ownership.SameMark(&observed, &want) {
 		out = append(out, Difference{Field: fieldMark, Text: "the mark of ownership is missing or differs"})
 	}
 	return out

@@ -16,19 +16,19 @@ import (
 func TestDecideFields(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
-		reason string
-		have   *kea.Reservation
-		change func(*reservation.Intent)
-		want   kea.Reservation
+		reason   string
+		observed *kea.Reservation
+		change   func(*reservation.Desired)
+		want     kea.Reservation
 	}{
 		"New": {
 			reason: "A new reservation has identifier, address and mark, and nothing else.",
-			change: func(*reservation.Intent) {},
+			change: func(*reservation.Desired) {},
 			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me)},
 		},
 		"All": {
 			reason: "Every field of the spec is written, and named in the mark in order.",
-			change: func(i *reservation.Intent) {
+			change: func(i *reservation.Desired) {
 				i.Texts["hostname"], i.Texts["next-server"], i.Texts["server-hostname"], i.Texts["boot-file-name"] = new("a"), new("10.0.0.7"), new("boot"), new("x.efi")
 				i.ClientClasses, i.OptionData = []string{"gold"}, []kea.OptionData{{Code: 6, Data: "10.0.0.9"}}
 			},
@@ -40,12 +40,12 @@ func TestDecideFields(t *testing.T) {
 		},
 		"OthersSurvive": {
 			reason: "What the spec does not set stays, in the mark as well.",
-			have: &kea.Reservation{
+			observed: &kea.Reservation{
 				SubnetID: 1, Identifier: mac, Hostname: "a", BootFileName: "caf\xe9", ClientClasses: []string{"gold"}, OptionData: []kea.OptionData{keaDNS},
 				UserContext: map[string]any{"note": "keep", "crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"}},
 				Extra:       map[string]json.RawMessage{"new-member": json.RawMessage(`1`)},
 			},
-			change: func(*reservation.Intent) {},
+			change: func(*reservation.Desired) {},
 			want: kea.Reservation{
 				SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "a", BootFileName: "caf\xe9", ClientClasses: []string{"gold"},
 				OptionData:  []kea.OptionData{keaDNS},
@@ -55,41 +55,41 @@ func TestDecideFields(t *testing.T) {
 		},
 		"NoLongerWanted": {
 			reason: "A field that was managed and no longer is gets Kea's default; one that was not managed stays.",
-			have: &kea.Reservation{
+			observed: &kea.Reservation{
 				SubnetID: 1, Identifier: mac, Hostname: "ours", BootFileName: "theirs", ClientClasses: []string{"gold"},
 				UserContext: marked(me, "hostname", "client-classes"),
 			},
-			change: func(*reservation.Intent) {},
+			change: func(*reservation.Desired) {},
 			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), BootFileName: "theirs", UserContext: marked(me)},
 		},
 		"Emptied": {
-			reason: "A value that is empty is wanted, other than one that is not set.",
-			have:   &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "a", ClientClasses: []string{"gold"}},
-			change: func(i *reservation.Intent) { i.Texts["hostname"], i.ClientClasses = new(""), []string{} },
-			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
+			reason:   "A value that is empty is wanted, other than one that is not set.",
+			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "a", ClientClasses: []string{"gold"}},
+			change:   func(i *reservation.Desired) { i.Texts["hostname"], i.ClientClasses = new(""), []string{} },
+			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
 		},
 		"TakenOver": {
-			reason: "What the former owner managed and this one does not is reset.",
-			have:   &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(vm02, "hostname")},
-			change: adopt,
-			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), NextServer: "10.0.0.7", UserContext: marked(me)},
+			reason:   "What the former owner managed and this one does not is reset.",
+			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(vm02, "hostname")},
+			change:   adopt,
+			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), NextServer: "10.0.0.7", UserContext: marked(me)},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			v := view("memory@kea1", has(tc.have))
+			v := view("memory@kea1", has(tc.observed))
 			var before kea.Reservation
-			if tc.have != nil {
-				before = tc.have.Clone()
+			if tc.observed != nil {
+				before = tc.observed.Clone()
 			}
 			step := onlyStep(t, reservation.Decide([]reservation.View{v}, in(ip(50), tc.change), me))
 			if diff := cmp.Diff(tc.want, step.Want, equate()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}
-			if tc.have == nil {
+			if tc.observed == nil {
 				return
 			}
-			if diff := cmp.Diff(before, *tc.have, equate()); diff != "" {
+			if diff := cmp.Diff(before, *tc.observed, equate()); diff != "" {
 				t.Errorf("Decide(...) changed what it was given: -before, +after:\n%s", diff)
 			}
 			if diff := cmp.Diff(&before, step.Old, equate()); diff != "" {
@@ -99,46 +99,46 @@ func TestDecideFields(t *testing.T) {
 	}
 }
 
-// TestDecideVanished is about what a lost reservation is restored from.
-func TestDecideVanished(t *testing.T) {
+// TestDecideTombstone is about what a lost reservation is restored from.
+func TestDecideTombstone(t *testing.T) {
 	t.Parallel()
 	before := host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, opaque()))
 	const warning = "the lost reservation is restored without option 43 (vendor-encapsulated-options), " +
 		"whose content Kea had not returned: set it again in Kea, or in spec.forProvider.optionData"
 	raw := kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)}
-	taken := heldBy(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
+	taken := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
 	nothing := func(*reservation.View) {}
 	cases := map[string]struct {
 		reason   string
 		view     func(*reservation.View)
-		in       reservation.Intent
+		desired  reservation.Desired
 		want     kea.Reservation
 		warnings []string
 	}{
 		"PutBack": {
 			reason:   "So it is where it comes back for a while, as its new address is another host's.",
 			view:     taken,
-			in:       in(ip(51)),
+			desired:  in(ip(51)),
 			want:     *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters)),
 			warnings: []string{warning},
 		},
 		"Restored": {
 			view:     nothing,
 			reason:   "It comes back with all that is known, and with a warning about what is not.",
-			in:       in(none),
+			desired:  in(none),
 			want:     *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters)),
 			warnings: []string{warning},
 		},
 		"SetByTheSpec": {
-			view:   nothing,
-			reason: "An option that the spec sets comes back whole.",
-			in:     in(none, options(raw)),
-			want:   *host(ip(50), ownedBy(me, "option-data/dhcp4/43"), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, raw)),
+			view:    nothing,
+			reason:  "An option that the spec sets comes back whole.",
+			desired: in(none, options(raw)),
+			want:    *host(ip(50), ownedBy(me, "option-data/dhcp4/43"), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, raw)),
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			p := reservation.Decide([]reservation.View{view("memory@kea1", lost(before), tc.view)}, tc.in, me)
+			p := reservation.Decide([]reservation.View{view("memory@kea1", lost(before), tc.view)}, tc.desired, me)
 			if diff := cmp.Diff(tc.want, onlyStep(t, p).Want, equate()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}

@@ -40,8 +40,8 @@ func FuzzMark(f *testing.F) {
 		}
 		before := h.Clone()
 		me := ownership.Owner{Cluster: "c1", Resource: "ns/vm01"}
-		in := reservation.Intent{Resource: me.Resource, Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: netip.MustParseAddr("10.123.0.51"), Texts: map[string]*string{"hostname": new("vm01")}}
-		p := reservation.Decide([]reservation.View{fuzzView(&h)}, in, me)
+		desired := reservation.Desired{Resource: me.Resource, Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: netip.MustParseAddr("10.123.0.51"), Texts: map[string]*string{"hostname": new("vm01")}}
+		p := reservation.Decide([]reservation.View{fuzzView(&h)}, desired, me)
 		owner, marked := ownership.OwnerOf(&h)
 		if marked && owner != me && len(p.Steps) > 0 {
 			t.Errorf("a reservation of %v is changed: %+v", owner, p.Steps)

@@ -11,15 +11,15 @@ import (
 )
 
 // Allowed reports whether an intent may use its subnet, given the views of all stores.
-func Allowed(views []View, in Intent) bool {
-	_, allowed := takeover(views, in)
+func Allowed(views []View, desired Desired) bool {
+	_, allowed := takeover(views, desired)
 	return allowed
 }
 
 // takeover returns the Takeover of an intent in its subnet, and whether it may use the subnet at all.
-func takeover(views []View, in Intent) (ownership.Takeover, bool) {
-	if in.Subnet.Prefix.IsValid() || !in.Grant.Limited {
-		return in.Grant.Allows(in.Subnet.Prefix) // As nearly always: nothing is collected for it.
+func takeover(views []View, desired Desired) (ownership.Takeover, bool) {
+	if desired.Subnet.Prefix.IsValid() || !desired.Grant.Limited {
+		return desired.Grant.Allows(desired.Subnet.Prefix) // As nearly always: nothing is collected for it.
 	}
 	var found []netip.Prefix
 	for _, v := range views {
@@ -27,7 +27,7 @@ func takeover(views []View, in Intent) (ownership.Takeover, bool) {
 			found = append(found, v.Subnet.Prefix)
 		}
 	}
-	return in.Grant.AllowsOn(in.Subnet, found)
+	return desired.Grant.AllowsOn(desired.Subnet, found)
 }
 
 // checkAllowed finds that the resource may not use the subnet. The message must not depend on the content of
@@ -36,9 +36,9 @@ func checkAllowed(s *situation) *finding {
 	if s.allowed {
 		return nil
 	}
-	namespace, _, _ := strings.Cut(s.in.Resource, "/")
-	message := fmt.Sprintf("namespace %s may not use %s of this provider configuration", namespace, s.in.Subnet)
-	if s.in.Grant.NeedsPrefix(s.in.Subnet) {
+	namespace, _, _ := strings.Cut(s.desired.Resource, "/")
+	message := fmt.Sprintf("namespace %s may not use %s of this provider configuration", namespace, s.desired.Subnet)
+	if s.desired.Grant.NeedsPrefix(s.desired.Subnet) {
 		message += ", or the prefix of that subnet-id is not known: name the subnet by prefix"
 	}
 	return &finding{state: NotAllowed, message: message}

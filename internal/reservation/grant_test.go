@@ -15,8 +15,8 @@ import (
 )
 
 // limit limits an intent to what the rules allow.
-func limit(rules ...ownership.Rule) func(*reservation.Intent) {
-	return func(i *reservation.Intent) { i.Grant = ownership.Grant{Limited: true, Rules: rules} }
+func limit(rules ...ownership.Rule) func(*reservation.Desired) {
+	return func(i *reservation.Desired) { i.Grant = ownership.Grant{Limited: true, Rules: rules} }
 }
 
 func inside(take ownership.Takeover, prefixes ...string) ownership.Rule {
@@ -27,8 +27,8 @@ func inside(take ownership.Takeover, prefixes ...string) ownership.Rule {
 	return r
 }
 
-func byID(id uint32) func(*reservation.Intent) {
-	return func(i *reservation.Intent) { i.Subnet = kea.SubnetRef{ID: id} }
+func byID(id uint32) func(*reservation.Desired) {
+	return func(i *reservation.Desired) { i.Subnet = kea.SubnetRef{ID: id} }
 }
 
 // TestDecideNotAllowed: what a resource may not use it learns nothing about, and nothing is done
@@ -46,37 +46,37 @@ func TestDecideNotAllowed(t *testing.T) {
 	unlisted := func(v *reservation.View) {
 		v.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
 	}
-	all := []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), heldBy(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}))}
+	all := []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}))}
 	runDecide(t, map[string]decideCase{
-		"OtherPrefix":  {reason: "A subnet that no rule has inside is not allowed.", views: all, in: in(ip(50), limit(theirs)), want: denied(byPrefix)},
-		"NoRule":       {reason: "Nor is anything to a namespace without rules.", views: all, in: in(ip(50), limit()), want: denied(byPrefix)},
-		"NoSubnet":     {reason: "Whether Kea has the subnet makes no difference.", views: []reservation.View{view("memory@kea1", noSubnet())}, in: in(ip(50), limit(theirs)), want: denied(byPrefix)},
-		"NoServer":     {reason: "Nor does whether a server can be reached.", in: in(ip(50), limit(theirs)), want: denied(byPrefix)},
-		"Allowed":      {reason: "What one rule of two allows is allowed.", views: []reservation.View{view("memory@kea1")}, in: in(ip(50), limit(theirs, ours)), want: add},
-		"ByID":         {reason: "A subnet-id is judged by its prefix.", views: []reservation.View{view("memory@kea1")}, in: in(ip(50), limit(ours), byID(1)), want: add},
-		"ByIDDenied":   {reason: "If that is not allowed, the subnet-id is not.", views: all, in: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
-		"ByIDNowhere":  {reason: "If no server has it, the answer is the same.", views: []reservation.View{view("memory@kea1", noSubnet(subnet))}, in: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
-		"ByIDUnlisted": {reason: "So it is if the prefix cannot be known.", views: []reservation.View{view("memory@kea1", unlisted)}, in: in(ip(50), limit(ours), byID(1)), want: denied(bySubnetID)},
-		"ByIDNoRule":   {reason: "Where no prefix is allowed, naming it does not help.", views: all, in: in(ip(50), limit(), byID(1)), want: denied("namespace ns may not use subnet-id 1 of this provider configuration")},
+		"OtherPrefix":  {reason: "A subnet that no rule has inside is not allowed.", views: all, desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"NoRule":       {reason: "Nor is anything to a namespace without rules.", views: all, desired: in(ip(50), limit()), want: denied(byPrefix)},
+		"NoSubnet":     {reason: "Whether Kea has the subnet makes no difference.", views: []reservation.View{view("memory@kea1", noSubnet())}, desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"NoServer":     {reason: "Nor does whether a server can be reached.", desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"Allowed":      {reason: "What one rule of two allows is allowed.", views: []reservation.View{view("memory@kea1")}, desired: in(ip(50), limit(theirs, ours)), want: add},
+		"ByID":         {reason: "A subnet-id is judged by its prefix.", views: []reservation.View{view("memory@kea1")}, desired: in(ip(50), limit(ours), byID(1)), want: add},
+		"ByIDDenied":   {reason: "If that is not allowed, the subnet-id is not.", views: all, desired: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
+		"ByIDNowhere":  {reason: "If no server has it, the answer is the same.", views: []reservation.View{view("memory@kea1", noSubnet(subnet))}, desired: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
+		"ByIDUnlisted": {reason: "So it is if the prefix cannot be known.", views: []reservation.View{view("memory@kea1", unlisted)}, desired: in(ip(50), limit(ours), byID(1)), want: denied(bySubnetID)},
+		"ByIDNoRule":   {reason: "Where no prefix is allowed, naming it does not help.", views: all, desired: in(ip(50), limit(), byID(1)), want: denied("namespace ns may not use subnet-id 1 of this provider configuration")},
 		"ByIDOnOneOfTwo": {
-			reason: "It must be allowed on every server that has it.",
-			views:  []reservation.View{view("memory@kea1"), view("memory@kea2", elsewhere, func(v *reservation.View) { v.Away = true })},
-			in:     in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/24")), byID(1)), want: denied(bySubnetID),
+			reason:  "It must be allowed on every server that has it.",
+			views:   []reservation.View{view("memory@kea1"), view("memory@kea2", elsewhere, func(v *reservation.View) { v.Unavailable = true })},
+			desired: in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/24")), byID(1)), want: denied(bySubnetID),
 		},
 		"ByIDEverywhere": {
 			reason: "Where every subnet is allowed, a subnet-id needs no prefix.", views: []reservation.View{view("memory@kea1", unlisted)},
-			in: in(ip(50), limit(inside(ownership.TakeAny)), byID(1)), want: add,
+			desired: in(ip(50), limit(inside(ownership.TakeAny)), byID(1)), want: add,
 		},
 		"SubnetNotFound": {
-			reason: "A message names only the subnets that may be used.",
-			views:  []reservation.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}, kea.Subnet{ID: 8, Prefix: netip.MustParsePrefix("10.123.8.0/24")}))},
-			in:     in(ip(50), limit(ours)),
-			want:   plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has 10.123.8.0/24 (subnet-id 8)", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+			reason:  "A message names only the subnets that may be used.",
+			views:   []reservation.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}, kea.Subnet{ID: 8, Prefix: netip.MustParsePrefix("10.123.8.0/24")}))},
+			desired: in(ip(50), limit(ours)),
+			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has 10.123.8.0/24 (subnet-id 8)", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
 		},
 		"SubnetNotFoundNone": {
 			reason: "That there are others is not said.", views: []reservation.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}))},
-			in:   in(ip(50), limit(ours)),
-			want: plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has none that may be used here", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+			desired: in(ip(50), limit(ours)),
+			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has none that may be used here", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
 		},
 	})
 }
@@ -92,28 +92,28 @@ func TestObserveNotAllowed(t *testing.T) {
 	}
 }
 
-func TestIntentDenied(t *testing.T) {
+func TestDesiredDenied(t *testing.T) {
 	t.Parallel()
 	part, all := inside(ownership.TakeAny, "10.99.0.0/16"), inside(ownership.TakeAny)
 	cases := map[string]struct {
 		reason          string
-		in              reservation.Intent
+		desired         reservation.Desired
 		denied, depends bool
 	}{
-		"Unlimited":  {reason: "Without limits nothing is denied.", in: in(none)},
-		"Prefix":     {reason: "A prefix is judged as it is.", in: in(none, limit(part)), denied: true},
-		"Allowed":    {reason: "So is one that is allowed.", in: in(none, limit(all))},
-		"ID":         {reason: "Which prefix a subnet-id has is not known yet.", in: in(none, limit(part), byID(1)), depends: true},
-		"IDNoRule":   {reason: "Without a rule it does not matter.", in: in(none, limit(), byID(1)), denied: true},
-		"IDAnywhere": {reason: "Nor does it where every subnet is allowed.", in: in(none, limit(part, all), byID(1))},
-		"IDFree":     {reason: "Nor without limits.", in: in(none, byID(1))},
+		"Unlimited":  {reason: "Without limits nothing is denied.", desired: in(none)},
+		"Prefix":     {reason: "A prefix is judged as it is.", desired: in(none, limit(part)), denied: true},
+		"Allowed":    {reason: "So is one that is allowed.", desired: in(none, limit(all))},
+		"ID":         {reason: "Which prefix a subnet-id has is not known yet.", desired: in(none, limit(part), byID(1)), depends: true},
+		"IDNoRule":   {reason: "Without a rule it does not matter.", desired: in(none, limit(), byID(1)), denied: true},
+		"IDAnywhere": {reason: "Nor does it where every subnet is allowed.", desired: in(none, limit(part, all), byID(1))},
+		"IDFree":     {reason: "Nor without limits.", desired: in(none, byID(1))},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := tc.in.Grant.Denies(tc.in.Subnet); got != tc.denied {
+			if got := tc.desired.Grant.Denies(tc.desired.Subnet); got != tc.denied {
 				t.Errorf("%s\nDenied(): %t", tc.reason, got)
 			}
-			if got := tc.in.Grant.NeedsPrefix(tc.in.Subnet); got != tc.depends {
+			if got := tc.desired.Grant.NeedsPrefix(tc.desired.Subnet); got != tc.depends {
 				t.Errorf("%s\nDependsOnPrefix(): %t", tc.reason, got)
 			}
 		})

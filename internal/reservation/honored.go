@@ -16,7 +16,7 @@ const noneYet = "00:00:00:00:00:00"
 
 // checkDevice finds a hardware address that no device has.
 func checkDevice(s *situation) *finding {
-	d := s.in.Device
+	d := s.desired.Device
 	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
 		return nil
 	}
@@ -27,7 +27,7 @@ func checkDevice(s *situation) *finding {
 // Reservation Modes" and "Fine-Tuning DHCPv4 Host Reservation"). Unknown parts of the configuration are not
 // judged.
 func checkHonored(s *situation) *finding {
-	for _, o := range s.in.OptionData {
+	for _, o := range s.desired.OptionData {
 		if option.NeverSendIgnored(o) {
 			return &finding{state: IgnoredByKea, message: fmt.Sprintf("Kea ignores neverSend of %s, and sends it all the same: "+
 				"to keep it from the device, remove it here, and set it in Kea for client classes that the device is not in, not for the subnet", kea.OptionName(o))}
@@ -46,7 +46,7 @@ func (s *situation) ignored(server serverViews) string {
 	if v.Unreadable {
 		return "it cannot read it from its hosts-database any more: correct the option whose type has changed, in Kea or in this KeaReservation"
 	}
-	if t := s.in.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
+	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
 	}
 	p := v.Policy

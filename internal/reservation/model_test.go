@@ -32,9 +32,9 @@ type modelStore struct {
 	primary bool
 	hosts   map[hostKey]*kea.Reservation
 	// What the provider remembers of the device's host.
-	vanished *kea.Reservation
-	rewrite  *reservation.Rewrite
-	refusal  *reservation.Refusal
+	tombstone      *kea.Reservation
+	normalizedForm *reservation.NormalizedForm
+	refusal        *reservation.Refusal
 }
 
 func (m *model) clone() *model {
@@ -111,7 +111,7 @@ func stored(r kea.Reservation) *kea.Reservation {
 }
 
 // execute takes a step as internal/reservation/apply does, and remembers what Kea made of it.
-func (m *model) execute(t *rapid.T, step reservation.Step, i reservation.Intent) {
+func (m *model) execute(t *rapid.T, step reservation.Step, i reservation.Desired) {
 	st, k := m.stores[step.Store], hostKey{step.Want.SubnetID, step.Want.Identifier}
 	_, exists := st.hosts[k]
 	switch step.Action {
@@ -141,19 +141,19 @@ func (m *model) execute(t *rapid.T, step reservation.Step, i reservation.Intent)
 	case reservation.NotKept(step.Want, *got, i) != "":
 		t.Fatalf("Kea of this model keeps everything, but %s: %+v", reservation.NotKept(step.Want, *got, i), got)
 	default:
-		st.rewrite = &reservation.Rewrite{Want: step.Want, Got: *got}
+		st.normalizedForm = &reservation.NormalizedForm{Want: step.Want, Got: *got}
 	}
 }
 
 // views returns what is known of every store.
-func (m *model) views(i reservation.Intent) []reservation.View {
+func (m *model) views(i reservation.Desired) []reservation.View {
 	var out []reservation.View
 	for _, at := range m.order {
 		st := m.stores[at]
 		v := view(at.String(), leased(m.leases...), has(answer(st.hosts[hostKey{subnet.ID, mac}])))
-		v.Primary, v.Rewrite, v.Refusal = st.primary, st.rewrite, st.refusal
+		v.Primary, v.NormalizedForm, v.Refusal = st.primary, st.normalizedForm, st.refusal
 		if v.Host == nil && st.primary {
-			v.Vanished = answer(st.vanished)
+			v.Tombstone = answer(st.tombstone)
 		}
 		out = append(out, v)
 	}
@@ -204,7 +204,7 @@ func (m *model) drawHosts(t *rapid.T, at kea.Store) {
 			r.UserContext = map[string]any{}
 		}
 		r.UserContext["crossplane"] = marked(me)["crossplane"]
-		st.vanished = stored(*r)
+		st.tombstone = stored(*r)
 	}
 	for n := range rapid.IntRange(0, 2).Draw(t, at.String()+" other hosts") {
 		r := drawHost(t, at.String())

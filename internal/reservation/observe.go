@@ -14,9 +14,9 @@ type Observation struct {
 	// Exists reports whether a server has a reservation of the device in the subnet that is not
 	// marked as owned by another resource.
 	Exists bool
-	// Held is the reservation on the first server that has one; nil if none has. It may belong to
+	// Observed is the reservation on the first server that has one; nil if none has. It may belong to
 	// another owner.
-	Held *kea.Reservation
+	Observed *kea.Reservation
 	// Subnet on the first server that has it, whether that can be reached or not: a status that followed
 	// which server is down would change with each outage. The zero value if none has.
 	Subnet kea.Subnet
@@ -45,8 +45,8 @@ type ServerLease struct {
 
 // Observe returns the state of an intent, given the views of all stores. Those of servers that can be reached
 // come before the last known ones of others, but for the subnet.
-func Observe(views []View, in Intent, owner ownership.Owner) Observation {
-	o := Observation{Plan: Decide(views, in, owner)}
+func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
+	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {
 		return o
 	}
@@ -54,26 +54,26 @@ func Observe(views []View, in Intent, owner ownership.Owner) Observation {
 	if all := byServer(views); len(all) > 0 {
 		o.Subnet = all[0].primary.Subnet
 	}
-	here, away := split(views)
-	for _, s := range append(byServer(here), byServer(away)...) {
-		if !s.primary.Away {
+	available, unavailable := split(views)
+	for _, s := range append(byServer(available), byServer(unavailable)...) {
+		if !s.primary.Unavailable {
 			o.LeasesKnown = o.LeasesKnown || s.primary.LeasesKnown
 			for _, l := range s.primary.Leases {
 				o.Leases = append(o.Leases, ServerLease{Lease: l, Server: s.name()})
 			}
 		}
-		if o.Held == nil {
-			o.Held = s.inForce()
+		if o.Observed == nil {
+			o.Observed = s.inForce()
 		}
 		for _, r := range s.hosts() {
-			_, other := ownedByOther(r, owner, in.Grant)
+			_, other := ownedByOther(r, owner, desired.Grant)
 			o.Exists = o.Exists || !other
 		}
 	}
-	s := situation{in: Intent{Device: in.Device}, views: here, servers: byServer(here), address: o.Address}
+	s := situation{desired: Desired{Device: desired.Device}, views: available, servers: byServer(available), address: o.Address}
 	o.Occupant = s.occupant()
-	if o.Held != nil {
-		s.address = o.Held.IPAddress
+	if o.Observed != nil {
+		s.address = o.Observed.IPAddress
 		if f := checkHonored(&s); f != nil {
 			o.Ignored = f.message
 		}

@@ -72,8 +72,8 @@ type ServerPlan struct {
 	Message  string
 	// Exists reports whether the server has a reservation of the device.
 	Exists bool
-	// Away reports that the server cannot be reached: the other fields are as they were last seen.
-	Away bool
+	// Unavailable reports that the server cannot be reached: the other fields are as they were last seen.
+	Unavailable bool
 }
 
 // plan returns the plan for a finding, with the change of each server.
@@ -97,7 +97,7 @@ func (s *situation) plan(f *finding) Plan {
 		p.Servers = append(p.Servers, s.serverPlan(c, f))
 	}
 	for _, c := range s.pending {
-		p.Servers = append(p.Servers, s.awayPlan(c, f))
+		p.Servers = append(p.Servers, s.unavailablePlan(c, f))
 	}
 	for _, server := range s.misnumbered {
 		p.Servers = append(p.Servers, s.serverPlan(change{server: server}, f))
@@ -131,7 +131,7 @@ func stateWithoutSubnet(v View) State {
 }
 
 func (s *situation) withoutSubnet(v View) string {
-	return checkSubnet(&situation{views: []View{v}, in: s.in}).message
+	return checkSubnet(&situation{views: []View{v}, desired: s.desired}).message
 }
 
 // serverPlan returns the state of one server, given the finding over all of them.
@@ -148,10 +148,10 @@ func (s *situation) serverPlan(c change, f *finding) ServerPlan {
 	return out
 }
 
-// awayPlan returns the last known state of a server that cannot be reached.
-func (s *situation) awayPlan(c change, f *finding) ServerPlan {
+// unavailablePlan returns the last known state of a server that cannot be reached.
+func (s *situation) unavailablePlan(c change, f *finding) ServerPlan {
 	out := s.serverPlan(c, f)
-	out.Away = true
+	out.Unavailable = true
 	if out.State == Pending {
 		out.Message = "it cannot be reached, and is brought up to date when it returns: " + c.what()
 	}

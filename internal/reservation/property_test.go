@@ -34,7 +34,7 @@ func TestDecideConverges(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawModel(t)
-		i := drawIntent(t)
+		i := drawDesired(t)
 		before := m.clone()
 		started := reservation.Decide(m.views(i), i, me)
 		var p reservation.Plan
@@ -51,7 +51,7 @@ func TestDecideConverges(t *testing.T) {
 		if len(p.Steps) > 0 {
 			t.Fatalf("two rounds were not enough: %+v (%s), after %+v\n%s", planOf(p), p.Difference(), planOf(started), m)
 		}
-		if !reservation.InfoOf(p.State).Held && !reservation.InfoOf(p.State).Blocked {
+		if !reservation.InfoOf(p.State).UpToDate && !reservation.InfoOf(p.State).Blocked {
 			t.Fatalf("the plan has no steps, but is neither held nor blocked: %+v", planOf(p))
 		}
 		checkUnharmed(t, before, m, i)
@@ -62,17 +62,17 @@ func TestDecideConverges(t *testing.T) {
 }
 
 // checkStep checks what a step would do before it is taken.
-func (m *model) checkStep(t *rapid.T, step reservation.Step, i reservation.Intent) {
+func (m *model) checkStep(t *rapid.T, step reservation.Step, i reservation.Desired) {
 	if step.Want.Identifier != mac {
 		t.Fatalf("a step for another device: %+v", step)
 	}
 	st := m.stores[step.Store]
-	held := st.hosts[hostKey{step.Want.SubnetID, mac}]
-	if held != nil && ownedByOther(held) && !i.Adopt {
+	observed := st.hosts[hostKey{step.Want.SubnetID, mac}]
+	if observed != nil && ownedByOther(observed) && !i.Adopt {
 		t.Fatalf("a step on a reservation of another owner: %+v", step)
 	}
 	if step.Action == reservation.Remove {
-		if st.primary || held == nil {
+		if st.primary || observed == nil {
 			t.Fatalf("a step removes %+v, which is not a copy", step)
 		}
 		return
@@ -86,7 +86,7 @@ func (m *model) checkStep(t *rapid.T, step reservation.Step, i reservation.Inten
 
 // leftAlone reports whether an intent has to leave a reservation of its device as it is, where none
 // has its own mark. One that is hidden gives the device no address.
-func leftAlone(r *kea.Reservation, hidden bool, i reservation.Intent) bool {
+func leftAlone(r *kea.Reservation, hidden bool, i reservation.Desired) bool {
 	take, allowed := i.Grant.Allows(subnet.Prefix)
 	_, marked := ownership.OwnerOf(r)
 	switch {
@@ -119,7 +119,7 @@ func ownedByOther(r *kea.Reservation) bool {
 }
 
 // checkUnharmed checks that what the intent has no say in is as it was.
-func checkUnharmed(t *rapid.T, before, after *model, i reservation.Intent) {
+func checkUnharmed(t *rapid.T, before, after *model, i reservation.Desired) {
 	for at, was := range before.stores {
 		is := after.stores[at]
 		for k, r := range was.hosts {
@@ -155,7 +155,7 @@ func checkUnharmed(t *rapid.T, before, after *model, i reservation.Intent) {
 
 // checkKept checks that a reservation has still what neither the spec sets nor its former mark
 // names.
-func checkKept(t *rapid.T, was, now *kea.Reservation, i reservation.Intent) {
+func checkKept(t *rapid.T, was, now *kea.Reservation, i reservation.Desired) {
 	marks := managesOf(was)
 	for _, f := range []struct {
 		name     string
@@ -208,7 +208,7 @@ func managesOf(r *kea.Reservation) []string {
 }
 
 // checkReserved checks that the primary store of every server has what the spec sets.
-func checkReserved(t *rapid.T, m *model, i reservation.Intent, p reservation.Plan) {
+func checkReserved(t *rapid.T, m *model, i reservation.Desired, p reservation.Plan) {
 	for at, st := range m.stores {
 		if !st.primary {
 			if r := st.hosts[hostKey{subnet.ID, mac}]; r != nil && at.Place == kea.TargetMemory {
@@ -242,8 +242,8 @@ func checkReserved(t *rapid.T, m *model, i reservation.Intent, p reservation.Pla
 
 func isTrue(b *bool) bool { return b != nil && *b }
 
-// drawIntent draws what is wanted.
-func drawIntent(t *rapid.T) reservation.Intent {
+// drawDesired draws what is wanted.
+func drawDesired(t *rapid.T) reservation.Desired {
 	i := in(none)
 	if rapid.Bool().Draw(t, "address given") {
 		i.Address = drawAddress(t, "wanted address")

@@ -35,31 +35,31 @@ func TestSame(t *testing.T) {
 func TestNotKept(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
-		reason string
-		in     reservation.Intent
-		got    func(*kea.Reservation)
-		want   string
+		reason  string
+		desired reservation.Desired
+		got     func(*kea.Reservation)
+		want    string
 	}{
-		"Kept":          {reason: "All that the spec sets is there.", in: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a" }},
-		"OtherSpelling": {reason: "Another spelling is kept.", in: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a." }},
-		"NoHostname":    {reason: "A field that is empty is not.", in: in(ip(50), hostname("a")), got: func(*kea.Reservation) {}, want: "hostname"},
-		"Emptied":       {reason: "One that is to be empty is.", in: in(ip(50), hostname("")), got: func(*kea.Reservation) {}},
-		"NotManaged":    {reason: "What the spec does not set is not its loss.", in: in(ip(50)), got: func(*kea.Reservation) {}},
-		"BootFileName":  {reason: "The field is named as Kea does.", in: in(ip(50), func(i *reservation.Intent) { i.Texts["boot-file-name"] = new("x") }), got: func(*kea.Reservation) {}, want: "boot-file-name"},
+		"Kept":          {reason: "All that the spec sets is there.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a" }},
+		"OtherSpelling": {reason: "Another spelling is kept.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a." }},
+		"NoHostname":    {reason: "A field that is empty is not.", desired: in(ip(50), hostname("a")), got: func(*kea.Reservation) {}, want: "hostname"},
+		"Emptied":       {reason: "One that is to be empty is.", desired: in(ip(50), hostname("")), got: func(*kea.Reservation) {}},
+		"NotManaged":    {reason: "What the spec does not set is not its loss.", desired: in(ip(50)), got: func(*kea.Reservation) {}},
+		"BootFileName":  {reason: "The field is named as Kea does.", desired: in(ip(50), func(i *reservation.Desired) { i.Texts["boot-file-name"] = new("x") }), got: func(*kea.Reservation) {}, want: "boot-file-name"},
 		"Classes": {
-			reason: "One class less.", in: in(ip(50), func(i *reservation.Intent) { i.ClientClasses = []string{"a", "b"} }),
+			reason: "One class less.", desired: in(ip(50), func(i *reservation.Desired) { i.ClientClasses = []string{"a", "b"} }),
 			got: func(r *kea.Reservation) { r.ClientClasses = []string{"a"} }, want: "client-classes",
 		},
 		"LastByte": {
-			reason: "Of 255 bytes that are in MySQL, Kea reads the last one as zero.", in: in(ip(50), func(i *reservation.Intent) { i.ClientClasses = []string{"a", "bc"} }),
+			reason: "Of 255 bytes that are in MySQL, Kea reads the last one as zero.", desired: in(ip(50), func(i *reservation.Desired) { i.ClientClasses = []string{"a", "bc"} }),
 			got: func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b\x00"} }, want: "client-classes",
 		},
-		"Option": {reason: "The option is not there.", in: in(ip(50), options(kea.OptionData{Code: 6, Data: "10.0.0.2"})), got: withOptions(keaRouters), want: "option 6"},
+		"Option": {reason: "The option is not there.", desired: in(ip(50), options(kea.OptionData{Code: 6, Data: "10.0.0.2"})), got: withOptions(keaRouters), want: "option 6"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			p := reservation.Decide([]reservation.View{view("memory@kea1")}, tc.in, me)
-			if diff := cmp.Diff(tc.want, reservation.NotKept(onlyStep(t, p).Want, *host(ip(50), ownedBy(me), tc.got), tc.in)); diff != "" {
+			p := reservation.Decide([]reservation.View{view("memory@kea1")}, tc.desired, me)
+			if diff := cmp.Diff(tc.want, reservation.NotKept(onlyStep(t, p).Want, *host(ip(50), ownedBy(me), tc.got), tc.desired)); diff != "" {
 				t.Errorf("%s\nNotKept(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -49,16 +49,16 @@ func Same(want, got kea.Reservation) bool { return len(differences(got, want)) =
 
 // NotKept names a field of the intent that Kea did not keep, though it accepted the write; "" if it kept
 // all, be it in another spelling.
-func NotKept(want, got kea.Reservation, in Intent) string {
+func NotKept(want, got kea.Reservation, desired Desired) string {
 	has := got.TextFields()
 	for i, f := range want.TextFields() {
-		if in.Texts[f.Name] != nil && *f.Text != "" && *has[i].Text == "" {
+		if desired.Texts[f.Name] != nil && *f.Text != "" && *has[i].Text == "" {
 			return f.Name
 		}
 	}
-	// The names are as Kea writes them, see Intent.ClientClasses.
-	if in.ClientClasses != nil && !slices.Equal(want.ClientClasses, got.ClientClasses) {
+	// The names are as Kea writes them, see Desired.ClientClasses.
+	if desired.ClientClasses != nil && !slices.Equal(want.ClientClasses, got.ClientClasses) {
 		return fieldClientClasses
 	}
-	return option.NotKept(in.OptionData, got.OptionData)
+	return option.NotKept(desired.OptionData, got.OptionData)
 }

@@ -17,11 +17,11 @@ func TestDecideSpelling(t *testing.T) {
 		return host(ip(50), ownedBy(me, manages...), func(r *kea.Reservation) { r.Hostname = name })
 	}
 	with43 := host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(opaque()))
-	rewrite := func(want, got *kea.Reservation) func(*reservation.View) {
-		return func(v *reservation.View) { v.Rewrite = &reservation.Rewrite{Want: *want, Got: *got} }
+	normalizedForm := func(want, got *kea.Reservation) func(*reservation.View) {
+		return func(v *reservation.View) { v.NormalizedForm = &reservation.NormalizedForm{Want: *want, Got: *got} }
 	}
-	accepted := func(r *kea.Reservation) func(*reservation.Intent) {
-		return func(i *reservation.Intent) { i.Accepted = r }
+	accepted := func(r *kea.Reservation) func(*reservation.Desired) {
+		return func(i *reservation.Desired) { i.Accepted = r }
 	}
 	fine := plan{State: reservation.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
 	update := func(message string) plan {
@@ -32,70 +32,70 @@ func TestDecideSpelling(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"HostnameDrift": {
-			reason: "Another value is a difference if nothing says that Kea made it of what is wanted.",
-			views:  []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
-			in:     in(ip(50), hostname("vm.example.com")),
-			want:   update("hostname vm.example.com., wanted vm.example.com"),
+			reason:  "Another value is a difference if nothing says that Kea made it of what is wanted.",
+			views:   []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com")),
+			want:    update("hostname vm.example.com., wanted vm.example.com"),
 		},
 		"HostnameRewritten": {
 			reason: "What Kea made of the last write is no difference.",
 			views: []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
-				rewrite(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
-			in:   in(ip(50), hostname("vm.example.com")),
-			want: fine,
+				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com")),
+			want:    fine,
 		},
 		"HostnameAccepted": {
-			reason: "Nor is what the status says that Kea made of the same spec.",
-			views:  []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
-			in:     in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
-			want:   fine,
+			reason:  "Nor is what the status says that Kea made of the same spec.",
+			views:   []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
+			want:    fine,
 		},
 		"HostnameChangedSince": {
-			reason: "A value that is neither as wanted nor as Kea once made it has drifted.",
-			views:  []reservation.View{view("memory@kea1", has(named("other", "hostname")))},
-			in:     in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
-			want:   update("hostname other, wanted vm.example.com"),
+			reason:  "A value that is neither as wanted nor as Kea once made it has drifted.",
+			views:   []reservation.View{view("memory@kea1", has(named("other", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
+			want:    update("hostname other, wanted vm.example.com"),
 		},
 		"RewriteOfOtherWish": {
 			reason: "What Kea made of another wish says nothing about this one.",
 			views: []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
-				rewrite(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
-			in:   in(ip(50), hostname("vm2.example.com")),
-			want: update("hostname vm.example.com., wanted vm2.example.com"),
+				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm2.example.com")),
+			want:    update("hostname vm.example.com., wanted vm2.example.com"),
 		},
 		"ClassesAccepted": {
 			reason: "The same holds for client classes.",
 			views: []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "client-classes"),
 				func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} })))},
-			in: in(ip(50), func(i *reservation.Intent) { i.ClientClasses = []string{"b", "a"} },
+			desired: in(ip(50), func(i *reservation.Desired) { i.ClientClasses = []string{"b", "a"} },
 				accepted(&kea.Reservation{ClientClasses: []string{"a", "b"}})),
 			want: fine,
 		},
 		"HiddenData": {
-			reason: "An option of the spec whose data Kea does not return is written, as long as nothing is known of a write.",
-			views:  []reservation.View{view("memory@kea1", has(with43))},
-			in:     in(ip(50), options(raw43)),
-			want:   update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false)"),
+			reason:  "An option of the spec whose data Kea does not return is written, as long as nothing is known of a write.",
+			views:   []reservation.View{view("memory@kea1", has(with43))},
+			desired: in(ip(50), options(raw43)),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false)"),
 		},
 		"HiddenDataRewritten": {
 			reason: "After its write it is settled: the first write had the option's code alone.",
 			views: []reservation.View{view("memory@kea1", has(with43),
-				rewrite(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
-			in:   in(ip(50), options(raw43)),
-			want: fine,
+				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
+			desired: in(ip(50), options(raw43)),
+			want:    fine,
 		},
 		"HiddenDataChanged": {
 			reason: "Other data is written again.",
 			views: []reservation.View{view("memory@kea1", has(with43),
-				rewrite(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
-			in:   in(ip(50), options(kea.OptionData{Code: 43, Data: "0105", CSVFormat: new(false)})),
-			want: update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0105 (csv-format false)"),
+				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
+			desired: in(ip(50), options(kea.OptionData{Code: 43, Data: "0105", CSVFormat: new(false)})),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0105 (csv-format false)"),
 		},
 		"HiddenDataAccepted": {
-			reason: "After a restart of the provider the status says that it was written.",
-			views:  []reservation.View{view("memory@kea1", has(with43))},
-			in:     in(ip(50), options(raw43), accepted(with43)),
-			want:   fine,
+			reason:  "After a restart of the provider the status says that it was written.",
+			views:   []reservation.View{view("memory@kea1", has(with43))},
+			desired: in(ip(50), options(raw43), accepted(with43)),
+			want:    fine,
 		},
 	})
 }

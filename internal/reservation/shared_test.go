@@ -18,7 +18,7 @@ func TestSharedStore(t *testing.T) {
 		v.Store.Server = ""
 		return v
 	}
-	away := func(v *reservation.View) { v.Away = true }
+	unavailable := func(v *reservation.View) { v.Unavailable = true }
 	otherID := func(v *reservation.View) { v.Subnet.ID++ }
 	stale := host(ip(51), ownedBy(me))
 	for name, tc := range map[string]struct {
@@ -28,7 +28,7 @@ func TestSharedStore(t *testing.T) {
 		steps  []string
 	}{
 		"Missing": {"A reservation is added once.", []reservation.View{shared("kea1"), shared("kea2")}, reservation.Pending, []string{"add shared database through kea1"}},
-		"Away":    {"Through another server if the first is away.", []reservation.View{shared("kea1", away), shared("kea2")}, reservation.Pending, []string{"add shared database through kea2"}},
+		"Away":    {"Through another server if the first is away.", []reservation.View{shared("kea1", unavailable), shared("kea2")}, reservation.Pending, []string{"add shared database through kea2"}},
 		"Copies": {
 			"Each server has a memory of its own.",
 			[]reservation.View{

@@ -55,8 +55,8 @@ const (
 type Info struct {
 	// Blocked reports that the reservation cannot be made until something changes.
 	Blocked bool
-	// Held reports that Kea holds the reservation as wanted.
-	Held bool
+	// UpToDate reports that Kea holds the reservation as wanted.
+	UpToDate bool
 	// Foreign reports that Kea's reservation of the device is not the resource's.
 	Foreign bool
 	// Reason of the Ready condition (apis/v1alpha1), which is True for Reserved alone; empty where
@@ -88,14 +88,14 @@ const accessRemedy = "who manages the provider configuration can allow it in spe
 const dhcpv6Remedy = "set hosts.dhcp4Only in the provider configuration if kea-dhcp4 alone uses the database, or kea.crossplane.io/adopt: \"true\" here to have the row replaced"
 
 var states = map[State]Info{
-	Reserved: {Held: true, Reason: string(Reserved), Server: serverReserved},
+	Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
 	Unknown:  {Server: "Unknown"},
 	Pending:  {},
 	AwaitingLease: {
 		Blocked: true, Reason: "AwaitingLease",
 		Remedy: "its address is reserved as soon as it has one; set spec.forProvider.ipAddress to reserve an address before",
 	},
-	IgnoredByKea: {Held: true, Reason: "IgnoredByKea", Server: serverReserved},
+	IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
 	HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},
 	SubnetNotFound: {
 		Blocked: true, Reason: "SubnetNotFound", Server: serverBlocked,

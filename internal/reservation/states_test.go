@@ -80,7 +80,7 @@ func TestStates(t *testing.T) {
 		if !slices.Contains(servers, info.Server) {
 			t.Errorf("InfoOf(%s): the state %s of a server is not one of the API", s, info.Server)
 		}
-		if info.Blocked && (info.Reason == "" || info.Held) {
+		if info.Blocked && (info.Reason == "" || info.UpToDate) {
 			t.Errorf("InfoOf(%s): %+v, want a reason, and not held, as it is blocked", s, info)
 		}
 	}

@@ -80,8 +80,8 @@ func lease(address netip.Addr, cltt time.Time) kea.Lease {
 }
 
 // in returns an intent for the device; its address is taken from elsewhere if it is not valid.
-func in(address netip.Addr, change ...func(*reservation.Intent)) reservation.Intent {
-	i := reservation.Intent{
+func in(address netip.Addr, change ...func(*reservation.Desired)) reservation.Desired {
+	i := reservation.Desired{
 		Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: address, Resource: me.Resource, Texts: map[string]*string{},
 	}
 	for _, c := range change {
@@ -90,19 +90,19 @@ func in(address netip.Addr, change ...func(*reservation.Intent)) reservation.Int
 	return i
 }
 
-func hostname(name string) func(*reservation.Intent) {
-	return func(i *reservation.Intent) { i.Texts["hostname"] = &name }
+func hostname(name string) func(*reservation.Desired) {
+	return func(i *reservation.Desired) { i.Texts["hostname"] = &name }
 }
 
-func options(all ...kea.OptionData) func(*reservation.Intent) {
-	return func(i *reservation.Intent) { i.OptionData = all }
+func options(all ...kea.OptionData) func(*reservation.Desired) {
+	return func(i *reservation.Desired) { i.OptionData = all }
 }
 
-func adopt(i *reservation.Intent) { i.Adopt = true }
+func adopt(i *reservation.Desired) { i.Adopt = true }
 
 // formerly lists UIDs that the cluster had before.
-func formerly(clusters ...string) func(*reservation.Intent) {
-	return func(i *reservation.Intent) { i.Grant.FormerClusters = clusters }
+func formerly(clusters ...string) func(*reservation.Desired) {
+	return func(i *reservation.Desired) { i.Grant.FormerClusters = clusters }
 }
 
 // store reads a store as Store.String writes it.
@@ -131,14 +131,14 @@ func has(r *kea.Reservation) func(*reservation.View) {
 }
 
 func lost(r *kea.Reservation) func(*reservation.View) {
-	return func(v *reservation.View) { v.Vanished = r }
+	return func(v *reservation.View) { v.Tombstone = r }
 }
 
 func leased(all ...kea.Lease) func(*reservation.View) {
 	return func(v *reservation.View) { v.Leases = all }
 }
 
-func heldBy(holders ...kea.Reservation) func(*reservation.View) {
+func observedOn(holders ...kea.Reservation) func(*reservation.View) {
 	return func(v *reservation.View) { v.Holders = holders }
 }
 
@@ -176,16 +176,16 @@ func text(a netip.Addr) string {
 }
 
 type decideCase struct {
-	reason string
-	views  []reservation.View
-	in     reservation.Intent
-	want   plan
+	reason  string
+	views   []reservation.View
+	desired reservation.Desired
+	want    plan
 }
 
 func runDecide(t *testing.T, cases map[string]decideCase) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := planOf(reservation.Decide(tc.views, tc.in, me))
+			got := planOf(reservation.Decide(tc.views, tc.desired, me))
 			if diff := cmp.Diff(tc.want, got, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}

@@ -18,9 +18,9 @@ type View struct {
 	// Primary reports whether the server's reservations are written to this store. A server has one
 	// primary store; in another one Kea finds copies.
 	Primary bool
-	// Away reports that the server cannot be reached: the view is as it was last seen.
+	// Unavailable reports that the server cannot be reached: the view is as it was last seen.
 	// Nothing is planned for it, and it refuses nothing.
-	Away bool
+	Unavailable bool
 
 	// MayServeDHCPv6 reports that a host of the store may be one of kea-dhcp6, too. Kea shows the half that is for
 	// DHCPv4, and replaces or removes all of it.
@@ -45,14 +45,14 @@ type View struct {
 	// Former is the resource's own reservation of the device under the subnet-id that the network had before;
 	// nil if there is none.
 	Former *kea.Reservation
-	// OthersVanished reports that another resource's reservation of the device has gone without the provider's
+	// ForeignTombstone reports that another resource's reservation of the device has gone without the provider's
 	// doing, and may be about to be restored.
-	OthersVanished bool
-	// Vanished is the last known reservation of a device whose reservation has gone without the
+	ForeignTombstone bool
+	// Tombstone is the last known reservation of a device whose reservation has gone without the
 	// provider's doing; nil if Host is not, and if another resource's mark was on it.
-	Vanished *kea.Reservation
-	// Rewrite has the last write and the result, if Kea changed something; nil otherwise.
-	Rewrite *Rewrite
+	Tombstone *kea.Reservation
+	// NormalizedForm has the last write and the result, if Kea changed something; nil otherwise.
+	NormalizedForm *NormalizedForm
 	// Refusal is a change that Kea did not accept.
 	Refusal *Refusal
 
@@ -68,9 +68,9 @@ type View struct {
 	Occupants []kea.Lease
 }
 
-// Rewrite records that Kea answered Got after it was given Want: it writes some values in its own
+// NormalizedForm records that Kea answered Got after it was given Want: it writes some values in its own
 // way.
-type Rewrite struct {
+type NormalizedForm struct {
 	Want, Got kea.Reservation
 }
 
@@ -174,25 +174,25 @@ func (v *View) holder(a netip.Addr) *kea.Reservation {
 }
 
 // split returns the views of servers that can be reached, and those of the others.
-func split(views []View) (here, away []View) {
-	if !slices.ContainsFunc(views, func(v View) bool { return v.Away }) {
+func split(views []View) (available, unavailable []View) {
+	if !slices.ContainsFunc(views, func(v View) bool { return v.Unavailable }) {
 		return views, nil
 	}
 	for _, v := range views {
-		if v.Away {
-			away = append(away, v)
+		if v.Unavailable {
+			unavailable = append(unavailable, v)
 		} else {
-			here = append(here, v)
+			available = append(available, v)
 		}
 	}
-	return here, away
+	return available, unavailable
 }
 
 // Address returns the address to reserve: the one asked for; or the one of the existing reservation, which
 // the device was promised; or the one of its newest active lease. The zero Addr
 // if there is none. A server that can be reached knows better than one that cannot.
-func Address(views []View, in Intent) netip.Addr {
-	if a := promisedAddress(views, in); a.IsValid() {
+func Address(views []View, desired Desired) netip.Addr {
+	if a := promisedAddress(views, desired); a.IsValid() {
 		return a
 	}
 	if lease := newestLease(views); lease != nil {
@@ -202,17 +202,17 @@ func Address(views []View, in Intent) netip.Addr {
 }
 
 // AddressComesFromLease reports whether nothing but a lease says which address to reserve.
-func AddressComesFromLease(views []View, in Intent) bool {
-	return !promisedAddress(views, in).IsValid() && newestLease(views) != nil
+func AddressComesFromLease(views []View, desired Desired) bool {
+	return !promisedAddress(views, desired).IsValid() && newestLease(views) != nil
 }
 
 // NeedsLease reports whether there is no address to reserve until the device has a lease, on a
 // server that can be reached, has the subnet and can list its leases.
-func NeedsLease(views []View, in Intent) bool {
-	here, _ := split(views)
-	for _, s := range byServer(here) {
+func NeedsLease(views []View, desired Desired) bool {
+	available, _ := split(views)
+	for _, s := range byServer(available) {
 		if s.primary.LeasesKnown {
-			return !Address(views, in).IsValid()
+			return !Address(views, desired).IsValid()
 		}
 	}
 	return false
@@ -220,17 +220,17 @@ func NeedsLease(views []View, in Intent) bool {
 
 // promisedBy returns the address of the present or former reservation of the device; the zero Addr if there is
 // none.
-func (in Intent) promisedBy(views []View) netip.Addr {
-	in.Address = netip.Addr{}
-	return promisedAddress(views, in)
+func (desired Desired) promisedBy(views []View) netip.Addr {
+	desired.Address = netip.Addr{}
+	return promisedAddress(views, desired)
 }
 
-func promisedAddress(views []View, in Intent) netip.Addr {
-	if in.Address.IsValid() {
-		return in.Address
+func promisedAddress(views []View, desired Desired) netip.Addr {
+	if desired.Address.IsValid() {
+		return desired.Address
 	}
-	here, away := split(views)
-	servers := append(byServer(here), byServer(away)...)
+	available, unavailable := split(views)
+	servers := append(byServer(available), byServer(unavailable)...)
 	for _, s := range servers {
 		if r := s.inForce(); r != nil && r.IPAddress.IsValid() {
 			return r.IPAddress
@@ -240,12 +240,12 @@ func promisedAddress(views []View, in Intent) netip.Addr {
 		if r := s.primary.Former; r != nil && r.IPAddress.IsValid() {
 			return r.IPAddress
 		}
-		if r := s.primary.Vanished; r != nil && r.IPAddress.IsValid() {
+		if r := s.primary.Tombstone; r != nil && r.IPAddress.IsValid() {
 			return r.IPAddress
 		}
 	}
-	if in.Accepted != nil {
-		return in.Accepted.IPAddress
+	if desired.Accepted != nil {
+		return desired.Accepted.IPAddress
 	}
 	return netip.Addr{}
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// WakeOnReturn has topics notified once the server can be used and has been read.
-func (s *Server) WakeOnReturn(topics ...mirror.Topic) {
+// EnqueueOnReturn has topics notified once the server can be used and has been read.
+func (s *Server) EnqueueOnReturn(topics ...mirror.Topic) {
 	s.notifyOnReturn(mirror.TopicsChanged(topics...))
 }
 
-// notifyOnReturn is WakeOnReturn for any changes.
+// notifyOnReturn is EnqueueOnReturn for any changes.
 func (s *Server) notifyOnReturn(c mirror.Changes) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,17 +32,17 @@ func (s *Server) takeOnReturn() mirror.Changes {
 	return c
 }
 
-// TrackAway has topics notified when a server that is away now has been read, and reports whether some
+// TrackUnavailable has topics notified when a server that is away now has been read, and reports whether some
 // server is away, and whether all are. A caller may rely on being woken by those: one that came back
 // before the topics were on its list is not counted.
-func (set *Set) TrackAway(topics ...mirror.Topic) (some, all bool) {
+func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 	all = true
 	for _, s := range set.All() {
 		if s.CheckAnswers() == nil {
 			all = false
 			continue
 		}
-		s.WakeOnReturn(topics...)
+		s.EnqueueOnReturn(topics...)
 		// Since it was asked, it may have come back, or have been taken out of the configuration.
 		removed := !slices.Contains(set.All(), s)
 		some = some || s.CheckAnswers() != nil && !removed
@@ -55,9 +55,9 @@ func (set *Set) TrackAway(topics ...mirror.Topic) (some, all bool) {
 // one is due.
 const catchUpBeat = 100 * time.Millisecond
 
-// afterScan notifies of the changes that a scan has found, and of those that waited for the server. If it has
+// afterSnapshot notifies of the changes that a scan has found, and of those that waited for the server. If it has
 // returned, and others have served meanwhile, it is caught up gradually.
-func (s *Server) afterScan(ctx context.Context, returned bool, c mirror.Changes) {
+func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Changes) {
 	c.Merge(s.takeOnReturn())
 	if !returned || !s.set.servesWithout(s) {
 		s.Notify(c)

@@ -5,8 +5,8 @@
 //
 //	                           ┌─────────────── Set ───────────────┐
 //	reservation/apply          │ Mirror ◀── pages, single reads    │
-//	  Each, EachInTurn ───────▶│ Server.Client: three turns each   │──▶ Kea   the commands of callers
-//	  Outcome, WakeOnReturn ──▶│ onReturn: who waits for a server  │
+//	  Each, EachForWrite ───────▶│ Server.Client: three turns each   │──▶ Kea   the commands of callers
+//	  Outcome, EnqueueOnReturn ──▶│ onReturn: who waits for a server  │
 //	                           │                                   │
 //	                           │ Server.run, one goroutine each:   │
 //	                           │   heartbeat, probe, scan, save    │──▶ Kea   at the snapshot interval

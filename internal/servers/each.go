@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// What a resource needs is done on every server that can be used: Each and EachInTurn do it, and Outcome says what
+// What a resource needs is done on every server that can be used: Each and EachForWrite do it, and Outcome says what
 // came of it. Nothing need be done about a server that does not answer: its commands fail at once, and the resource is
 // woken when it returns.
 
@@ -31,10 +31,10 @@ func Each(some []*Server, do func(*Server) error) []Result {
 	return out
 }
 
-// EachInTurn is Each for writes. Servers that write to a database come one after the other, and get the results of
+// EachForWrite is Each for writes. Servers that write to a database come one after the other, and get the results of
 // those before: two databases of which the configuration does not say so may be one, and two updates of a host at the
 // same time lose it.
-func EachInTurn(some []*Server, do func(s *Server, before []error) error) []Result {
+func EachForWrite(some []*Server, do func(s *Server, before []error) error) []Result {
 	out := make([]Result, len(some))
 	var wg sync.WaitGroup
 	var databases []int
@@ -57,17 +57,17 @@ func EachInTurn(some []*Server, do func(s *Server, before []error) error) []Resu
 // Outcome returns the errors of servers that answered. Those of the others count only if no server is left: the topic
 // is notified when they return.
 func Outcome(results []Result, topic mirror.Topic) error {
-	var answered, away []error
+	var answered, unavailable []error
 	for _, r := range results {
-		if IsAway(r.Err) {
-			r.Server.WakeOnReturn(topic)
-			away = append(away, r.Err)
+		if IsUnavailable(r.Err) {
+			r.Server.EnqueueOnReturn(topic)
+			unavailable = append(unavailable, r.Err)
 			continue
 		}
 		answered = append(answered, r.Err)
 	}
 	if len(answered) == 0 {
-		return errors.Join(away...)
+		return errors.Join(unavailable...)
 	}
 	return errors.Join(answered...)
 }

@@ -138,8 +138,8 @@ func (e *notUsedError) Error() string {
 // Unwrap returns the reason.
 func (e *notUsedError) Unwrap() error { return e.err }
 
-// IsAway reports whether an error means that a server does not answer, or is known not to.
-func IsAway(err error) bool {
+// IsUnavailable reports whether an error means that a server does not answer, or is known not to.
+func IsUnavailable(err error) bool {
 	var unreachable *kea.UnreachableError
 	var notUsed *notUsedError
 	return errors.As(err, &unreachable) || errors.As(err, &notUsed)
@@ -152,7 +152,7 @@ func (s *Server) CheckUsable() error {
 	if s.health.serves() {
 		return nil
 	}
-	return &notUsedError{server: s.Name, err: cmp.Or(s.facts.Err, errNoAnswer)}
+	return &notUsedError{server: s.Name, err: cmp.Or(s.status.Err, errNoAnswer)}
 }
 
 // CheckAnswers returns an error if the server does not answer, so that callers send it no commands.

@@ -70,7 +70,7 @@ func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	if len(st.HA) > 0 {
 		haState = st.HA[0].State
 	}
-	s.updateFacts(func(f *ServerFacts) { f.HAState, f.HA = haState, st.HA })
+	s.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
 	if another {
 		return true, errSeveralProcesses
 	}

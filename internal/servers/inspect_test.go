@@ -44,19 +44,19 @@ func TestInspectLimit(t *testing.T) {
 			s := &Server{}
 			s.inspection.due, s.inspection.configuration = tc.restarted, tc.before
 			s.current.Store(&settings{client: client})
-			scan := mirror.New("c1").BeginScan("kea1", time.Now())
+			snapshot := mirror.New("c1").BeginSnapshot("kea1", time.Now())
 			subnets, err := client.Subnets(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
-			scan.SetSubnets(subnets)
+			snapshot.SetSubnets(subnets)
 			page := make([]kea.Host, tc.hosts)
 			for i := range page {
 				page[i] = kea.HostOf(&kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:%02x:%02x", i/256, i%256))})
 			}
-			scan.AddHosts(kea.TargetMemory, page)
+			snapshot.AddHosts(kea.TargetMemory, page)
 			for range 2 { // The second time nothing has changed.
-				err = s.inspect(t.Context(), scan)
+				err = s.inspect(t.Context(), snapshot)
 			}
 			if sent := k.Commands()["config-get"]; err != nil || sent != tc.sent {
 				t.Errorf("config-get was sent %d times, %v, want %d", sent, err, tc.sent)

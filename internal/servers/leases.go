@@ -195,7 +195,7 @@ func (s *Server) checkLeases(ctx context.Context) error {
 		s.leaseChecks.changed = nil // The next check reads the leases of all.
 	}
 	s.leaseChecks.ended, s.leaseChecks.took = time.Now(), time.Since(began)
-	if !IsAway(err) {
+	if !IsUnavailable(err) {
 		return nil
 	}
 	return err
@@ -255,7 +255,7 @@ func (s *Server) leasesChanged(ctx context.Context, devices map[mirror.Key]bool)
 	}
 	for id := range changed {
 		c, err := s.Client().LeasesChanged(ctx, id)
-		if IsAway(err) {
+		if IsUnavailable(err) {
 			return nil, err
 		}
 		changed[id] = c // "" with an error

@@ -77,7 +77,7 @@ func (s *Server) advance(ctx context.Context, what action) {
 	case what == save:
 		s.tick.phase = tickEnded
 		return
-	case err != nil || s.scanFailed:
+	case err != nil || s.snapshotFailed:
 		s.tick.took = 0 // A command that was not answered has taken Kea no time.
 	default:
 		s.tick.took = s.tick.ended.Sub(s.tick.began)
@@ -90,7 +90,7 @@ func (s *Server) advance(ctx context.Context, what action) {
 		s.tick.phase = tickRead
 	case errors.Is(err, errUnsteady):
 		s.tick.phase = tickEnded
-		s.updateFacts(func(f *ServerFacts) { f.Err = err })
+		s.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
 		s.tick.phase = tickEnded
 		s.failed(withoutCommand(err))
@@ -103,21 +103,21 @@ func (s *Server) act(ctx context.Context, what action) error {
 	switch what {
 	case heartbeat:
 		return s.ask(ctx)
-	case probeAndScan:
+	case probeAndReadSnapshot:
 		s.lastFullRead = time.Now()
 		if err := s.probe(ctx); err != nil {
 			return err
 		}
-		return s.scan(ctx)
-	case scan:
-		err := s.scan(ctx)
-		if err == nil || s.scanFailed {
+		return s.takeSnapshot(ctx)
+	case readSnapshot:
+		err := s.takeSnapshot(ctx)
+		if err == nil || s.snapshotFailed {
 			return err
 		}
 		// One failure may be a passing one, a page of many: the last known content holds for another tick.
-		s.scanFailed = true
-	case wake:
-		s.lastWake = time.Now()
+		s.snapshotFailed = true
+	case enqueue:
+		s.lastEnqueue = time.Now()
 		s.Notify(s.takeOnReturn())
 	case save:
 		s.save(ctx)
@@ -132,7 +132,7 @@ func (s *Server) ask(ctx context.Context) error {
 		return err
 	}
 	restarted, err := s.heartbeat(ctx)
-	if err == nil && s.mirror.Scanned(s.Name).IsZero() {
+	if err == nil && s.mirror.LastSnapshot(s.Name).IsZero() {
 		// Twice before anything is written: a load balancer may lead to another server each time.
 		_, err = s.heartbeat(ctx)
 	}
@@ -181,7 +181,7 @@ func (s *Server) answered() (unsteady bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var unreachable *kea.UnreachableError
-	if s.health.state == Suspect || errors.As(s.facts.Err, &unreachable) || errors.Is(s.facts.Err, errSeveralProcesses) {
+	if s.health.state == Suspect || errors.As(s.status.Err, &unreachable) || errors.Is(s.status.Err, errSeveralProcesses) {
 		s.health.answered(now)
 	}
 	return s.health.unsteady(now, s.interval())

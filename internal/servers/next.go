@@ -22,13 +22,13 @@ const (
 type action string
 
 const (
-	wait         action = "wait"
-	heartbeat    action = "heartbeat"
-	probeAndScan action = "probe and scan"
-	scan         action = "scan"
-	wake         action = "wake"
-	checkLeases  action = "check leases"
-	save         action = "save"
+	wait                 action = "wait"
+	heartbeat            action = "heartbeat"
+	probeAndReadSnapshot action = "probe and scan"
+	readSnapshot         action = "scan"
+	enqueue              action = "wake"
+	checkLeases          action = "check leases"
+	save                 action = "save"
 )
 
 // tick is a heartbeat, and what follows from it: reading the server, waking devices, saving.
@@ -59,13 +59,13 @@ type state struct {
 	usable bool
 	// interval is the configured time between two snapshots, and snapshotEvery the one that Kea has time for.
 	interval, snapshotEvery time.Duration
-	// scanned is when the last snapshot began.
-	scanned time.Time
+	// lastSnapshot is when the last snapshot began.
+	lastSnapshot time.Time
 	// refusedAt is when the last attempt to read a server in full began that failed though Kea answered.
 	refusedAt time.Time
 	// waiting means that devices wait for the server, and woken is when such devices were last woken without a scan.
-	waiting bool
-	woken   time.Time
+	waiting  bool
+	enqueued time.Time
 	// leases is when leases are to be checked, and unsaved when reservations in memory are to be saved.
 	leases, unsaved time.Time
 }
@@ -75,19 +75,19 @@ func (s state) next(now time.Time) (action, time.Time) {
 	if s.tick.phase == tickAnswered {
 		switch {
 		case s.tick.changed:
-			return probeAndScan, now
+			return probeAndReadSnapshot, now
 		case !s.usable && now.Sub(s.refusedAt) >= s.interval:
 			// One that could not be reached, and now answers its heartbeat, is read at once. Any other failure is one
 			// that Kea answered: as a rule a person has to do something, and reading all hosts at every tick does not
 			// help.
-			return probeAndScan, now
+			return probeAndReadSnapshot, now
 		case !s.usable:
-		case now.Sub(s.scanned) >= s.snapshotEvery:
-			return scan, now
-		case s.waiting && now.Sub(s.woken) >= s.interval:
+		case now.Sub(s.lastSnapshot) >= s.snapshotEvery:
+			return readSnapshot, now
+		case s.waiting && now.Sub(s.enqueued) >= s.interval:
 			// They were reconciled while the server was Suspect. Not more often, as a server that answers heartbeats
 			// and nothing else makes it so again.
-			return wake, now
+			return enqueue, now
 		}
 	}
 	if s.tick.phase != tickEnded && s.usable && !s.unsaved.IsZero() && !now.Before(s.unsaved) {
@@ -119,7 +119,7 @@ func (s state) nextTick(now time.Time) time.Time {
 func (s *Server) state() state {
 	out := state{
 		tick: s.tick, usable: s.CheckUsable() == nil, interval: s.interval(), snapshotEvery: s.snapshotEvery(),
-		scanned: s.mirror.Scanned(s.Name), woken: s.lastWake, unsaved: s.nextSave(saveDelay),
+		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: s.lastEnqueue, unsaved: s.nextSave(saveDelay),
 	}
 	if at, waits := s.nextLeaseCheck(); waits {
 		out.leases = at
@@ -128,7 +128,7 @@ func (s *Server) state() state {
 	defer s.mu.RUnlock()
 	out.waiting = !s.onReturn.Empty()
 	var unreachable *kea.UnreachableError
-	if err := s.facts.Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errUnsteady) {
+	if err := s.status.Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errUnsteady) {
 		out.refusedAt = s.lastFullRead
 	}
 	return out

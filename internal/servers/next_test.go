@@ -15,7 +15,7 @@ func TestNext(t *testing.T) {
 	// A server that was read ten seconds ago, a second after its last tick.
 	idle := state{
 		tick: tick{began: ago(1100 * time.Millisecond), ended: ago(time.Second), took: 100 * time.Millisecond}, usable: true,
-		interval: interval, snapshotEvery: interval, scanned: ago(10 * time.Second), woken: ago(never),
+		interval: interval, snapshotEvery: interval, lastSnapshot: ago(10 * time.Second), enqueued: ago(never),
 	}
 	for name, tc := range map[string]struct {
 		reason string
@@ -43,26 +43,28 @@ func TestNext(t *testing.T) {
 		"LeasesLater":   {reason: "A tick that is due before comes first.", change: func(s *state) { s.leases = now.Add(time.Minute) }, want: wait, wait: 4 * time.Second},
 		"UnsavedBefore": {reason: "Nothing is saved before the server has answered a heartbeat.", change: func(s *state) { s.unsaved = ago(time.Second) }, want: wait, wait: 4 * time.Second},
 
-		"First":       {reason: "A server that answers for the first time is read.", change: func(s *state) { s.tick.phase, s.usable, s.scanned = tickAnswered, false, time.Time{} }, want: probeAndScan},
-		"Changed":     {reason: "So is one that was restarted.", change: func(s *state) { s.tick.phase, s.tick.changed = tickAnswered, true }, want: probeAndScan},
-		"Unreachable": {reason: "And one that was not reached.", change: func(s *state) { s.tick.phase, s.usable = tickAnswered, false }, want: probeAndScan},
+		"First":       {reason: "A server that answers for the first time is read.", change: func(s *state) { s.tick.phase, s.usable, s.lastSnapshot = tickAnswered, false, time.Time{} }, want: probeAndReadSnapshot},
+		"Changed":     {reason: "So is one that was restarted.", change: func(s *state) { s.tick.phase, s.tick.changed = tickAnswered, true }, want: probeAndReadSnapshot},
+		"Unreachable": {reason: "And one that was not reached.", change: func(s *state) { s.tick.phase, s.usable = tickAnswered, false }, want: probeAndReadSnapshot},
 		"Refused": {
 			reason: "One that answered with an error is left alone for an interval.",
 			change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
 		},
-		"RefusedBefore": {reason: "Then it is tried again.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(interval) }, want: probeAndScan},
+		"RefusedBefore": {reason: "Then it is tried again.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(interval) }, want: probeAndReadSnapshot},
 		"RefusedAndRestarted": {
 			reason: "Or once it was restarted.",
 			change: func(s *state) {
 				s.tick.phase, s.tick.changed, s.usable, s.refusedAt = tickAnswered, true, false, ago(10*time.Second)
-			}, want: probeAndScan,
+			}, want: probeAndReadSnapshot,
 		},
-		"Snapshot":    {reason: "A snapshot is due.", change: func(s *state) { s.tick.phase, s.scanned = tickAnswered, ago(interval) }, want: scan},
-		"SnapshotBig": {reason: "Not where it takes much of Kea's time.", change: func(s *state) { s.tick.phase, s.scanned, s.snapshotEvery = tickAnswered, ago(interval), time.Minute }, want: wait, wait: 4 * time.Second},
-		"SnapshotWas": {reason: "There is one in a tick, however long it takes.", change: func(s *state) { s.tick.phase, s.scanned = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
-		"Waiting":     {reason: "Devices waited for the server while it was Suspect.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: wake},
+		"Snapshot": {reason: "A snapshot is due.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickAnswered, ago(interval) }, want: readSnapshot},
+		"SnapshotBig": {reason: "Not where it takes much of Kea's time.", change: func(s *state) {
+			s.tick.phase, s.lastSnapshot, s.snapshotEvery = tickAnswered, ago(interval), time.Minute
+		}, want: wait, wait: 4 * time.Second},
+		"SnapshotWas": {reason: "There is one in a tick, however long it takes.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
+		"Waiting":     {reason: "Devices waited for the server while it was Suspect.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: enqueue},
 		"WaitingAgain": {
-			reason: "They are woken once in an interval.", change: func(s *state) { s.tick.phase, s.waiting, s.woken = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
+			reason: "They are woken once in an interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
 		},
 		"Unsaved":      {reason: "Changes are saved.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now }, want: save},
 		"UnsavedRead":  {reason: "Also after the server has been read.", change: func(s *state) { s.tick.phase, s.unsaved = tickRead, now }, want: save},

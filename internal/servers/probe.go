@@ -35,7 +35,7 @@ func (s *Server) probe(ctx context.Context) error {
 	s.mu.Lock()
 	s.capabilities = c
 	s.mu.Unlock()
-	s.updateFacts(func(f *ServerFacts) { f.Version, f.MissingHooks = c.Version, c.MissingHooks })
+	s.updateStatus(func(st *ServerStatus) { st.Version, st.MissingHooks = c.Version, c.MissingHooks })
 	if slices.Contains(c.MissingHooks, kea.HookHostCmds) {
 		return &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: c.Version}
 	}
@@ -71,7 +71,7 @@ func (s *Server) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 		return subnetsState{}, nil
 	}
 	changed, err := s.Client().SubnetsChanged(ctx, list[0].ID)
-	if !IsAway(err) {
+	if !IsUnavailable(err) {
 		err = nil
 	}
 	return subnetsState{list, changed}, err
@@ -80,15 +80,15 @@ func (s *Server) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 // inspect reads Kea's configuration: once for each time that Kea has read it itself, and when its subnets
 // have changed since. Where it cannot be read, a warning says that it is not checked. If Kea has too many hosts when
 // a subnet changes, the configuration stays as it was read.
-func (s *Server) inspect(ctx context.Context, scan *mirror.Scan) error {
-	now, err := s.subnetsStateOf(ctx, scan.Subnets())
+func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
+	now, err := s.subnetsStateOf(ctx, snapshot.Subnets())
 	if err != nil || !s.inspection.due && now.changed == s.inspection.subnets.changed && slices.Equal(now.list, s.inspection.subnets.list) {
 		return err
 	}
 	s.subnetsChanged(s.inspection.due)
 	var c kea.Configuration
 	err = errTooManyToInspect
-	few := scan.Count(kea.TargetMemory) <= inspectLimit
+	few := snapshot.Count(kea.TargetMemory) <= inspectLimit
 	if !few && !s.inspection.due && s.inspection.configuration != nil {
 		s.inspection.subnets, s.inspection.configuration = now, withSubnets(*s.inspection.configuration, now.list)
 		return nil
@@ -126,8 +126,8 @@ func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
 
 // settings returns the mirror's settings of the server, by the probe, the configuration and a scan. An error if it
 // cannot be used as it is configured.
-func (s *Server) settings(ctx context.Context, scan *mirror.Scan) (mirror.Settings, error) {
-	database, err := s.hasDatabase(ctx, scan)
+func (s *Server) settings(ctx context.Context, snapshot *mirror.Snapshot) (mirror.Settings, error) {
+	database, err := s.hasDatabase(ctx, snapshot)
 	if err != nil {
 		return mirror.Settings{}, err
 	}
@@ -152,12 +152,12 @@ func (s *Server) settings(ctx context.Context, scan *mirror.Scan) (mirror.Settin
 
 // hasDatabase reports whether Kea has a hosts-database. Reading tells in most cases; else a command
 // that would write is sent, once for each start of Kea.
-func (s *Server) hasDatabase(ctx context.Context, scan *mirror.Scan) (bool, error) {
+func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bool, error) {
 	c := s.Capabilities()
 	switch {
 	case s.inspection.configuration != nil:
 		return len(s.inspection.configuration.HostDatabases) > 0, nil
-	case scan.Count(kea.TargetDatabase) > 0:
+	case snapshot.Count(kea.TargetDatabase) > 0:
 		return true, nil
 	case !c.HostBackend:
 		return false, nil

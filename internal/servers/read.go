@@ -31,14 +31,14 @@ func (s *Server) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*ke
 	case at.Place != kea.TargetDatabase:
 		return nil, nil // No host and no error: it is not there.
 	}
-	witness, ok := s.mirror.Witness(at, k)
+	canary, ok := s.mirror.Canary(at, k)
 	if !ok && s.mirror.Holds(at, k) {
 		return nil, s.CheckDatabase(ctx)
 	}
 	if !ok {
 		return nil, nil
 	}
-	_, err = s.Client().Reservation(ctx, at.Place, witness.SubnetID, witness.ID)
+	_, err = s.Client().Reservation(ctx, at.Place, canary.SubnetID, canary.ID)
 	switch {
 	case isThere(err):
 		err = nil
@@ -93,7 +93,7 @@ func (s *Server) DatabaseLost() bool {
 // known to be in it, reading cannot tell an empty database from a lost one. The server cannot be used
 // then, until a scan has found its database.
 func (s *Server) CheckUnknownDatabase(ctx context.Context, at kea.Store) error {
-	if _, known := s.mirror.Witness(at, mirror.Key{}); known || at.Place != kea.TargetDatabase {
+	if _, known := s.mirror.Canary(at, mirror.Key{}); known || at.Place != kea.TargetDatabase {
 		return nil
 	}
 	if err := s.CheckDatabase(ctx); err != nil {

@@ -36,7 +36,7 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 			return nil, changes, err
 		}
 		s.onReturn.Everything = true
-		s.health.changed, s.facts.Initial = true, false
+		s.health.changed, s.status.Initial = true, false
 		next, added = append(next, s), append(added, s)
 	}
 	for i, sc := range c.Servers {

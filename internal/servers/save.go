@@ -109,7 +109,7 @@ func (s *Server) save(ctx context.Context) {
 		clear(s.unsaved.removals)
 	}
 	s.mu.Unlock()
-	s.updateFacts(func(f *ServerFacts) { f.SaveErr = err })
+	s.updateStatus(func(st *ServerStatus) { st.SaveErr = err })
 	if err == nil {
 		s.subnetsSaved(subnets)
 	}
@@ -117,13 +117,13 @@ func (s *Server) save(ctx context.Context) {
 
 // removeAgain removes the reservations that a restart of Kea has brought back from its configuration file. Their
 // resources have gone, so that nothing else would.
-func (s *Server) removeAgain(ctx context.Context, scan *mirror.Scan) error {
+func (s *Server) removeAgain(ctx context.Context, snapshot *mirror.Snapshot) error {
 	s.mu.RLock()
 	removals := maps.Clone(s.unsaved.removals)
 	s.mu.RUnlock()
 	at := kea.Store{Server: s.Name, Place: kea.TargetMemory}
 	for k, owner := range removals {
-		if !scan.Lists(at.Place, k) {
+		if !snapshot.Lists(at.Place, k) {
 			continue
 		}
 		got, err := s.FetchHost(ctx, at, k)
@@ -169,9 +169,9 @@ func (s *Server) reportUnsaveable(settings mirror.Settings) {
 	var unsaveable *unsaveableError
 	switch {
 	case len(s.inspection.configuration.OpaqueOptions) > 0:
-		s.updateFacts(func(f *ServerFacts) { f.SaveErr = errUnsaveable(*s.inspection.configuration) })
-	case errors.As(s.currentFacts().SaveErr, &unsaveable):
+		s.updateStatus(func(st *ServerStatus) { st.SaveErr = errUnsaveable(*s.inspection.configuration) })
+	case errors.As(s.currentStatus().SaveErr, &unsaveable):
 		s.retrySave()
-		s.updateFacts(func(f *ServerFacts) { f.SaveErr = nil })
+		s.updateStatus(func(st *ServerStatus) { st.SaveErr = nil })
 	}
 }

@@ -57,8 +57,8 @@ type Server struct {
 	// probed is closed after the first attempt to read the server, successful or not.
 	probed chan struct{}
 
-	// turns has a place for each command of callers.
-	turns chan struct{}
+	// semaphore has a place for each command of callers.
+	semaphore chan struct{}
 	// busy is how long all commands of callers have taken, in nanoseconds. Kea has worked for less, as it does
 	// one after the other.
 	busy atomic.Int64
@@ -85,9 +85,9 @@ type Server struct {
 
 	mu     sync.RWMutex // guards what follows, up to loopState
 	health health
-	facts  ServerFacts
+	status ServerStatus
 	// announced are the facts that were last announced, and announcements limits how often they are.
-	announced     ServerFacts
+	announced     ServerStatus
 	announcements *rate.Limiter
 	// onReturn has the changes to notify once the server has been read. They concern resources that were
 	// reconciled while it was down.
@@ -116,14 +116,14 @@ type loopState struct {
 	pagesTook, roundTrip time.Duration
 	// lastFullRead is when the last attempt to probe the server and read all of it began.
 	lastFullRead time.Time
-	// lastWake is when the devices in onReturn were last woken without a scan.
-	lastWake time.Time
+	// lastEnqueue is when the devices in onReturn were last woken without a scan.
+	lastEnqueue time.Time
 	// refusalsTried is when changes that Kea had not accepted were last sent again because of the time alone.
 	refusalsTried time.Time
 	// memoryLost is set from a restart or reload of Kea until a scan has succeeded.
 	memoryLost bool
-	// scanFailed is set if the last scan has failed.
-	scanFailed bool
+	// snapshotFailed is set if the last scan has failed.
+	snapshotFailed bool
 	// unreadable counts the hosts and leases of the last scan that cannot be parsed, and unreadableRows are the
 	// rows of the hosts-database that Kea refused to read.
 	unreadable     int
@@ -132,9 +132,9 @@ type loopState struct {
 
 func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	s := &Server{
-		Name: cfg.Name, set: set, mirror: set.Mirror, turns: make(chan struct{}, callerCommands),
+		Name: cfg.Name, set: set, mirror: set.Mirror, semaphore: make(chan struct{}, callerCommands),
 		tickNow: make(chan struct{}, 1), probed: make(chan struct{}),
-		facts: ServerFacts{Name: cfg.Name, Initial: true}, announced: ServerFacts{Name: cfg.Name}, announcements: newAnnouncements(),
+		status: ServerStatus{Name: cfg.Name, Initial: true}, announced: ServerStatus{Name: cfg.Name}, announcements: newAnnouncements(),
 		unsaved: unsaved{removals: map[mirror.Key]ownership.Owner{}},
 		subnets: managedSubnets{byID: map[uint32]ManagedSubnet{}, unsaved: map[uint32]bool{}, deleted: map[uint32]bool{}}, lookups: newLookups(1),
 		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
@@ -200,7 +200,7 @@ func (s *Server) AddressesUnique() bool { return s.addressesUnique.Load() }
 func (s *Server) SetDatabaseShared() { s.sharedDatabase.Store(true) }
 
 // HA returns the high-availability relationships of the server.
-func (s *Server) HA() []kea.HAStatus { return s.currentFacts().HA }
+func (s *Server) HA() []kea.HAStatus { return s.currentStatus().HA }
 
 // Lacks reports whether the server does not load a hook library.
 func (s *Server) Lacks(hook string) bool {

@@ -133,11 +133,11 @@ func (set *Set) All() []*Server {
 }
 
 // Servers returns the facts of each server, in the order of the configuration.
-func (set *Set) Servers() []ServerFacts {
+func (set *Set) Servers() []ServerStatus {
 	all := set.All()
-	out := make([]ServerFacts, 0, len(all))
+	out := make([]ServerStatus, 0, len(all))
 	for _, s := range all {
-		out = append(out, s.currentFacts())
+		out = append(out, s.currentStatus())
 	}
 	return out
 }
@@ -147,9 +147,9 @@ func (set *Set) Probed() bool {
 	return !slices.ContainsFunc(set.All(), func(s *Server) bool { return !s.isProbed() })
 }
 
-// firstScan is how long devices are left alone for the first attempt to read the servers, from its
+// firstSnapshot is how long devices are left alone for the first attempt to read the servers, from its
 // beginning or the last page that was read.
-const firstScan = 5 * time.Second
+const firstSnapshot = 5 * time.Second
 
 // UntilTried returns for how long the resources of some topics should be left alone, since there has not
 // been an attempt to read every server yet; 0 if there has, or if it does not get on, as with a server that
@@ -161,7 +161,7 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 	}
 	for _, s := range set.All() {
 		if !s.isProbed() {
-			s.WakeOnReturn(topics...)
+			s.EnqueueOnReturn(topics...)
 		}
 	}
 	if set.Probed() { // just now, and perhaps without the topics in what it notified
@@ -175,16 +175,16 @@ func (set *Set) untilTried() time.Duration {
 	for _, s := range set.All() {
 		if !s.isProbed() {
 			heard := time.Unix(0, max(s.lastPage.Load(), set.begun.UnixNano()))
-			left = max(left, time.Until(heard.Add(firstScan)))
+			left = max(left, time.Until(heard.Add(firstSnapshot)))
 		}
 	}
 	return left
 }
 
-// AwaitTried waits until every server has been tried, for firstScan at most, or ctx ends: for a
+// AwaitTried waits until every server has been tried, for firstSnapshot at most, or ctx ends: for a
 // caller that has found the set before UntilTried could be asked, and keeps a worker waiting.
 func (set *Set) AwaitTried(ctx context.Context) {
-	ctx, cancel := context.WithDeadline(ctx, set.begun.Add(firstScan))
+	ctx, cancel := context.WithDeadline(ctx, set.begun.Add(firstSnapshot))
 	defer cancel()
 	for _, s := range set.All() {
 		select {

@@ -158,12 +158,12 @@ func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed [
 		err = s.Client().AddSubnets(ctx, configs) // One after the other, each takes longer than the one before.
 	}
 	for _, m := range lost {
-		if m.SharedNetwork != "" && !IsAway(err) {
+		if m.SharedNetwork != "" && !IsUnavailable(err) {
 			// Also after a refusal, which may be that of another one.
 			err = errors.Join(err, s.Client().AddToSharedNetwork(ctx, m.SharedNetwork, m.Config.ID))
 		}
 	}
-	if IsAway(err) {
+	if IsUnavailable(err) {
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)
 	}
 	s.setUnsaved(lost)

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// warnings returns the Warnings of ServerFacts.
+// warnings returns the Warnings of ServerStatus.
 func (s *Server) warnings(settings mirror.Settings) []string {
 	var out []string
 	if s.inspection.err != nil {

@@ -19,11 +19,11 @@ type finding struct {
 
 // situation is what the checks look at.
 type situation struct {
-	in    Intent
-	owner ownership.Owner
-	views []View
-	// here are the servers that can be asked.
-	here []*View
+	desired Desired
+	owner   ownership.Owner
+	views   []View
+	// available are the servers that can be asked.
+	available []*View
 	// id is the subnet-id that the subnet has or is to get, and network its shared network.
 	id      uint32
 	network string
@@ -45,15 +45,15 @@ func (s *situation) check() *finding {
 
 // checkAllowed finds that the resource may not make the subnet. The message does not depend on what Kea has.
 func checkAllowed(s *situation) *finding {
-	if _, allowed := s.in.Grant.Allows(s.in.Prefix); allowed {
+	if _, allowed := s.desired.Grant.Allows(s.desired.Prefix); allowed {
 		return nil
 	}
-	namespace, _, _ := strings.Cut(s.in.Resource, "/")
-	return &finding{NotAllowed, fmt.Sprintf("namespace %s may not manage %s of this provider configuration", namespace, s.in.Prefix)}
+	namespace, _, _ := strings.Cut(s.desired.Resource, "/")
+	return &finding{NotAllowed, fmt.Sprintf("namespace %s may not manage %s of this provider configuration", namespace, s.desired.Prefix)}
 }
 
 func checkHook(s *situation) *finding {
-	for _, v := range s.here {
+	for _, v := range s.available {
 		if v.HookMissing {
 			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its kea-dhcp4", v.Server, kea.HookSubnetCmds)}
 		}
@@ -63,15 +63,15 @@ func checkHook(s *situation) *finding {
 
 // checkOwner finds that the subnet is there and not the resource's to take.
 func checkOwner(s *situation) *finding {
-	takeover, _ := s.in.Grant.Allows(s.in.Prefix)
-	for _, v := range s.here {
+	takeover, _ := s.desired.Grant.Allows(s.desired.Prefix)
+	for _, v := range s.available {
 		if v.Config == nil {
 			continue
 		}
 		has, marked := ownership.MarkOf(v.Config.UserContext)
 		switch {
-		case marked && (s.in.Grant.IsOwn(has, s.owner) || has.IsSibling(s.owner) && s.in.IsGone != nil && s.in.IsGone(has.Resource)):
-		case marked && (!s.in.Adopt || takeover < ownership.TakeAny):
+		case marked && (s.desired.Grant.IsOwn(has, s.owner) || has.IsSibling(s.owner) && s.desired.IsGone != nil && s.desired.IsGone(has.Resource)):
+		case marked && (!s.desired.Adopt || takeover < ownership.TakeAny):
 			return &finding{OwnedByAnother, fmt.Sprintf("server %s has it for %s", v.Server, has.NameFor(s.owner, "KeaSubnet"))}
 		case !marked && takeover < ownership.TakeUnmarked:
 			return &finding{NotAllowed, fmt.Sprintf("server %s has it already, and this namespace may not take it over", v.Server)}
@@ -84,12 +84,12 @@ func checkOwner(s *situation) *finding {
 func checkIDs(s *situation) *finding {
 	first := ""
 	for _, v := range s.views {
-		has, ok := Find(v.Subnets, s.in)
+		has, ok := Find(v.Subnets, s.desired)
 		switch {
 		case !ok:
 		case has.ID != s.id:
 			return &finding{IDsDiffer, fmt.Sprintf("server %s has it under subnet-id %d, and server %s under %d: give it the same id in the configuration of both", first, s.id, v.Server, has.ID)}
-		case s.in.ID != 0 && has.ID != s.in.ID:
+		case s.desired.ID != 0 && has.ID != s.desired.ID:
 			return &finding{IDsDiffer, fmt.Sprintf("server %s has it under subnet-id %d: set spec.forProvider.subnetId to that, or leave it out", v.Server, has.ID)}
 		case first == "":
 			first = v.Server
@@ -102,10 +102,10 @@ func checkIDs(s *situation) *finding {
 // the lower id.
 func checkOverlaps(s *situation) *finding {
 	for _, v := range s.views {
-		own, _ := Find(v.Subnets, s.in)
+		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
-			if other.ID != own.ID && other.Prefix.Overlaps(s.in.Prefix) {
-				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, other.Prefix, other.ID, s.in.Prefix)}
+			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) {
+				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, other.Prefix, other.ID, s.desired.Prefix)}
 			}
 		}
 	}
@@ -114,7 +114,7 @@ func checkOverlaps(s *situation) *finding {
 
 func checkIDInUse(s *situation) *finding {
 	for _, v := range s.views {
-		own, _ := Find(v.Subnets, s.in)
+		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID == s.id && own.ID != s.id {
 				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId", v.Server, other.Prefix, s.id)}
@@ -127,8 +127,8 @@ func checkIDInUse(s *situation) *finding {
 // checkLeft finds what a former subnet has left under the id: its devices would get their old addresses in the new network. What
 // is left under the resource's own id is its own.
 func checkLeft(s *situation) *finding {
-	for _, v := range s.here {
-		if v.Config == nil && v.Left != "" && s.in.Last.ID != s.id {
+	for _, v := range s.available {
+		if v.Config == nil && v.Left != "" && s.desired.Last.ID != s.id {
 			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, of a subnet that is gone: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
 		}
 	}
@@ -136,8 +136,8 @@ func checkLeft(s *situation) *finding {
 }
 
 func checkNetwork(s *situation) *finding {
-	for _, v := range s.here {
-		if v.Joins(s.network, s.in) && !slices.Contains(v.Networks, s.network) {
+	for _, v := range s.available {
+		if v.Joins(s.network, s.desired) && !slices.Contains(v.Networks, s.network) {
 			return &finding{NetworkNotFound, fmt.Sprintf("server %s has no shared network %s", v.Server, s.network)}
 		}
 	}

@@ -16,8 +16,8 @@ type Plan struct {
 	State   State
 	Message string
 	// ID that the subnet has or is to get, and Have, what the first server has that can be asked; nil if none has it.
-	ID   uint32
-	Have *kea.SubnetConfig
+	ID       uint32
+	Observed *kea.SubnetConfig
 	// Serves means that every server had the subnet when it was last asked, if only in another form than is wanted.
 	Serves bool
 	// HalfServed means that one server of a pair has the subnet and the other one does not: neither serves it.
@@ -62,49 +62,49 @@ type Step struct {
 }
 
 // Decide returns the plan for an intent.
-func Decide(views []View, in Intent, owner ownership.Owner) Plan {
-	s := &situation{in: in, owner: owner, views: views, id: ID(views, in), network: SharedNetwork(views, in)}
+func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
+	s := &situation{desired: desired, owner: owner, views: views, id: ID(views, desired), network: SharedNetwork(views, desired)}
 	for i := range views {
-		if views[i].Away == nil {
-			s.here = append(s.here, &views[i])
+		if views[i].Unavailable == nil {
+			s.available = append(s.available, &views[i])
 		}
 	}
 	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksIt)}
 	if f := checkAllowed(s); f != nil {
 		return Plan{State: f.state, Message: f.message}
 	}
-	template := in.LastConfig
-	for _, v := range s.here {
-		if v.Config != nil && p.Have == nil {
-			p.Have, template = v.Config, *v.Config
+	template := desired.LastConfig
+	for _, v := range s.available {
+		if v.Config != nil && p.Observed == nil {
+			p.Observed, template = v.Config, *v.Config
 		}
 	}
-	if p.Have == nil && in.SharedNetwork == nil && checkNetwork(s) != nil {
+	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {
 		s.network = "" // It was lost with the subnet, whose devices must not wait for it.
 	}
 	p.SharedNetwork = s.network
-	haServer := haServerOf(template, in)
-	p.HalfServed = isHalfServed(s.here, haServer)
-	sharing := sharers(s.here, haServer)
+	haServer := haServerOf(template, desired)
+	p.HalfServed = isHalfServed(s.available, haServer)
+	peers := loadBalancingPeers(s.available, haServer)
 	wants, lost := map[string]kea.SubnetConfig{}, []string(nil)
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
 			base = *v.Config
 		}
-		want := desired(base, s.id, in, owner, sharing)
-		if parts := divided(want.Pools, sharing); v.Config == nil || s.sharerGets(parts, sharing, haServer) {
+		want := merged(base, s.id, desired, owner, peers)
+		if parts := divided(want.Pools, peers); v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
 		}
 		wants[v.Server] = want
-		if step, needed := stepOf(v, want, in, p.SharedNetwork); needed && v.Away == nil {
+		if step, needed := stepOf(v, want, desired, p.SharedNetwork); needed && v.Unavailable == nil {
 			p.Steps = append(p.Steps, step)
-			for _, o := range opaque(want, in) {
+			for _, o := range opaque(want, desired) {
 				lost = append(lost, kea.OptionName(o))
 			}
 		}
 	}
-	if len(sharing) > 0 {
+	if len(peers) > 0 {
 		p.Steps = openTogether(p.Steps, owner)
 	}
 	for i := range views {
@@ -112,7 +112,7 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 		on.Want = wants[on.Name]
 		p.Servers = append(p.Servers, on)
 	}
-	f, partner := s.check(), missingPartner(s.here, haServer)
+	f, partner := s.check(), missingPartner(s.available, haServer)
 	switch {
 	case f != nil:
 	case len(p.Steps) == 0 && (partner == "" || p.Serves):
@@ -132,19 +132,19 @@ func Decide(views []View, in Intent, owner ownership.Owner) Plan {
 
 // lacksIt reports whether a server did not have the subnet when it was last asked.
 func (s *situation) lacksIt(v View) bool {
-	_, found := Find(v.Subnets, s.in)
+	_, found := Find(v.Subnets, s.desired)
 	return !found
 }
 
-// sharerGets reports whether a server that shares the load is about to get divided pools, as it lacks the subnet, or has got them.
+// peerGets reports whether a server that shares the load is about to get divided pools, as it lacks the subnet, or has got them.
 // Its partner needs them then, too, also if they are not managed. Pools that both have had all along stay as they are.
-func (s *situation) sharerGets(parts []kea.PoolConfig, sharers []string, haServer string) bool {
+func (s *situation) peerGets(parts []kea.PoolConfig, peers []string, haServer string) bool {
 	same := func(a, b kea.PoolConfig) bool {
 		return a.Range == b.Range && slices.Equal(a.ClientClasses, b.ClientClasses)
 	}
-	return slices.ContainsFunc(s.here, func(v *View) bool {
+	return slices.ContainsFunc(s.available, func(v *View) bool {
 		r, _ := v.relation(haServer)
-		return slices.Contains(sharers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, same))
+		return slices.Contains(peers, r.ServerName) && (v.Config == nil || slices.EqualFunc(v.Config.Pools, parts, same))
 	})
 }
 
@@ -152,7 +152,7 @@ func (s *situation) sharerGets(parts []kea.PoolConfig, sharers []string, haServe
 func (s *situation) awaiting(partner string) *finding {
 	const why = "a subnet that one of the pair lacks is served by neither"
 	for _, v := range s.views {
-		if v.Away != nil {
+		if v.Unavailable != nil {
 			return &finding{AwaitingServer, fmt.Sprintf("server %s cannot be reached, and its partner still works with it: %s", v.Server, why)}
 		}
 	}
@@ -160,10 +160,10 @@ func (s *situation) awaiting(partner string) *finding {
 }
 
 // haServerOf returns the server of a relationship that is to serve the subnet; "" if none is named.
-func haServerOf(have kea.SubnetConfig, in Intent) string {
-	from := have.UserContext
-	if slices.Contains(in.Manages, FieldHAServer) {
-		from = in.Want.UserContext
+func haServerOf(observed kea.SubnetConfig, desired Desired) string {
+	from := observed.UserContext
+	if slices.Contains(desired.Manages, FieldHAServer) {
+		from = desired.Want.UserContext
 	}
 	name, _ := from[FieldHAServer].(string)
 	return name
@@ -171,10 +171,10 @@ func haServerOf(have kea.SubnetConfig, in Intent) string {
 
 // stepOf returns the step that makes the subnet as wanted on a server, and whether one is needed. A server that lacks the subnet
 // gets it in the shared network in which the others have it.
-func stepOf(v *View, want kea.SubnetConfig, in Intent, network string) (Step, bool) {
-	own, _ := Find(v.Subnets, in)
+func stepOf(v *View, want kea.SubnetConfig, desired Desired, network string) (Step, bool) {
+	own, _ := Find(v.Subnets, desired)
 	step := Step{Server: v.Server, Old: v.Config, Want: want, From: own.SharedNetwork, To: own.SharedNetwork}
-	if in.SharedNetwork != nil || v.Config == nil {
+	if desired.SharedNetwork != nil || v.Config == nil {
 		step.To = network
 	}
 	return step, v.Config == nil || step.From != step.To || len(differences(*v.Config, want)) > 0
@@ -221,8 +221,8 @@ func standing(v *View, steps []Step) ServerPlan {
 	out := ServerPlan{Name: v.Server, State: ServerServed}
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.Server == v.Server })
 	switch {
-	case v.Away != nil:
-		out.State, out.Message = ServerUnknown, v.Away.Error()
+	case v.Unavailable != nil:
+		out.State, out.Message = ServerUnknown, v.Unavailable.Error()
 	case v.Config == nil:
 		out.State, out.Message = ServerAbsent, "the server does not have the subnet"
 	case i >= 0:

@@ -22,13 +22,13 @@ var (
 
 const id = 172000000 + 3 // any other than the one that follows from the prefix
 
-// intent returns one for the prefix with changes.
-func intent(change ...func(*subnet.Intent)) subnet.Intent {
-	in := subnet.Intent{Prefix: prefix, Resource: me.Resource}
+// newDesired returns one for the prefix with changes.
+func newDesired(change ...func(*subnet.Desired)) subnet.Desired {
+	desired := subnet.Desired{Prefix: prefix, Resource: me.Resource}
 	for _, c := range change {
-		c(&in)
+		c(&desired)
 	}
-	return in
+	return desired
 }
 
 // on returns the view of a server that has some subnets; the wanted one, if it is there, with this configuration.
@@ -58,15 +58,15 @@ func paired(v subnet.View, name, role, state, peer string) subnet.View {
 	return v
 }
 
-// sharing returns the view of a server that shares the load with another one: a, the primary, with b.
-func sharing(v subnet.View, name, peer string) subnet.View {
+// peers returns the view of a server that shares the load with another one: a, the primary, with b.
+func peers(v subnet.View, name, peer string) subnet.View {
 	role := map[string]string{"a": "primary", "b": "secondary"}[name]
 	v.HA = []kea.HAStatus{{Mode: "load-balancing", ServerName: name, Role: role, State: "load-balancing", PeerName: peer}}
 	return v
 }
 
-func away(v subnet.View) subnet.View {
-	v.Away = errors.New("it does not answer")
+func unavailable(v subnet.View) subnet.View {
+	v.Unavailable = errors.New("it does not answer")
 	return v
 }
 
@@ -75,141 +75,141 @@ func TestDecide(t *testing.T) {
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
 	cases := map[string]struct {
-		reason string
-		in     subnet.Intent
-		views  []subnet.View
-		want   subnet.State
+		reason  string
+		desired subnet.Desired
+		views   []subnet.View
+		want    subnet.State
 		// message that the plan's contains, and steps, the servers that are written to, in order.
 		message string
 		steps   []string
 	}{
 		"New": {
-			reason: "A new subnet is made on every server.",
-			in:     intent(), views: []subnet.View{on("kea1", nil), on("kea2", nil)}, want: subnet.Pending, steps: []string{"kea1", "kea2"},
+			reason:  "A new subnet is made on every server.",
+			desired: newDesired(), views: []subnet.View{on("kea1", nil), on("kea2", nil)}, want: subnet.Pending, steps: []string{"kea1", "kea2"},
 		},
 		"StandbyFirst": {
-			reason: "The server that serves gets it last: its partner refuses leases of a subnet that it does not have.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea2", "kea1"},
+			reason:  "The server that serves gets it last: its partner refuses leases of a subnet that it does not have.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea2", "kea1"},
 			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), paired(on("kea2", nil), "b", "standby", "hot-standby", "a")},
 		},
 		"PartnerDown": {
-			reason: "Where the partner is given up, the subnet is written at once.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea1"},
-			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), away(on("kea2", nil))},
+			reason:  "Where the partner is given up, the subnet is written at once.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1"},
+			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerAway": {
-			reason: "Where the partner works with the server, and only the provider cannot reach it, nothing is written.",
-			in:     intent(), want: subnet.AwaitingServer, message: "server kea2 cannot be reached",
-			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), away(on("kea2", nil))},
+			reason:  "Where the partner works with the server, and only the provider cannot reach it, nothing is written.",
+			desired: newDesired(), want: subnet.AwaitingServer, message: "server kea2 cannot be reached",
+			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerLacksIt": {
-			reason: "A subnet that only the standby has got is served by nobody, as long as the provider cannot reach the other one.",
-			in:     intent(), want: subnet.AwaitingServer, message: "server kea1 cannot be reached",
-			views: []subnet.View{away(on("kea1", nil)), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
+			reason:  "A subnet that only the standby has got is served by nobody, as long as the provider cannot reach the other one.",
+			desired: newDesired(), want: subnet.AwaitingServer, message: "server kea1 cannot be reached",
+			views: []subnet.View{unavailable(on("kea1", nil)), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
 		},
 		"PartnerHasIt": {
-			reason: "What the partner had when it was last read is taken for true.",
-			in:     intent(), want: subnet.Served,
-			views: []subnet.View{away(on("kea1", nil, other(id, prefix.String()))), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
+			reason:  "What the partner had when it was last read is taken for true.",
+			desired: newDesired(), want: subnet.Served,
+			views: []subnet.View{unavailable(on("kea1", nil, other(id, prefix.String()))), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
 		},
 		"SharedLoad": {
-			reason: "Each of two servers serves as soon as it has it, and would refuse the other's leases before: the first is opened last.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea2", "kea1", "kea2"},
-			views: []subnet.View{sharing(on("kea1", nil), "a", "b"), sharing(on("kea2", nil), "b", "a")},
+			reason:  "Each of two servers serves as soon as it has it, and would refuse the other's leases before: the first is opened last.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea2", "kea1", "kea2"},
+			views: []subnet.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", nil), "b", "a")},
 		},
 		"SharedLoadBegun": {
-			reason: "One that was left closed is opened once the other server has it.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea1", "kea2"},
-			views: []subnet.View{sharing(on("kea1", nil), "a", "b"), sharing(on("kea2", new(subnet.Closed(*has(id, &me), me))), "b", "a")},
+			reason:  "One that was left closed is opened once the other server has it.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1", "kea2"},
+			views: []subnet.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", new(subnet.Closed(*has(id, &me), me))), "b", "a")},
 		},
 		"PartnerUnknown": {
-			reason: "A partner that the provider does not know of would lack the subnet.",
-			in:     intent(), want: subnet.AwaitingServer, message: "b, the partner of a server, is not in spec.servers",
+			reason:  "A partner that the provider does not know of would lack the subnet.",
+			desired: newDesired(), want: subnet.AwaitingServer, message: "b, the partner of a server, is not in spec.servers",
 			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b")},
 		},
 		"OtherAway": {
-			reason: "A server that is no partner gets the subnet when it returns.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", nil), away(on("kea2", nil))},
+			reason:  "A server that is no partner gets the subnet when it returns.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", nil), unavailable(on("kea2", nil))},
 		},
 		"Served": {
-			reason: "Nothing is written where each server has it as wanted.",
-			in:     intent(), want: subnet.Served, views: []subnet.View{on("kea1", has(id, &me)), on("kea2", has(id, &me))},
+			reason:  "Nothing is written where each server has it as wanted.",
+			desired: newDesired(), want: subnet.Served, views: []subnet.View{on("kea1", has(id, &me)), on("kea2", has(id, &me))},
 		},
 		"Adopted": {
-			reason: "One that Kea has already is marked, and brought to the servers that lack it.",
-			in:     intent(), want: subnet.Pending, steps: []string{"kea1", "kea2"}, views: []subnet.View{on("kea1", has(id, nil)), on("kea2", nil)},
+			reason:  "One that Kea has already is marked, and brought to the servers that lack it.",
+			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1", "kea2"}, views: []subnet.View{on("kea1", has(id, nil)), on("kea2", nil)},
 		},
 		"Overlaps": {
-			reason: "Kea would serve the clients of both by the one with the lower id.",
-			in:     intent(), want: subnet.Overlaps, message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
+			reason:  "Kea would serve the clients of both by the one with the lower id.",
+			desired: newDesired(), want: subnet.Overlaps, message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
 			views: []subnet.View{on("kea1", nil), on("kea2", nil, other(7, "10.64.0.0/16"))},
 		},
 		"OverlapsAway": {
-			reason: "What a server had when it was last read counts as well.",
-			in:     intent(), want: subnet.Overlaps, message: "server kea2",
-			views: []subnet.View{on("kea1", nil), away(on("kea2", nil, other(7, "10.64.3.128/25")))},
+			reason:  "What a server had when it was last read counts as well.",
+			desired: newDesired(), want: subnet.Overlaps, message: "server kea2",
+			views: []subnet.View{on("kea1", nil), unavailable(on("kea2", nil, other(7, "10.64.3.128/25")))},
 		},
 		"IDsDiffer": {
-			reason: "Leases have the id: those of one server mean nothing to the other.",
-			in:     intent(), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5, and server kea2 under 7",
+			reason:  "Leases have the id: those of one server mean nothing to the other.",
+			desired: newDesired(), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5, and server kea2 under 7",
 			views: []subnet.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
 		},
 		"OtherIDAsked": {
-			reason: "The id of a subnet cannot be changed.",
-			in:     intent(func(in *subnet.Intent) { in.ID = 9 }), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5",
+			reason:  "The id of a subnet cannot be changed.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.ID = 9 }), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5",
 			views: []subnet.View{on("kea1", has(5, nil))},
 		},
 		"IDInUse": {
-			reason: "An id is that of one subnet.",
-			in:     intent(func(in *subnet.Intent) { in.ID = 7 }), want: subnet.IDInUse, message: "server kea2 has 10.9.0.0/16 under subnet-id 7",
+			reason:  "An id is that of one subnet.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.ID = 7 }), want: subnet.IDInUse, message: "server kea2 has 10.9.0.0/16 under subnet-id 7",
 			views: []subnet.View{on("kea1", nil), on("kea2", nil, other(7, "10.9.0.0/16"))},
 		},
 		"Left": {
-			reason: "Devices of a former subnet would get their old addresses in the new one.",
-			in:     intent(), want: subnet.IDInUse, message: "still has 2 reservations under subnet-id 171967360",
+			reason:  "Devices of a former subnet would get their old addresses in the new one.",
+			desired: newDesired(), want: subnet.IDInUse, message: "still has 2 reservations under subnet-id 171967360",
 			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
 		},
 		"Restored": {
-			reason: "What is left under the resource's own id waits for its subnet.",
-			in:     intent(func(in *subnet.Intent) { in.Last = kea.Subnet{ID: id, Prefix: prefix} }), want: subnet.Pending, steps: []string{"kea1"},
+			reason:  "What is left under the resource's own id waits for its subnet.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.Last = kea.Subnet{ID: id, Prefix: prefix} }), want: subnet.Pending, steps: []string{"kea1"},
 			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
 		},
 		"Owned": {
-			reason: "The first has it, and the second names the owner.",
-			in:     intent(), want: subnet.OwnedByAnother, message: "KeaSubnet db/web", views: []subnet.View{on("kea1", has(id, &theirs))},
+			reason:  "The first has it, and the second names the owner.",
+			desired: newDesired(), want: subnet.OwnedByAnother, message: "KeaSubnet db/web", views: []subnet.View{on("kea1", has(id, &theirs))},
 		},
 		"Inherited": {
-			reason: "What a resource of the same namespace has left in Kea is the next one's.",
-			in:     intent(func(in *subnet.Intent) { in.IsGone = func(r string) bool { return r == "web/old" } }), want: subnet.Pending, steps: []string{"kea1"},
+			reason:  "What a resource of the same namespace has left in Kea is the next one's.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.IsGone = func(r string) bool { return r == "web/old" } }), want: subnet.Pending, steps: []string{"kea1"},
 			views: []subnet.View{on("kea1", has(id, &ownership.Owner{Cluster: "c1", Resource: "web/old"}))},
 		},
 		"LeftByOthers": {
-			reason: "What one of another namespace has left is taken over with the annotation alone.",
-			in:     intent(func(in *subnet.Intent) { in.IsGone = func(string) bool { return true } }), want: subnet.OwnedByAnother,
+			reason:  "What one of another namespace has left is taken over with the annotation alone.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.IsGone = func(string) bool { return true } }), want: subnet.OwnedByAnother,
 			views: []subnet.View{on("kea1", has(id, &theirs))},
 		},
 		"TakenOver": {
-			reason: "With the annotation it is taken over.",
-			in:     intent(func(in *subnet.Intent) { in.Adopt = true }), want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", has(id, &theirs))},
+			reason:  "With the annotation it is taken over.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.Adopt = true }), want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", has(id, &theirs))},
 		},
 		"NotAllowed": {
-			reason: "The message does not depend on what Kea has.",
-			in:     intent(func(in *subnet.Intent) { in.Grant.Limited = true }), want: subnet.NotAllowed, message: "namespace web may not manage 10.64.3.0/24",
+			reason:  "The message does not depend on what Kea has.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.Grant.Limited = true }), want: subnet.NotAllowed, message: "namespace web may not manage 10.64.3.0/24",
 			views: []subnet.View{on("kea1", has(id, &theirs))},
 		},
 		"HookMissing": {
-			reason: "All servers must be able to change their subnets.",
-			in:     intent(), want: subnet.HookMissing, message: "server kea2 cannot change its subnets",
+			reason:  "All servers must be able to change their subnets.",
+			desired: newDesired(), want: subnet.HookMissing, message: "server kea2 cannot change its subnets",
 			views: []subnet.View{on("kea1", nil), {Server: "kea2", HookMissing: true}},
 		},
 		"NetworkNotFound": {
-			reason: "A shared network is looked for before the first write.",
-			in:     intent(func(in *subnet.Intent) { in.SharedNetwork = &network }), want: subnet.NetworkNotFound, message: "server kea2 has no shared network floor-1",
+			reason:  "A shared network is looked for before the first write.",
+			desired: newDesired(func(desired *subnet.Desired) { desired.SharedNetwork = &network }), want: subnet.NetworkNotFound, message: "server kea2 has no shared network floor-1",
 			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Networks = []string{network}; return v }(), on("kea2", nil)},
 		},
 		"OpaqueOption": {
-			reason: "A write would erase an option whose content Kea does not return.",
-			in:     intent(), want: subnet.OpaqueOption, message: "vendor-encapsulated-options",
+			reason:  "A write would erase an option whose content Kea does not return.",
+			desired: newDesired(), want: subnet.OpaqueOption, message: "vendor-encapsulated-options",
 			views: []subnet.View{on("kea1", func() *kea.SubnetConfig {
 				c := has(id, nil)
 				c.OptionData = []kea.OptionData{{Name: "vendor-encapsulated-options", Code: 43, Space: kea.DefaultSpace, CSVFormat: new(false)}}
@@ -218,15 +218,15 @@ func TestDecide(t *testing.T) {
 		},
 		"Wider": {
 			reason: "A wider prefix changes the subnet that is there.",
-			in: intent(func(in *subnet.Intent) {
-				in.Last, in.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
+			desired: newDesired(func(desired *subnet.Desired) {
+				desired.Last, desired.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
 			}),
 			want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", has(id, &me))},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := subnet.Decide(tc.views, tc.in, me)
+			got := subnet.Decide(tc.views, tc.desired, me)
 			var steps []string
 			for _, s := range got.Steps {
 				steps = append(steps, s.Server)
@@ -264,7 +264,7 @@ func TestDecideSharedNetwork(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := subnet.Decide(tc.views, intent(func(in *subnet.Intent) { in.Last.SharedNetwork = tc.last }), me)
+			got := subnet.Decide(tc.views, newDesired(func(desired *subnet.Desired) { desired.Last.SharedNetwork = tc.last }), me)
 			var joins []string
 			for _, s := range got.Steps {
 				joins = append(joins, s.To)
@@ -291,54 +291,56 @@ func TestPools(t *testing.T) {
 	pool := func(first, last string, classes ...string) kea.PoolConfig {
 		return kea.PoolConfig{Range: kea.Pool{First: netip.MustParseAddr(first), Last: netip.MustParseAddr(last)}, ClientClasses: classes}
 	}
-	pools := func(all ...kea.PoolConfig) func(*subnet.Intent) {
-		return func(in *subnet.Intent) { in.Want.Pools, in.Manages = all, append(in.Manages, "pools") }
+	pools := func(all ...kea.PoolConfig) func(*subnet.Desired) {
+		return func(desired *subnet.Desired) {
+			desired.Want.Pools, desired.Manages = all, append(desired.Manages, "pools")
+		}
 	}
 	alone := []subnet.View{on("kea1", nil)}
 	balanced := func(kea1, kea2 *kea.SubnetConfig) []subnet.View {
-		return []subnet.View{sharing(on("kea1", kea1), "a", "b"), sharing(on("kea2", kea2), "b", "a")}
+		return []subnet.View{peers(on("kea1", kea1), "a", "b"), peers(on("kea2", kea2), "b", "a")}
 	}
 	whole, halves := has(id, nil), has(id, nil)
 	whole.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")}
 	halves.Pools = []kea.PoolConfig{pool("10.64.3.100", "10.64.3.150", "HA_a"), pool("10.64.3.151", "10.64.3.200", "HA_b")}
 	cases := map[string]struct {
-		reason string
-		in     subnet.Intent
-		views  []subnet.View
-		want   []kea.PoolConfig
+		reason  string
+		desired subnet.Desired
+		views   []subnet.View
+		want    []kea.PoolConfig
 	}{
 		"AsAsked": {
-			reason: "One server has the pools as they are asked for.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.200"))), views: alone, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")},
+			reason:  "One server has the pools as they are asked for.",
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: alone, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")},
 		},
 		"Divided": {
-			reason: "Two servers that share the load would give some addresses of one pool to two devices.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced(nil, nil), want: halves.Pools,
+			reason:  "Two servers that share the load would give some addresses of one pool to two devices.",
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced(nil, nil), want: halves.Pools,
 		},
 		"Adopted": {
-			reason: "So they would with a pool that is not managed, and that the provider brings to the second one.",
-			in:     intent(), views: balanced(whole, nil), want: halves.Pools,
+			reason:  "So they would with a pool that is not managed, and that the provider brings to the second one.",
+			desired: newDesired(), views: balanced(whole, nil), want: halves.Pools,
 		},
 		"AdoptedInPart": {
-			reason: "The first one still has the whole pool after a failed write, or has it again from its file.",
-			in:     intent(), views: balanced(whole, halves), want: halves.Pools,
+			reason:  "The first one still has the whole pool after a failed write, or has it again from its file.",
+			desired: newDesired(), views: balanced(whole, halves), want: halves.Pools,
 		},
 		"AdoptedOnBoth": {
-			reason: "A pool that both have, and that is not managed, stays: half of its devices would get other addresses.",
-			in:     intent(), views: balanced(whole, whole), want: whole.Pools,
+			reason:  "A pool that both have, and that is not managed, stays: half of its devices would get other addresses.",
+			desired: newDesired(), views: balanced(whole, whole), want: whole.Pools,
 		},
 		"DividedByUser": {
-			reason: "A pool with classes is the user's to divide.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
+			reason:  "A pool with classes is the user's to divide.",
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
 		},
 		"OneAddress": {
-			reason: "One address cannot be divided.",
-			in:     intent(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
+			reason:  "One address cannot be divided.",
+			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := subnet.Decide(tc.views, tc.in, me)
+			got := subnet.Decide(tc.views, tc.desired, me)
 			for _, s := range got.Servers {
 				if diff := cmp.Diff(tc.want, s.Want.Pools, cmp.Comparer(func(a, b netip.Addr) bool { return a == b })); diff != "" {
 					t.Errorf("%s\nDecide(...): -want, +got pools of %s:\n%s", tc.reason, s.Name, diff)
@@ -351,8 +353,8 @@ func TestPools(t *testing.T) {
 // TestFields: what a change of the spec makes of the subnet that Kea has.
 func TestFields(t *testing.T) {
 	t.Parallel()
-	manage := func(want kea.SubnetConfig, fields ...string) subnet.Intent {
-		return intent(func(in *subnet.Intent) { in.Want, in.Manages = want, fields })
+	manage := func(want kea.SubnetConfig, fields ...string) subnet.Desired {
+		return newDesired(func(desired *subnet.Desired) { desired.Want, desired.Manages = want, fields })
 	}
 	hour, day := new(uint32(3600)), new(uint32(86400))
 	phones := kea.OptionData{Name: "vendor-encapsulated-options", Code: 43, CSVFormat: new(false), Data: "0104"}
@@ -361,24 +363,24 @@ func TestFields(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		// before is the intent by which Kea has got the subnet, and kept changes what it returns of that.
-		before subnet.Intent
+		before subnet.Desired
 		kept   func(*kea.SubnetConfig)
-		now    subnet.Intent
+		now    subnet.Desired
 		// want has the members that are compared; nil if nothing is to be written.
 		want *kea.SubnetConfig
 	}{
 		"Same": {
 			reason: "What Kea has copied from the global level is no difference.",
-			before: intent(), now: intent(), kept: func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime, s.MaxValidLifetime = hour, hour, hour },
+			before: newDesired(), now: newDesired(), kept: func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime, s.MaxValidLifetime = hour, hour, hour },
 		},
 		"Removed": {
 			reason: "A field that is no longer in the spec gets Kea's default. What nobody has managed stays.",
-			before: manage(kea.SubnetConfig{BootFileName: "a", ClientClasses: []string{"x"}}, "boot-file-name", "client-classes"), now: intent(),
+			before: manage(kea.SubnetConfig{BootFileName: "a", ClientClasses: []string{"x"}}, "boot-file-name", "client-classes"), now: newDesired(),
 			kept: func(s *kea.SubnetConfig) { s.ServerHostname = "b" }, want: &kea.SubnetConfig{ServerHostname: "b"},
 		},
 		"LifetimeRemoved": {
 			reason: "Its bounds, which Kea has copied from it, go with it: the default may be beyond them.",
-			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: intent(),
+			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: newDesired(),
 			kept: func(s *kea.SubnetConfig) { s.MinValidLifetime, s.MaxValidLifetime = hour, hour }, want: &kea.SubnetConfig{},
 		},
 		"LifetimeChanged": {

@@ -3,214 +3,95 @@
 package subnet
 
 import (
-	"bytes"
-	"cmp"
-	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
-	"encoding/json"
-	"fmt"
 	"net/netip"
-	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// FieldHAServer is the member of the user-context that names the server of a relationship which serves the subnet.
-const FieldHAServer = "ha-server-name"
+// An Desired is a subnet as a resource wants it.
+type Desired struct {
+	Prefix netip.Prefix
+	// ID that it is to have; 0 for the one that Kea has given it, or else the one that follows from the prefix.
+	ID uint32
+	// Last is the subnet as it was when the resource last had it; the zero value if it never had.
+	Last kea.Subnet
+	// LastConfig is what is known of its configuration then. A subnet that no server has any more is made of that: a field that
+	// Want does not manage is nowhere else. The zero value if nothing is known.
+	LastConfig kea.SubnetConfig
 
-const (
-	fieldPools         = "pools"
-	fieldClientClasses = "client-classes"
-	fieldValidLifetime = "valid-lifetime"
-)
+	// Want has the wanted values of the fields that Manages names. All others stay as Kea has them. Options are managed one by
+	// one, each as a whole, whether Manages names them or not.
+	Want    kea.SubnetConfig
+	Manages []string
+	// SharedNetwork that it is to be in, "" for none; nil if that is not managed.
+	SharedNetwork *string
 
-// A field of a subnet that a resource can manage, by Kea's own name for it, which marks have.
-type field struct {
-	name string
-	copy func(to, from *kea.SubnetConfig)
+	// Resource that wants it, as "namespace/name".
+	Resource string
+	// Grant has the rights of the resource.
+	Grant ownership.Grant
+	// IsGone reports whether a resource of this cluster, as "namespace/name", no longer exists or has another subnet now; nil if
+	// none has. What one of the same namespace has left in Kea is taken over.
+	IsGone func(resource string) bool
+	// Adopt takes over a subnet that is marked as another resource's, as far as Grant allows.
+	Adopt bool
 }
 
-func fieldOf[T any](name string, of func(*kea.SubnetConfig) *T) field {
-	return field{name, func(to, from *kea.SubnetConfig) { *of(to) = *of(from) }}
+// Cause names the resource as the cause of a change in Kea: it need not hear of that.
+func (desired Desired) Cause() string { return "KeaSubnet " + desired.Resource }
+
+// IDOf returns the subnet-id that follows from a prefix: its network address with the bit behind the prefix set. It is equal on
+// all servers without a counter, and no other prefix has it but one inside this one.
+func IDOf(p netip.Prefix) uint32 {
+	address := p.Masked().Addr().As4()
+	return binary.BigEndian.Uint32(address[:]) | uint32(1<<31)>>p.Bits()
 }
 
-// fields are all of them but pools and options.
-var fields = []field{
-	fieldOf(fieldValidLifetime, func(s *kea.SubnetConfig) **uint32 { return &s.ValidLifetime }),
-	fieldOf("min-valid-lifetime", func(s *kea.SubnetConfig) **uint32 { return &s.MinValidLifetime }),
-	fieldOf("max-valid-lifetime", func(s *kea.SubnetConfig) **uint32 { return &s.MaxValidLifetime }),
-	fieldOf("renew-timer", func(s *kea.SubnetConfig) **uint32 { return &s.RenewTimer }),
-	fieldOf("rebind-timer", func(s *kea.SubnetConfig) **uint32 { return &s.RebindTimer }),
-	fieldOf("next-server", func(s *kea.SubnetConfig) *string { return &s.NextServer }),
-	fieldOf("server-hostname", func(s *kea.SubnetConfig) *string { return &s.ServerHostname }),
-	fieldOf("boot-file-name", func(s *kea.SubnetConfig) *string { return &s.BootFileName }),
-	fieldOf("relay", func(s *kea.SubnetConfig) *[]netip.Addr { return &s.RelayAddresses }),
-	fieldOf(fieldClientClasses, func(s *kea.SubnetConfig) *[]string { return &s.ClientClasses }),
-	fieldOf("evaluate-additional-classes", func(s *kea.SubnetConfig) *[]string { return &s.AdditionalClasses }),
-	fieldOf("match-client-id", func(s *kea.SubnetConfig) **bool { return &s.MatchClientID }),
-	fieldOf("reservations-global", func(s *kea.SubnetConfig) **bool { return &s.ReservationsGlobal }),
-	fieldOf("reservations-in-subnet", func(s *kea.SubnetConfig) **bool { return &s.ReservationsInSubnet }),
-	fieldOf("reservations-out-of-pool", func(s *kea.SubnetConfig) **bool { return &s.ReservationsOutOfPool }),
-	{FieldHAServer, func(to, from *kea.SubnetConfig) {
-		if name, ok := from.UserContext[FieldHAServer]; ok {
-			to.UserContext[FieldHAServer] = name
-		} else {
-			delete(to.UserContext, FieldHAServer)
+// Find returns the subnet of an intent among those of a server: the one with its prefix, or the one that it had before it became
+// wider. A restart of Kea brings that back if it is in its configuration file.
+func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
+	var former kea.Subnet
+	for _, s := range subnets {
+		if s.Prefix == desired.Prefix {
+			return s, true
 		}
-	}},
-}
-
-// desired returns the subnet that the intent makes of base, which is the zero value where no server has it: managed fields as
-// wanted, those that were managed and no longer are at Kea's defaults, all else as it was. Pools are divided between sharers.
-func desired(base kea.SubnetConfig, id uint32, in Intent, owner ownership.Owner, sharers []string) kea.SubnetConfig {
-	out := base.Clone()
-	out.ID, out.Prefix = id, in.Prefix
-	before := ownership.ManagedIn(base.UserContext)
-	out.OptionData = option.Merge(base.OptionData, in.Want.OptionData, before)
-	manages := slices.Concat(in.Manages, option.Marks(out.OptionData, in.Want.OptionData), optionsDigest(in.Want.OptionData))
-	out.UserContext = ownership.WithMark(base.UserContext, owner, manages)
-	for _, f := range fields {
-		switch {
-		case slices.Contains(in.Manages, f.name):
-			f.copy(&out, &in.Want)
-		case slices.Contains(before, f.name):
-			f.copy(&out, &kea.SubnetConfig{})
+		isPart := s.Prefix.Bits() > desired.Prefix.Bits()
+		if s.ID == desired.Last.ID && (isPart || s.Prefix == desired.Last.Prefix) && desired.Prefix.Overlaps(s.Prefix) {
+			former = s
 		}
 	}
-	for name, bound := range map[string]**uint32{"min-valid-lifetime": &out.MinValidLifetime, "max-valid-lifetime": &out.MaxValidLifetime} {
-		if slices.Contains(slices.Concat(in.Manages, before), fieldValidLifetime) && !slices.Contains(in.Manages, name) {
-			*bound = nil // Kea has copied it from somewhere, and would refuse a lifetime beyond it.
+	return former, former.ID != 0
+}
+
+// ID returns the subnet-id that the subnet has, or is to get.
+func ID(views []View, desired Desired) uint32 {
+	for _, v := range views {
+		if s, ok := Find(v.Subnets, desired); ok {
+			return s.ID
 		}
 	}
 	switch {
-	case slices.Contains(in.Manages, fieldPools):
-		out.Pools = poolsOf(base.Pools, in.Want.Pools, sharers)
-	case slices.Contains(before, fieldPools):
-		out.Pools = nil
+	case desired.ID != 0:
+		return desired.ID
+	case desired.Last.ID != 0:
+		return desired.Last.ID
+	default:
+		return IDOf(desired.Prefix)
 	}
-	return out
 }
 
-// optionsDigest returns a mark of the wanted options. Kea does not return the content of some, so that only the mark tells
-// whether it has these.
-func optionsDigest(want []kea.OptionData) []string {
-	if !slices.ContainsFunc(want, func(o kea.OptionData) bool { return o.CSVFormat != nil && !*o.CSVFormat }) {
-		return nil
+// SharedNetwork returns the shared network that the subnet is to be in; "" for none. If that is not managed, it is the one in which
+// a server has the subnet, or else the one in which it was last.
+func SharedNetwork(views []View, desired Desired) string {
+	if desired.SharedNetwork != nil {
+		return *desired.SharedNetwork
 	}
-	raw, _ := json.Marshal(want) // It consists of text and numbers.
-	sum := sha256.Sum256(raw)
-	return []string{"option-data#" + hex.EncodeToString(sum[:4])}
-}
-
-// poolsOf returns the wanted pools. Each keeps what Kea's pool of the same range has beside that.
-func poolsOf(have, want []kea.PoolConfig, sharers []string) []kea.PoolConfig {
-	out := divided(want, sharers)
-	for i := range out {
-		p := &out[i]
-		if h := slices.IndexFunc(have, func(h kea.PoolConfig) bool { return h.Range == p.Range }); h >= 0 {
-			p.OptionData, p.UserContext, p.Extra = have[h].OptionData, have[h].UserContext, have[h].Extra
-			if p.AdditionalClasses == nil {
-				p.AdditionalClasses = have[h].AdditionalClasses
-			}
+	for _, v := range views {
+		if own, _ := Find(v.Subnets, desired); v.Config != nil && own.SharedNetwork != kea.TemporaryNetwork {
+			return own.SharedNetwork
 		}
 	}
-	return out
-}
-
-// divided returns pools with each one that has no classes divided between sharers, if there are any. Each server gives out the
-// addresses of one half: of one pool for both, some addresses go to two devices.
-func divided(pools []kea.PoolConfig, sharers []string) []kea.PoolConfig {
-	var out []kea.PoolConfig
-	for _, p := range pools {
-		if len(sharers) == 0 || len(p.ClientClasses) > 0 {
-			out = append(out, p)
-			continue
-		}
-		for i, r := range halves(p.Range) {
-			half := p
-			half.Range, half.ClientClasses = r, []string{"HA_" + sharers[i]}
-			out = append(out, half)
-		}
-	}
-	return out
-}
-
-// halves returns the two halves of a pool; a pool of one address is its own first half.
-func halves(p kea.Pool) []kea.Pool {
-	if p.First == p.Last {
-		return []kea.Pool{p}
-	}
-	first, last := p.First.As4(), p.Last.As4()
-	a, b := binary.BigEndian.Uint32(first[:]), binary.BigEndian.Uint32(last[:])
-	var middle [4]byte
-	binary.BigEndian.PutUint32(middle[:], a+(b-a)/2)
-	end := netip.AddrFrom4(middle)
-	return []kea.Pool{{First: p.First, Last: end}, {First: end.Next(), Last: p.Last}}
-}
-
-// Same reports whether a server has a subnet as it was written, in the form that Kea has given it: it adds lifetimes, names and
-// codes of options, and other members that were not set.
-func Same(have, want kea.SubnetConfig) bool {
-	want = want.Clone()
-	for to, from := range map[**uint32]*uint32{
-		&want.ValidLifetime: have.ValidLifetime, &want.MinValidLifetime: have.MinValidLifetime, &want.MaxValidLifetime: have.MaxValidLifetime,
-		&want.RenewTimer: have.RenewTimer, &want.RebindTimer: have.RebindTimer,
-	} {
-		*to = cmp.Or(*to, from)
-	}
-	want.OptionData = option.Merge(have.OptionData, want.OptionData, option.Marks(have.OptionData, have.OptionData))
-	want.Pools, want.Extra = poolsOf(have.Pools, want.Pools, nil), have.Extra
-	return len(differences(have, want)) == 0
-}
-
-// differences names the members in which two configurations differ. The content of an option that Kea does not return counts as
-// equal: the mark tells whether it is.
-func differences(have, want kea.SubnetConfig) []string {
-	want = want.Clone()
-	for i, w := range want.OptionData {
-		for _, h := range have.OptionData {
-			if h.Opaque() && option.Same(h, w) {
-				want.OptionData[i] = h
-			}
-		}
-	}
-	a, b := members(have), members(want)
-	var out []string
-	for name, value := range b {
-		if !bytes.Equal(a[name], value) {
-			out = append(out, name)
-		}
-	}
-	for name := range a {
-		if _, ok := b[name]; !ok {
-			out = append(out, name)
-		}
-	}
-	slices.Sort(out)
-	return out
-}
-
-// members returns a configuration as Kea keeps it, by member.
-func members(s kea.SubnetConfig) map[string]json.RawMessage {
-	raw, err := json.Marshal(s.AsKept())
-	out := map[string]json.RawMessage{}
-	if err == nil {
-		err = json.Unmarshal(raw, &out)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("a subnet's configuration is not JSON: %v", err)) // It was read as JSON.
-	}
-	return out
-}
-
-// opaque returns the options of a configuration whose content a write of it would erase.
-func opaque(s kea.SubnetConfig, in Intent) []kea.OptionData {
-	out := option.Lost(s.OptionData, in.Want.OptionData)
-	for _, p := range s.Pools {
-		out = append(out, option.Lost(p.OptionData, nil)...)
-	}
-	return out
+	return desired.Last.SharedNetwork
 }

@@ -3,7 +3,7 @@
 // Package subnet decides what it takes for a subnet to be on all servers as a resource wants it. It is pure: it does no I/O, and
 // has no clock.
 //
-//	Intent, a View of each server ──Decide──▶ Plan{State, Message, Steps}
+//	Desired, a View of each server ──Decide──▶ Plan{State, Message, Steps}
 //	                                 │
 //	                                 └ checks (checks.go), then the wanted configuration of each server (desired.go)
 //

@@ -12,8 +12,8 @@ import (
 // A View is what is known of one server, as far as it concerns one intent.
 type View struct {
 	Server string
-	// Away is why the server cannot be asked now; nil if it can. What it had when it was last read is known then.
-	Away error
+	// Unavailable is why the server cannot be asked now; nil if it can. What it had when it was last read is known then.
+	Unavailable error
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
 	// HA are the high-availability relationships of the server.
@@ -29,9 +29,9 @@ type View struct {
 
 // Joins reports whether the subnet of an intent is to be put into a shared network on the server. One that the server has is moved
 // only if its shared network is managed.
-func (v *View) Joins(network string, in Intent) bool {
-	own, _ := Find(v.Subnets, in)
-	return network != "" && (v.Config == nil || in.SharedNetwork != nil && own.SharedNetwork != network)
+func (v *View) Joins(network string, desired Desired) bool {
+	own, _ := Find(v.Subnets, desired)
+	return network != "" && (v.Config == nil || desired.SharedNetwork != nil && own.SharedNetwork != network)
 }
 
 // relation returns the relationship that serves a subnet: the one with the server that is named, or the first. Not ok if the
@@ -45,8 +45,8 @@ func (v *View) relation(haServer string) (kea.HAStatus, bool) {
 	return kea.HAStatus{}, false
 }
 
-// sharers returns the names of the two servers that share the load of a subnet, in order; nil if one serves it.
-func sharers(views []*View, haServer string) []string {
+// loadBalancingPeers returns the names of the two servers that share the load of a subnet, in order; nil if one serves it.
+func loadBalancingPeers(views []*View, haServer string) []string {
 	const loadBalancing = "load-balancing"
 	for _, v := range views {
 		if r, ok := v.relation(haServer); ok && r.Mode == loadBalancing && r.PeerName != "" {
@@ -69,13 +69,13 @@ func inOrder(views []*View, haServer string) []*View {
 }
 
 // InOrder returns the views in the order in which the servers get the subnet of an intent.
-func InOrder(views []View, in Intent) []*View {
-	return inOrder(pointers(views), haServerOf(configOf(views), in))
+func InOrder(views []View, desired Desired) []*View {
+	return inOrder(pointers(views), haServerOf(configOf(views), desired))
 }
 
 // ShareLoad reports whether two servers share the load of the subnet of an intent.
-func ShareLoad(views []View, in Intent) bool {
-	return len(sharers(pointers(views), haServerOf(configOf(views), in))) > 0
+func ShareLoad(views []View, desired Desired) bool {
+	return len(loadBalancingPeers(pointers(views), haServerOf(configOf(views), desired))) > 0
 }
 
 // configOf returns the subnet as a server has it; the zero value if none does.
@@ -97,13 +97,13 @@ func pointers(views []View) []*View {
 }
 
 // missingPartner returns the partner of a server which works with that and cannot be asked; "" if there is none.
-func missingPartner(here []*View, haServer string) string {
-	for _, v := range here {
+func missingPartner(available []*View, haServer string) string {
+	for _, v := range available {
 		r, ok := v.relation(haServer)
 		if !ok || r.PeerName == "" || !worksWithPartner(r) {
 			continue
 		}
-		known := slices.ContainsFunc(here, func(o *View) bool {
+		known := slices.ContainsFunc(available, func(o *View) bool {
 			return slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
 		})
 		if !known {
@@ -114,10 +114,10 @@ func missingPartner(here []*View, haServer string) string {
 }
 
 // isHalfServed reports whether a server has the subnet, and works with a partner that does not: neither serves it.
-func isHalfServed(here []*View, haServer string) bool {
-	return slices.ContainsFunc(here, func(v *View) bool {
+func isHalfServed(available []*View, haServer string) bool {
+	return slices.ContainsFunc(available, func(v *View) bool {
 		r, ok := v.relation(haServer)
-		return ok && v.Config != nil && r.PeerName != "" && worksWithPartner(r) && slices.ContainsFunc(here, func(o *View) bool {
+		return ok && v.Config != nil && r.PeerName != "" && worksWithPartner(r) && slices.ContainsFunc(available, func(o *View) bool {
 			return o.Config == nil && slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
 		})
 	})

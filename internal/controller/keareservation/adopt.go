@@ -13,67 +13,67 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// intentIn returns the intent of a KeaReservation with the rights that a scope gives it.
-func intentIn(mg *v1alpha1.KeaReservation, scope managed.Scope) (reservation.Intent, error) {
-	in, err := intentOf(mg)
-	in.Grant = scope.Grant
-	return in, err
+// desiredInScope returns the intent of a KeaReservation with the rights that a scope gives it.
+func desiredInScope(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
+	desired, err := desiredOf(mg)
+	desired.Grant = scope.Grant
+	return desired, err
 }
 
-// intent returns the intent of a KeaReservation, with its right to take the reservation over.
+// desiredWithPrecedence returns the intent of a KeaReservation, with its right to take the reservation over.
 // Of several that have the adopt annotation the oldest may, whatever configuration it reaches the
 // servers by: otherwise each would take it from the others forever. One that is blocked does not
 // hold up the others, but keeps the reservations that have its mark.
-func (s *shared) intent(mg *v1alpha1.KeaReservation, scope managed.Scope) (reservation.Intent, error) {
-	in, err := intentIn(mg, scope)
+func (s *shared) desiredWithPrecedence(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
+	desired, err := desiredInScope(mg, scope)
 	if err != nil {
-		return in, err
+		return desired, err
 	}
-	in.WasReserved = lastKnownOf(mg).drifts
-	if !in.Adopt || in.Grant.Denies(in.Subnet) {
-		return in, nil
+	desired.WasReserved = lastKnownOf(mg).drifts
+	if !desired.Adopt || desired.Grant.Denies(desired.Subnet) {
+		return desired, nil
 	}
-	sharing := s.groups.Sharing(connection.RefOf(mg))
-	for _, rival := range s.all.With(mirror.DeviceTopic(in.Device)) {
+	sharing := s.sets.Sharing(connection.RefOf(mg))
+	for _, rival := range s.all.With(mirror.DeviceTopic(desired.Device)) {
 		ref := connection.RefOf(rival)
-		if !slices.Contains(sharing, ref) || !sameSubnet(rival, mg) || !managed.Older(rival, mg) {
+		if !slices.Contains(sharing, ref) || !sameSubnet(rival, mg) || !lifecycle.Older(rival, mg) {
 			continue
 		}
-		switch c := claimOf(rival); {
-		case c == noClaim:
-		case c == blocked, ref != connection.RefOf(mg) && !s.groups.Usable(ref):
+		switch c := precedenceOf(rival); {
+		case c == noPrecedence:
+		case c == blocked, ref != connection.RefOf(mg) && !s.sets.Usable(ref):
 			// Without credentials for its servers it takes nothing over, whatever its status says.
-			in.Spare = append(in.Spare, managed.Name(rival))
+			desired.Spare = append(desired.Spare, lifecycle.Name(rival))
 		default:
-			in.Adopt = false
+			desired.Adopt = false
 		}
 	}
-	return in, nil
+	return desired, nil
 }
 
-// claim is a KeaReservation's precedence over younger ones that have the adopt annotation.
-type claim int
+// precedence is a KeaReservation's precedence over younger ones that have the adopt annotation.
+type precedence int
 
 const (
-	// noClaim is that of one that takes nothing over, or may not.
-	noClaim claim = iota
+	// noPrecedence is that of one that takes nothing over, or may not.
+	noPrecedence precedence = iota
 	// blocked is that of one that cannot take the reservation over now.
 	blocked
 	// takesOver is that of one that has taken the reservation over, or will.
 	takesOver
 )
 
-// claimOf returns the claim of a KeaReservation.
-func claimOf(mg *v1alpha1.KeaReservation) claim {
+// precedenceOf returns the claim of a KeaReservation.
+func precedenceOf(mg *v1alpha1.KeaReservation) precedence {
 	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
 	switch {
 	case !adopts(mg) || !mayWrite(mg) || ready.Reason == v1alpha1.ReasonNotAllowed:
-		return noClaim
+		return noPrecedence
 	case synced.Status == corev1.ConditionFalse, ready.Status == corev1.ConditionFalse && reservation.Blocks(string(ready.Reason)):
 		return blocked
 	default:
@@ -88,7 +88,7 @@ func adopts(mg *v1alpha1.KeaReservation) bool {
 
 // mayWrite reports whether a KeaReservation may change anything in Kea.
 func mayWrite(mg *v1alpha1.KeaReservation) bool {
-	return !meta.WasDeleted(mg) && !meta.IsPaused(mg) && !managed.ObserveOnly(mg)
+	return !meta.WasDeleted(mg) && !meta.IsPaused(mg) && !lifecycle.ObserveOnly(mg)
 }
 
 // sameSubnet reports whether two KeaReservations are in the same subnet, which one

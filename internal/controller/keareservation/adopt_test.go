@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -50,8 +50,8 @@ func TestAdoptsFirst(t *testing.T) {
 		"NotAdopting":   {reason: "Who does not take it over is no rival.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }), want: true},
 		"Ready":         {reason: "One that has it keeps it.", rival: adopting("0", someTime, conditioned(xpv2.Available())), want: false},
 		"Paused":        {reason: "One that is paused takes nothing over.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }), want: true},
-		"NotAllowed":    {reason: "Nor does one that may not.", rival: adopting("0", someTime, conditioned(managed.Unavailable("NotAllowed", ""))), want: true},
-		"InConflict":    {reason: "One that cannot does not hold up another, which takes nothing of its own.", rival: adopting("0", someTime, conditioned(managed.Unavailable("AddressConflict", ""))), want: true, spare: []string{"ns/0"}},
+		"NotAllowed":    {reason: "Nor does one that may not.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))), want: true},
+		"InConflict":    {reason: "One that cannot does not hold up another, which takes nothing of its own.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, spare: []string{"ns/0"}},
 		"NotSynced":     {reason: "So it is with one that fails.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, spare: []string{"ns/0"}},
 		"AboutToCreate": {reason: "One that is about to take it over does.", rival: adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())), want: false},
 		"OtherKea": {reason: "Nor is who means another Kea.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
@@ -61,9 +61,9 @@ func TestAdoptsFirst(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
-			in, err := (&shared{all: cacheOf(t, mg, tc.rival), groups: connection.NewGroups()}).intent(mg, managed.Scope{})
-			if err != nil || in.Adopt != tc.want || !slices.Equal(in.Spare, tc.spare) {
-				t.Errorf("%s\nintent(...): Adopt is %t, Spare is %q, %v", tc.reason, in.Adopt, in.Spare, err)
+			desired, err := (&shared{all: cacheOf(t, mg, tc.rival), sets: connection.NewSets()}).desiredWithPrecedence(mg, lifecycle.Scope{})
+			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Spare, tc.spare) {
+				t.Errorf("%s\nintent(...): Adopt is %t, Spare is %q, %v", tc.reason, desired.Adopt, desired.Spare, err)
 			}
 		})
 	}
@@ -79,22 +79,22 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	}
 	rival.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "mine"}
 	ctx, cancel := context.WithCancel(t.Context())
-	groups := connection.NewGroups()
+	sets := connection.NewSets()
 	k := keatest.NewOffline(t, keatest.Options{})
 	open := func(ref connection.Ref, err error) {
 		cfg := servers.Config{Interval: time.Hour, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig(), Err: err}}}
-		if _, _, err := groups.Open(ctx, ref, cfg, "x"); err != nil {
+		if _, _, err := sets.Open(ctx, ref, cfg, "x"); err != nil {
 			t.Fatal(err)
 		}
 	}
 	open(connection.RefOf(mg), nil)
 	open(connection.RefOf(rival), errors.New("no Secret"))
-	g, _ := groups.Running(connection.RefOf(rival))
-	g.AwaitTried(ctx)
-	in, err := (&shared{all: cacheOf(t, mg, rival), groups: groups}).intent(mg, managed.Scope{})
-	if want := []string{"ns/0"}; err != nil || !in.Adopt || !slices.Equal(in.Spare, want) {
-		t.Errorf("intent(...): Adopt is %t, Spare is %q, %v, want it to take over, and %q spared", in.Adopt, in.Spare, err, want)
+	set, _ := sets.Running(connection.RefOf(rival))
+	set.AwaitTried(ctx)
+	desired, err := (&shared{all: cacheOf(t, mg, rival), sets: sets}).desiredWithPrecedence(mg, lifecycle.Scope{})
+	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Spare, want) {
+		t.Errorf("intent(...): Adopt is %t, Spare is %q, %v, want it to take over, and %q spared", desired.Adopt, desired.Spare, err, want)
 	}
 	cancel()
-	groups.Wait()
+	sets.Wait()
 }

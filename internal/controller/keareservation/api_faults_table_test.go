@@ -75,7 +75,7 @@ func apiTable(writes map[string][]string) string {
 		fmt.Fprintf(&cells, " %s |", f.name)
 	}
 	fmt.Fprintf(&cells, "\n|---|---|%s\n", strings.Repeat("---|", len(apiFaults)))
-	for _, s := range apiStories {
+	for _, s := range apiScripts {
 		fmt.Fprintf(&cells, "| %s | %s |%s\n", s.name, strings.Join(writes[s.name], ", "), strings.Repeat(" ✓ |", len(apiFaults)))
 	}
 	return fmt.Sprintf(apiPart, apiThinning, kinds.String(), cells.String())

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	xpmanaged "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -35,13 +35,13 @@ type apiFault struct {
 	name, what string
 	// lasts is how long all writes meet it; 0 means that only the one does.
 	lasts  time.Duration
-	answer func(w *apiWorld, do func() error) error
+	answer func(fx *apiFixture, do func() error) error
 }
 
 var kind = schema.GroupResource{Group: "kea.crossplane.io", Resource: "keareservations"}
 
-func refuse(err error) func(*apiWorld, func() error) error {
-	return func(*apiWorld, func() error) error { return err }
+func refuse(err error) func(*apiFixture, func() error) error {
+	return func(*apiFixture, func() error) error { return err }
 }
 
 var (
@@ -52,8 +52,8 @@ var (
 )
 
 var apiFaults = []apiFault{
-	{name: "conflict", what: "someone else changes the resource just before", answer: func(w *apiWorld, do func() error) error {
-		w.edit(func(mg *v1alpha1.KeaReservation) {
+	{name: "conflict", what: "someone else changes the resource just before", answer: func(fx *apiFixture, do func() error) error {
+		fx.edit(func(mg *v1alpha1.KeaReservation) {
 			meta.AddAnnotations(mg, map[string]string{"touched": time.Now().String()})
 		})
 		return do()
@@ -66,52 +66,52 @@ var apiFaults = []apiFault{
 	{name: "500 for a time", what: "so it does for 30 s", lasts: 30 * time.Second, answer: refuse(errInternal)},
 	{name: "webhook", what: "a webhook denies it", answer: refuse(errWebhook)},
 	{name: "webhook for a time", what: "so it does for 30 s", lasts: 30 * time.Second, answer: refuse(errWebhook)},
-	{name: "answer lost", what: "it is written, and the answer is lost", answer: func(_ *apiWorld, do func() error) error {
+	{name: "answer lost", what: "it is written, and the answer is lost", answer: func(_ *apiFixture, do func() error) error {
 		_ = do()
 		return kerrors.NewTimeoutError("the answer was lost", 0)
 	}},
-	{name: "killed before", what: "the provider is killed before it, and started again", answer: func(w *apiWorld, _ func() error) error {
-		w.provider.dead.Store(true)
-		w.provider.stop()
+	{name: "killed before", what: "the provider is killed before it, and started again", answer: func(fx *apiFixture, _ func() error) error {
+		fx.provider.dead.Store(true)
+		fx.provider.stop()
 		return context.Canceled
 	}},
-	{name: "killed after", what: "the provider is killed after it, before the answer, and started again", answer: func(w *apiWorld, do func() error) error {
+	{name: "killed after", what: "the provider is killed after it, before the answer, and started again", answer: func(fx *apiFixture, do func() error) error {
 		_ = do()
-		w.provider.dead.Store(true)
-		w.provider.stop()
+		fx.provider.dead.Store(true)
+		fx.provider.stop()
 		return context.Canceled
 	}},
-	{name: "leadership lost", what: "the provider ends what is under way, and another one begins", answer: func(w *apiWorld, _ func() error) error {
-		w.provider.stop() // What is under way ends, and may still write.
+	{name: "leadership lost", what: "the provider ends what is under way, and another one begins", answer: func(fx *apiFixture, _ func() error) error {
+		fx.provider.stop() // What is under way ends, and may still write.
 		return context.Canceled
 	}},
 }
 
-// apiStory is what a user does, or happens to Kea.
-type apiStory struct {
+// apiScript is what a user does, or happens to Kea.
+type apiScript struct {
 	name        string
-	before, act func(*apiWorld)
+	before, act func(*apiFixture)
 	// want are the address and the host name that each server has for the device in the end; "" for none.
 	want string
 	// servers is how many there are at least.
 	servers int
 }
 
-func create(change func(*v1alpha1.KeaReservation)) func(*apiWorld) {
-	return func(w *apiWorld) {
+func create(change func(*v1alpha1.KeaReservation)) func(*apiFixture) {
+	return func(fx *apiFixture) {
 		mg := wanted(func(mg *v1alpha1.KeaReservation) {
 			mg.UID = "u1"
 			mg.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "default"}
 			change(mg)
 		})
-		if err := w.api.Create(context.Background(), mg); err != nil {
-			w.t.Fatal(err)
+		if err := fx.api.Create(context.Background(), mg); err != nil {
+			fx.t.Fatal(err)
 		}
 	}
 }
 
-func edit(change func(*v1alpha1.KeaReservation)) func(*apiWorld) {
-	return func(w *apiWorld) { w.edit(change) }
+func edit(change func(*v1alpha1.KeaReservation)) func(*apiFixture) {
+	return func(fx *apiFixture) { fx.edit(change) }
 }
 
 func address(a string) func(*v1alpha1.KeaReservation) {
@@ -122,7 +122,7 @@ func address(a string) func(*v1alpha1.KeaReservation) {
 func expected(a string) func(*v1alpha1.KeaReservation) {
 	return func(mg *v1alpha1.KeaReservation) {
 		address(a)(mg)
-		mg.Finalizers = []string{xpmanaged.FinalizerName}
+		mg.Finalizers = []string{managed.FinalizerName}
 		meta.SetExternalName(mg, apiMAC)
 		meta.SetExternalCreatePending(mg, time.Now())
 		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: a})
@@ -130,18 +130,18 @@ func expected(a string) func(*v1alpha1.KeaReservation) {
 }
 
 // lease gives the device a lease on all servers.
-func lease(a string) func(*apiWorld) {
-	return func(w *apiWorld) {
-		for _, k := range w.keas {
+func lease(a string) func(*apiFixture) {
+	return func(fx *apiFixture) {
+		for _, k := range fx.keas {
 			k.AddLease(kea.Lease{HWAddress: kea.HWAddress(apiMAC), IPAddress: ip(a), SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour})
 		}
 	}
 }
 
 // onAll puts a reservation into Kea's configuration file.
-func onAll(r kea.Reservation) func(*apiWorld) {
-	return func(w *apiWorld) {
-		for _, k := range w.keas {
+func onAll(r kea.Reservation) func(*apiFixture) {
+	return func(fx *apiFixture) {
+		for _, k := range fx.keas {
 			k.PutReservation(kea.TargetMemory, r)
 			k.KeepInFile()
 		}
@@ -150,7 +150,7 @@ func onAll(r kea.Reservation) func(*apiWorld) {
 
 var byHand = kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip("10.123.0.60"), Hostname: "by-hand"}
 
-var apiStories = []apiStory{
+var apiScripts = []apiScript{
 	{name: "Create", want: "10.123.0.50", act: create(address("10.123.0.50"))},
 	{name: "Pin", want: "10.123.0.50", before: lease("10.123.0.50"), act: create(address(""))},
 	{name: "Expected", want: "10.123.0.50", before: lease("10.123.0.50"), act: create(expected("10.123.0.50"))},
@@ -162,14 +162,14 @@ var apiStories = []apiStory{
 	})},
 	{name: "Update", want: "10.123.0.50 b", before: create(address("10.123.0.50")), act: edit(func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Hostname = new("b") })},
 	{name: "MoveAddress", want: "10.123.0.51", before: create(address("10.123.0.50")), act: edit(address("10.123.0.51"))},
-	{name: "Delete", want: "", before: create(address("10.123.0.50")), act: func(w *apiWorld) { _ = w.api.Delete(context.Background(), w.get()) }},
-	{name: "CatchUp", want: "10.123.0.51", servers: 2, before: func(w *apiWorld) {
-		create(address("10.123.0.50"))(w)
-		w.pass(10 * time.Second)
-		w.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
-		w.pass(10 * time.Second)
-		w.edit(address("10.123.0.51"))
-	}, act: func(w *apiWorld) { w.keas[1].ClearFaults() }},
+	{name: "Delete", want: "", before: create(address("10.123.0.50")), act: func(fx *apiFixture) { _ = fx.api.Delete(context.Background(), fx.get()) }},
+	{name: "CatchUp", want: "10.123.0.51", servers: 2, before: func(fx *apiFixture) {
+		create(address("10.123.0.50"))(fx)
+		fx.pass(10 * time.Second)
+		fx.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
+		fx.pass(10 * time.Second)
+		fx.edit(address("10.123.0.51"))
+	}, act: func(fx *apiFixture) { fx.keas[1].ClearFaults() }},
 }
 
 // apiResult is what is there after a story.
@@ -184,30 +184,30 @@ type apiResult struct {
 }
 
 // play has a story happen, with a fault at a write; nil for none.
-func (s apiStory) play(t *testing.T, servers int, f *apiFault, at int) apiResult {
-	w := newAPIWorld(t, servers)
-	theirs := w.reservations()
+func (s apiScript) play(t *testing.T, servers int, f *apiFault, at int) apiResult {
+	fx := newAPIFixture(t, servers)
+	theirs := fx.reservations()
 	if s.before != nil {
-		s.before(w)
+		s.before(fx)
 	}
-	w.pass(20 * time.Second)
-	w.fault, w.at, w.counting = f, at, true
-	for _, k := range w.keas {
+	fx.pass(20 * time.Second)
+	fx.fault, fx.at, fx.counting = f, at, true
+	for _, k := range fx.keas {
 		k.ResetCommands()
 	}
-	s.act(w)
-	w.pass(40 * time.Second)
-	w.counting = false
-	w.pass(100 * time.Second)
-	out := apiResult{holdings: w.holdings(), writes: w.writes, met: w.met}
-	for _, k := range w.keas {
+	s.act(fx)
+	fx.pass(40 * time.Second)
+	fx.counting = false
+	fx.pass(100 * time.Second)
+	out := apiResult{holdings: fx.holdings(), writes: fx.writes, met: fx.met}
+	for _, k := range fx.keas {
 		for command, n := range k.Commands() {
 			if strings.HasPrefix(command, "reservation-") && command != "reservation-get-page" {
 				out.commands += n
 			}
 		}
 	}
-	w.provider.end()
+	fx.provider.end()
 	for _, line := range theirs {
 		if !slices.Contains(out.holdings, line) {
 			out.wrong = append(out.wrong, "of others, and no longer as it was: "+line)
@@ -217,7 +217,7 @@ func (s apiStory) play(t *testing.T, servers int, f *apiFault, at int) apiResult
 }
 
 // check returns what is wrong without a fault.
-func (s apiStory) check(got apiResult, servers int) []string {
+func (s apiScript) check(got apiResult, servers int) []string {
 	out := got.wrong
 	n := 0
 	for _, line := range got.holdings {
@@ -250,7 +250,7 @@ func TestAPIFaults(t *testing.T) {
 	var mu sync.Mutex // guards writes and cells
 	writes, cells := map[string][]string{}, 0
 	t.Run("Stories", func(t *testing.T) {
-		for _, s := range apiStories {
+		for _, s := range apiScripts {
 			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()
 				for servers := max(1, s.servers); servers <= 2; servers++ {
@@ -272,12 +272,12 @@ func TestAPIFaults(t *testing.T) {
 		}
 	})
 	t.Logf("there are %d cells", cells)
-	if len(writes) == len(apiStories) {
+	if len(writes) == len(apiScripts) {
 		checkAPITable(t, writes)
 	}
 }
 
-func (s apiStory) meetFaults(t *testing.T, servers int, want apiResult) {
+func (s apiScript) meetFaults(t *testing.T, servers int, want apiResult) {
 	t.Helper()
 	for at, what := range want.writes {
 		for i, f := range apiFaults {

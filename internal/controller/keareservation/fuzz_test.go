@@ -13,9 +13,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// FuzzIntent: whatever a spec and the annotations say, an intent is in canonical form, or there is an
+// FuzzDesired: whatever a spec and the annotations say, an intent is in canonical form, or there is an
 // error of one line that is no longer than what it is about.
-func FuzzIntent(f *testing.F) {
+func FuzzDesired(f *testing.F) {
 	f.Add("10.0.0.9/24", int64(0), "00-02-12-34-56-AB", "10.0.0.5", "kea1, kea2,,", "00:02:12:34:56:ab")
 	f.Add("", int64(1), "0002.1234.5678", "", "", "")
 	f.Add("::/0", int64(4294967295), "x", "::1", ",", "x")
@@ -27,27 +27,27 @@ func FuzzIntent(f *testing.F) {
 			mg.Spec.ForProvider.SubnetID = &id
 		}
 		mg.Annotations = map[string]string{v1alpha1.AnnotationKeyAbandon: abandon}
-		in, err := intentOf(mg)
+		desired, err := desiredOf(mg)
 		if err != nil {
 			if most := 300 + 4*(len(subnet)+len(hw)+len(address)); len(err.Error()) > most || strings.Contains(err.Error(), "\n") {
 				t.Errorf("got %v", err)
 			}
 			return
 		}
-		if parsed, err := kea.ParseHWAddress(in.Device.Value); err != nil || parsed != in.Device {
-			t.Errorf("the hardware address is %q", in.Device)
+		if parsed, err := kea.ParseHWAddress(desired.Device.Value); err != nil || parsed != desired.Device {
+			t.Errorf("the hardware address is %q", desired.Device)
 		}
-		if p := in.Subnet.Prefix; p.IsValid() == (in.Subnet.ID != 0) || p.IsValid() && (p != p.Masked() || !p.Addr().Is4()) || in.Address.IsValid() && !in.Address.Is4() {
-			t.Errorf("got %+v", in)
+		if p := desired.Subnet.Prefix; p.IsValid() == (desired.Subnet.ID != 0) || p.IsValid() && (p != p.Masked() || !p.Addr().Is4()) || desired.Address.IsValid() && !desired.Address.Is4() {
+			t.Errorf("got %+v", desired)
 		}
-		if slices.ContainsFunc(in.Abandon, func(name string) bool {
+		if slices.ContainsFunc(desired.Abandon, func(name string) bool {
 			return name == "" || strings.Contains(name, ",") || strings.TrimSpace(name) != name
 		}) {
-			t.Errorf("servers are called %q", in.Abandon)
+			t.Errorf("servers are called %q", desired.Abandon)
 		}
 		meta.SetExternalName(mg, external)
-		if missing, err := checkExternalName(mg, in.Device); err == nil && !missing && external != "" && external != in.Device.Value {
-			t.Errorf("the external name %q is taken for %s", external, in.Device)
+		if missing, err := checkExternalName(mg, desired.Device); err == nil && !missing && external != "" && external != desired.Device.Value {
+			t.Errorf("the external name %q is taken for %s", external, desired.Device)
 		}
 	})
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
@@ -31,8 +31,8 @@ import (
 // is being deleted.
 func (w *work) hasSuccessor() bool {
 	subnet := w.subnetID(w.mg)
-	return subnet != 0 && slices.ContainsFunc(w.all.With(mirror.DeviceTopic(w.in.Device)), func(other *v1alpha1.KeaReservation) bool {
-		return other.Namespace == w.mg.Namespace && mayWrite(other) && managed.Allows(other, xpv2.ManagementActionUpdate) && lastKnownOf(other).allowed &&
+	return subnet != 0 && slices.ContainsFunc(w.all.With(mirror.DeviceTopic(w.desired.Device)), func(other *v1alpha1.KeaReservation) bool {
+		return other.Namespace == w.mg.Namespace && mayWrite(other) && lifecycle.Allows(other, xpv2.ManagementActionUpdate) && lastKnownOf(other).allowed &&
 			w.reaches(other) && w.subnetID(other) == subnet && w.scope.Admits(other)
 	})
 }
@@ -61,18 +61,18 @@ func waitError(mg *v1alpha1.KeaReservation) error {
 
 // reaches reports whether a resource is on all servers of this one.
 func (w *work) reaches(other *v1alpha1.KeaReservation) bool {
-	g, ok := w.groups.Running(connection.RefOf(other))
-	return ok && w.scope.Servers != nil && g.Covers(w.scope.Servers)
+	set, ok := w.sets.Running(connection.RefOf(other))
+	return ok && w.scope.Servers != nil && set.Covers(w.scope.Servers)
 }
 
 // subnetID returns the id that the subnet of a resource has on the first server that has it, also where the
 // resource has not been observed yet; 0 if none has it.
 func (w *work) subnetID(mg *v1alpha1.KeaReservation) uint32 {
-	in, err := intentOf(mg)
+	desired, err := desiredOf(mg)
 	if err != nil || w.scope.Servers == nil {
 		return 0
 	}
-	return apply.SubnetID(w.scope.Servers, in)
+	return apply.SubnetID(w.scope.Servers, desired)
 }
 
 // leave makes the reservation if Kea does not have it: a restored resource may be collected before it has been in Kea.
@@ -81,23 +81,23 @@ func (w *work) leave(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot tell whether the reservation is there for the KeaReservation that replaces this one: %w", err)
 	}
-	if w.in.Address.IsValid() && o.Held == nil && o.State == reservation.Pending {
-		_, err = apply.Reserve(ctx, w.scope.Servers, w.in)
+	if w.desired.Address.IsValid() && o.Observed == nil && o.State == reservation.Pending {
+		_, err = apply.Reserve(ctx, w.scope.Servers, w.desired)
 	}
 	return err
 }
 
 // inherited returns the resources, as namespace/name, whose reservation an intent gets: those of the same
 // namespace that are gone or being deleted, and have the device's reservation on a server.
-func (s *shared) inherited(g *servers.Set, in reservation.Intent) []string {
-	if g == nil {
+func (s *shared) inherited(set *servers.Set, desired reservation.Desired) []string {
+	if set == nil {
 		return nil
 	}
-	namespace, _, _ := strings.Cut(in.Resource, "/")
-	return slices.DeleteFunc(apply.Owners(g, in), func(owner string) bool {
-		return owner == in.Resource || !strings.HasPrefix(owner, namespace+"/") ||
-			slices.ContainsFunc(s.all.With(mirror.DeviceTopic(in.Device)), func(other *v1alpha1.KeaReservation) bool {
-				return managed.Name(other) == owner && !meta.WasDeleted(other)
+	namespace, _, _ := strings.Cut(desired.Resource, "/")
+	return slices.DeleteFunc(apply.Owners(set, desired), func(owner string) bool {
+		return owner == desired.Resource || !strings.HasPrefix(owner, namespace+"/") ||
+			slices.ContainsFunc(s.all.With(mirror.DeviceTopic(desired.Device)), func(other *v1alpha1.KeaReservation) bool {
+				return lifecycle.Name(other) == owner && !meta.WasDeleted(other)
 			})
 	})
 }

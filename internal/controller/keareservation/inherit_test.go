@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -50,20 +50,20 @@ func TestInherits(t *testing.T) {
 				other := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "other"; tc.after(mg) })
 				k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(2, "10.124.0.0/24")}})
 				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:78"), IPAddress: ip("10.123.0.50"), UserContext: map[string]any{
-					"crossplane": map[string]any{"cluster": "c1", "resource": managed.Name(first)},
+					"crossplane": map[string]any{"cluster": "c1", "resource": lifecycle.Name(first)},
 				}})
-				groups := connection.NewGroups()
-				defer groups.Wait()
-				defer groups.Close(connection.RefOf(first))
-				g, _, err := groups.Open(t.Context(), connection.RefOf(first), servers.Config{
+				sets := connection.NewSets()
+				defer sets.Wait()
+				defer sets.Close(connection.RefOf(first))
+				set, _, err := sets.Open(t.Context(), connection.RefOf(first), servers.Config{
 					Storage: servers.StorageAuto, Interval: time.Hour, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 				}, "1")
 				if err != nil {
 					t.Fatal(err)
 				}
-				g.AwaitTried(t.Context())
-				all := &shared{all: cacheOf(t, first, other), groups: groups}
-				scope := managed.Scope{Servers: g, CheckNew: func() error { return nil }, Admits: func(managed.Resource) bool { return !tc.closing }}
+				set.AwaitTried(t.Context())
+				all := &shared{all: cacheOf(t, first, other), sets: sets}
+				scope := lifecycle.Scope{Servers: set, CheckNew: func() error { return nil }, Admits: func(lifecycle.Resource) bool { return !tc.closing }}
 				w, err := all.open(first, scope)
 				if err != nil {
 					t.Fatal(err)
@@ -74,7 +74,7 @@ func TestInherits(t *testing.T) {
 				if w, err = all.open(other, scope); err != nil {
 					t.Fatal(err)
 				}
-				if from := w.(*work).in.Grant.Inherits; slices.Contains(from, managed.Name(first)) != tc.gets {
+				if from := w.(*work).desired.Grant.Inherits; slices.Contains(from, lifecycle.Name(first)) != tc.gets {
 					t.Errorf("%s\nit inherits from %q", tc.reason, from)
 				}
 			})

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
@@ -21,39 +21,39 @@ import (
 )
 
 // kind returns what the shell must know of KeaReservations.
-func (s *shared) kind() managed.Kind[*v1alpha1.KeaReservation] {
-	return managed.Kind[*v1alpha1.KeaReservation]{
+func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
+	return lifecycle.Kind[*v1alpha1.KeaReservation]{
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
-		New:       func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
-		NewList:   func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		Status:    func(mg *v1alpha1.KeaReservation) (any, *[]xpv2.Condition) { return &mg.Status, &mg.Status.Conditions },
-		Subnet:    func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) { return subnetOf(mg.Spec.ForProvider) },
-		Subject:   subjectOf,
-		Trace:     traceOf,
-		NeedsUser: func(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) },
-		Open:      s.open,
-		Inherits: func(mg *v1alpha1.KeaReservation, g *servers.Set) bool {
-			in, err := intentOf(mg)
-			return err == nil && len(s.inherited(g, in)) > 0
+		New:           func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
+		NewList:       func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		Status:        func(mg *v1alpha1.KeaReservation) (any, *[]xpv2.Condition) { return &mg.Status, &mg.Status.Conditions },
+		Subnet:        func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) { return subnetOf(mg.Spec.ForProvider) },
+		ExternalKey:   externalKeyOf,
+		CreationState: creationStateOf,
+		IsBlocked:     func(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) },
+		Open:          s.open,
+		Inherits: func(mg *v1alpha1.KeaReservation, set *servers.Set) bool {
+			desired, err := desiredOf(mg)
+			return err == nil && len(s.inherited(set, desired)) > 0
 		},
-		Expect: func(mg *v1alpha1.KeaReservation, scope managed.Scope) bool {
-			in, err := intentIn(mg, scope)
-			return err == nil && mg.Spec.ForProvider.IPAddress == "" && apply.Expect(scope.Servers, in)
+		Expect: func(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) bool {
+			desired, err := desiredInScope(mg, scope)
+			return err == nil && mg.Spec.ForProvider.IPAddress == "" && apply.Expect(scope.Servers, desired)
 		},
-		Forget: func(mg *v1alpha1.KeaReservation, g *servers.Set) {
-			if in, err := intentOf(mg); err == nil {
-				apply.Forget(g, in)
+		Forget: func(mg *v1alpha1.KeaReservation, set *servers.Set) {
+			if desired, err := desiredOf(mg); err == nil {
+				apply.Forget(set, desired)
 			}
 		},
 		Yields: func(before, now *v1alpha1.KeaReservation) bool {
-			return adopts(before) && (connection.RefOf(before) != connection.RefOf(now) || claimOf(before) > claimOf(now))
+			return adopts(before) && (connection.RefOf(before) != connection.RefOf(now) || precedenceOf(before) > precedenceOf(now))
 		},
-		Count: func(all []*v1alpha1.KeaReservation) { s.groups.SetConditions(countConditions(all)) },
+		Count: func(all []*v1alpha1.KeaReservation) { s.sets.SetConditions(countConditions(all)) },
 	}
 }
 
-// subjectOf returns the topic of the device; "" if its hardware address cannot be read.
-func subjectOf(mg *v1alpha1.KeaReservation) mirror.Topic {
+// externalKeyOf returns the topic of the device; "" if its hardware address cannot be read.
+func externalKeyOf(mg *v1alpha1.KeaReservation) mirror.Topic {
 	device, err := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
 	if err != nil {
 		return ""
@@ -70,7 +70,7 @@ func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 			out = append(out, t)
 		}
 	}
-	device := subjectOf(mg)
+	device := externalKeyOf(mg)
 	add(device, device != "")
 	p, last := mg.Spec.ForProvider, mg.Status.AtProvider
 	text := p.IPAddress
@@ -98,18 +98,18 @@ func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 	return out
 }
 
-// traceOf returns what Kea may have of a KeaReservation. Its finalizer says nothing about that, since a NetworkConfiguration's
+// creationStateOf returns what Kea may have of a KeaReservation. Its finalizer says nothing about that, since a NetworkConfiguration's
 // are created with it.
-func traceOf(mg *v1alpha1.KeaReservation) managed.Trace {
+func creationStateOf(mg *v1alpha1.KeaReservation) lifecycle.CreationState {
 	switch {
 	case wasInKea(mg):
-		return managed.Existed
+		return lifecycle.Created
 	case hasBegun(mg):
-		return managed.Begun
+		return lifecycle.CreationStarted
 	case mg.Spec.ForProvider.IPAddress != "", !meta.GetExternalCreatePending(mg).IsZero():
-		return managed.MayExist
+		return lifecycle.MaybeCreated
 	default:
-		return managed.NoTrace
+		return lifecycle.NotCreated
 	}
 }
 
@@ -127,7 +127,7 @@ func hasBegun(mg *v1alpha1.KeaReservation) bool {
 // isFromLease reports whether the provider has created a KeaReservation with the address of the device's lease. One that was
 // restored from a backup has the address that was reserved.
 func isFromLease(mg *v1alpha1.KeaReservation) bool {
-	return mg.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !managed.IsRestored(mg)
+	return mg.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(mg)
 }
 
 // hasExpectedAddress reports whether the address in the spec of a KeaReservation is only that of a lease: the provider has

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
@@ -50,25 +50,25 @@ func TestTopicsOf(t *testing.T) {
 	}
 }
 
-// TestTraceOf: what the API server has of a KeaReservation says whether Kea may have something.
-func TestTraceOf(t *testing.T) {
+// TestCreationStateOf: what the API server has of a KeaReservation says whether Kea may have something.
+func TestCreationStateOf(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		mg     *v1alpha1.KeaReservation
-		want   managed.Trace
+		want   lifecycle.CreationState
 	}{
-		"New":       {reason: "One that was never looked at has nothing.", mg: made(), want: managed.NoTrace},
-		"Waits":     {reason: "Nor has one that waits for its lease.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: managed.NoTrace},
-		"Asks":      {reason: "One with an address may have been adopted by an earlier version.", mg: made(address("10.123.0.50")), want: managed.MayExist},
-		"Begun":     {reason: "A create may have ended after the provider had.", mg: made(pending), want: managed.Begun},
-		"Expecting": {reason: "One that was created with the annotation has not begun to.", mg: made(pending, expecting), want: managed.MayExist},
-		"Reserved":  {reason: "Kea had it.", mg: made(withAddress), want: managed.Existed},
-		"Marked":    {reason: "So it had without an address.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: managed.Existed},
-		"Expected":  {reason: "It has something there once it has its address.", mg: made(pending, expecting, withAddress), want: managed.Existed},
+		"New":       {reason: "One that was never looked at has nothing.", mg: made(), want: lifecycle.NotCreated},
+		"Waits":     {reason: "Nor has one that waits for its lease.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: lifecycle.NotCreated},
+		"Asks":      {reason: "One with an address may have been adopted by an earlier version.", mg: made(address("10.123.0.50")), want: lifecycle.MaybeCreated},
+		"Begun":     {reason: "A create may have ended after the provider had.", mg: made(pending), want: lifecycle.CreationStarted},
+		"Expecting": {reason: "One that was created with the annotation has not begun to.", mg: made(pending, expecting), want: lifecycle.MaybeCreated},
+		"Reserved":  {reason: "Kea had it.", mg: made(withAddress), want: lifecycle.Created},
+		"Marked":    {reason: "So it had without an address.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: lifecycle.Created},
+		"Expected":  {reason: "It has something there once it has its address.", mg: made(pending, expecting, withAddress), want: lifecycle.Created},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := traceOf(tc.mg); got != tc.want {
+			if got := creationStateOf(tc.mg); got != tc.want {
 				t.Errorf("%s\ntraceOf(...): %d, want %d", tc.reason, got, tc.want)
 			}
 		})

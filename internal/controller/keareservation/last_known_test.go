@@ -8,7 +8,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 func TestLastKnown(t *testing.T) {
@@ -29,9 +29,9 @@ func TestLastKnown(t *testing.T) {
 			servers: append(server(v1alpha1.ServerStateReserved), v1alpha1.ServerObservation{Name: "kea2", State: v1alpha1.ServerStateBlocked}),
 		},
 		"Drifted":    {reason: "What could not be restored yet is.", ip: "10.123.0.60", ready: xpv2.Unavailable(), servers: server(v1alpha1.ServerStateOutOfDate), held: true},
-		"Conflict":   {reason: "So is what is in conflict with another host.", ip: "10.123.0.60", ready: managed.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), held: true},
-		"Differs":    {reason: "What was not moved is not.", ip: "10.123.0.60", ready: managed.Unavailable("AddressDiffers", ""), servers: server(v1alpha1.ServerStateBlocked)},
-		"NotAllowed": {reason: "Nor is what is no longer allowed.", ip: "10.123.0.50", ready: managed.Unavailable("NotAllowed", "")},
+		"Conflict":   {reason: "So is what is in conflict with another host.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), held: true},
+		"Differs":    {reason: "What was not moved is not.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressDiffers", ""), servers: server(v1alpha1.ServerStateBlocked)},
+		"NotAllowed": {reason: "Nor is what is no longer allowed.", ip: "10.123.0.50", ready: lifecycle.Unavailable("NotAllowed", "")},
 		"Nothing":    {reason: "Nor is nothing.", ready: xpv2.Unavailable()},
 	}
 	for name, tc := range cases {
@@ -48,5 +48,5 @@ func TestLastKnown(t *testing.T) {
 }
 
 func isNotReady(reason xpv2.ConditionReason) func(*v1alpha1.KeaReservation) {
-	return func(mg *v1alpha1.KeaReservation) { mg.SetConditions(managed.Unavailable(string(reason), "")) }
+	return func(mg *v1alpha1.KeaReservation) { mg.SetConditions(lifecycle.Unavailable(string(reason), "")) }
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// takeAway makes servers refuse connections.
-func takeAway(keas ...*keatest.Server) {
+// makeUnavailable makes servers refuse connections.
+func makeUnavailable(keas ...*keatest.Server) {
 	for _, k := range keas {
 		k.Fail(keatest.Fault{Kind: keatest.Refuse})
 	}
@@ -36,54 +36,54 @@ func bringBack(keas ...*keatest.Server) {
 	}
 }
 
-// TestWritesWhileAway: a resource that needs no change is not written to when its servers go away, or return
+// TestWritesWhileUnavailable: a resource that needs no change is not written to when its servers go away, or return
 // and get back their reservations. An error is written once, as its text stays the same.
-func TestWritesWhileAway(t *testing.T) {
+func TestWritesWhileUnavailable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		// single means that there is one server, not two.
 		single bool
-		happen func(w *apiWorld)
+		happen func(fx *apiFixture)
 	}{
-		"Restarted": {reason: "Nothing has changed for the resource.", happen: func(w *apiWorld) { bringBack(w.keas...) }},
-		"OneAway": {reason: "The other server has the reservation, and this one had it.", happen: func(w *apiWorld) {
-			takeAway(w.keas[1])
-			w.pass(5 * time.Minute)
-			bringBack(w.keas[1])
+		"Restarted": {reason: "Nothing has changed for the resource.", happen: func(fx *apiFixture) { bringBack(fx.keas...) }},
+		"OneAway": {reason: "The other server has the reservation, and this one had it.", happen: func(fx *apiFixture) {
+			makeUnavailable(fx.keas[1])
+			fx.pass(5 * time.Minute)
+			bringBack(fx.keas[1])
 		}},
-		"Edited": {reason: "The error has been told.", happen: func(w *apiWorld) {
-			takeAway(w.keas...)
-			hostname := func(to *string) { w.edit(func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Hostname = to }) }
+		"Edited": {reason: "The error has been told.", happen: func(fx *apiFixture) {
+			makeUnavailable(fx.keas...)
+			hostname := func(to *string) { fx.edit(func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Hostname = to }) }
 			hostname(new("b"))
-			w.pass(time.Minute)
-			w.writes = nil
-			w.pass(5 * time.Minute)
-			w.counting = false
+			fx.pass(time.Minute)
+			fx.writes = nil
+			fx.pass(5 * time.Minute)
+			fx.counting = false
 			hostname(nil)
-			bringBack(w.keas...)
+			bringBack(fx.keas...)
 		}},
-		"RestoreFails": {reason: "What was reserved is nothing new while a Secret is missing.", single: true, happen: func(w *apiWorld) {
-			w.provider.groups.Fail(connection.DefaultRef, errors.New("no Secret"))
-			w.counting = false
-			w.keas[0].Restart()
-			w.keas[0].Fail(keatest.Fault{Kind: keatest.Hang, Command: "reservation-add", Times: 3})
+		"RestoreFails": {reason: "What was reserved is nothing new while a Secret is missing.", single: true, happen: func(fx *apiFixture) {
+			fx.provider.sets.Fail(connection.DefaultRef, errors.New("no Secret"))
+			fx.counting = false
+			fx.keas[0].Restart()
+			fx.keas[0].Fail(keatest.Fault{Kind: keatest.Hang, Command: "reservation-add", Times: 3})
 		}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newAPIWorld(t, map[bool]int{true: 1, false: 2}[tc.single])
-				create(address("10.123.0.50"))(w)
-				w.pass(time.Minute)
-				defer w.provider.end()
-				before := w.holdings()
-				w.counting = true
-				tc.happen(w)
-				w.pass(5 * time.Minute)
-				if len(w.writes) > 0 {
-					t.Errorf("%s\nwrites: %q, want none", tc.reason, w.writes)
+				fx := newAPIFixture(t, map[bool]int{true: 1, false: 2}[tc.single])
+				create(address("10.123.0.50"))(fx)
+				fx.pass(time.Minute)
+				defer fx.provider.end()
+				before := fx.holdings()
+				fx.counting = true
+				tc.happen(fx)
+				fx.pass(5 * time.Minute)
+				if len(fx.writes) > 0 {
+					t.Errorf("%s\nwrites: %q, want none", tc.reason, fx.writes)
 				}
-				if diff := cmp.Diff(before, w.holdings()); diff != "" {
+				if diff := cmp.Diff(before, fx.holdings()); diff != "" {
 					t.Errorf("%s\nKea and the resource, -before, +after:\n%s", tc.reason, diff)
 				}
 			})
@@ -95,25 +95,25 @@ func TestWritesWhileAway(t *testing.T) {
 // server is given up.
 func TestAbandon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newAPIWorld(t, 2)
-		create(address("10.123.0.50"))(w)
-		w.pass(time.Minute)
-		defer w.provider.end()
-		takeAway(w.keas[1])
-		w.pass(10 * time.Second)
-		if err := w.api.Delete(t.Context(), w.get()); err != nil {
+		fx := newAPIFixture(t, 2)
+		create(address("10.123.0.50"))(fx)
+		fx.pass(time.Minute)
+		defer fx.provider.end()
+		makeUnavailable(fx.keas[1])
+		fx.pass(10 * time.Second)
+		if err := fx.api.Delete(t.Context(), fx.get()); err != nil {
 			t.Fatal(err)
 		}
-		w.pass(5 * time.Minute)
-		if got := strings.Join(w.holdings(), "\n"); w.get() == nil || !strings.Contains(got, "Synced=False ReconcileError") || !strings.Contains(got, "cannot remove the reservation from kea2,") {
+		fx.pass(5 * time.Minute)
+		if got := strings.Join(fx.holdings(), "\n"); fx.get() == nil || !strings.Contains(got, "Synced=False ReconcileError") || !strings.Contains(got, "cannot remove the reservation from kea2,") {
 			t.Fatalf("it does not wait for kea2:\n%s", got)
 		}
-		w.edit(func(mg *v1alpha1.KeaReservation) {
+		fx.edit(func(mg *v1alpha1.KeaReservation) {
 			meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
 		})
-		w.pass(time.Minute)
-		if w.get() != nil {
-			t.Errorf("it is still there, though kea2 is given up:\n%s", strings.Join(w.holdings(), "\n"))
+		fx.pass(time.Minute)
+		if fx.get() != nil {
+			t.Errorf("it is still there, though kea2 is given up:\n%s", strings.Join(fx.holdings(), "\n"))
 		}
 	})
 }
@@ -122,21 +122,21 @@ func TestAbandon(t *testing.T) {
 // before the reason is gone.
 func TestRefusedRests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newAPIWorld(t, 1)
-		w.startProvider()
-		defer w.provider.end()
-		groups := w.provider.groups
-		groups.Fail(connection.DefaultRef, errors.New("no Secret"))
-		create(address("10.123.0.50"))(w)
-		w.pass(time.Minute)
-		if c := w.get().GetCondition(xpv2.TypeSynced); !strings.Contains(c.Message, "no Secret") || time.Until(w.provider.due) < 5*time.Minute {
-			t.Errorf("Synced says %q, and it is tried again in %s", c.Message, time.Until(w.provider.due))
+		fx := newAPIFixture(t, 1)
+		fx.startProvider()
+		defer fx.provider.end()
+		sets := fx.provider.sets
+		sets.Fail(connection.DefaultRef, errors.New("no Secret"))
+		create(address("10.123.0.50"))(fx)
+		fx.pass(time.Minute)
+		if c := fx.get().GetCondition(xpv2.TypeSynced); !strings.Contains(c.Message, "no Secret") || time.Until(fx.provider.due) < 5*time.Minute {
+			t.Errorf("Synced says %q, and it is tried again in %s", c.Message, time.Until(fx.provider.due))
 		}
-		if _, _, err := groups.Open(t.Context(), connection.DefaultRef, servers.Config{}, "1"); err != nil {
+		if _, _, err := sets.Open(t.Context(), connection.DefaultRef, servers.Config{}, "1"); err != nil {
 			t.Fatal(err)
 		}
-		w.pass(10 * time.Second)
-		if got := w.get().GetCondition(xpv2.TypeReady); got.Status != corev1.ConditionTrue {
+		fx.pass(10 * time.Second)
+		if got := fx.get().GetCondition(xpv2.TypeReady); got.Status != corev1.ConditionTrue {
 			t.Errorf("then Ready is %s %s %q", got.Status, got.Reason, got.Message)
 		}
 	})

@@ -13,27 +13,27 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // shared is what the work for all KeaReservations has in common.
 type shared struct {
-	groups *connection.Groups
-	all    *managed.Fleet[*v1alpha1.KeaReservation]
+	sets   *connection.Sets
+	all    *lifecycle.Lister[*v1alpha1.KeaReservation]
 	remade atomic.Pointer[func(*v1alpha1.KeaReservation) bool]
 }
 
 // A Controller is that of KeaReservations.
 type Controller struct {
-	shared *shared
-	shell  *managed.Controller[*v1alpha1.KeaReservation]
+	shared     *shared
+	controller *lifecycle.Controller[*v1alpha1.KeaReservation]
 }
 
 // Setup has the gate add the controller of KeaReservations to the manager.
-func Setup(mgr ctrl.Manager, g *gate.Gate, o managed.Options, all *managed.Fleet[*v1alpha1.KeaReservation]) *Controller {
-	s := &shared{groups: o.Groups, all: all}
-	return &Controller{shared: s, shell: managed.Setup(mgr, g, o, all, s.kind())}
+func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, all *lifecycle.Lister[*v1alpha1.KeaReservation]) *Controller {
+	s := &shared{sets: o.Sets, all: all}
+	return &Controller{shared: s, controller: lifecycle.Setup(mgr, g, o, all, s.kind())}
 }
 
 // KeepIf sets a function that reports whether another KeaReservation is about to be made for the device of one
@@ -50,12 +50,12 @@ func (c *Controller) KeepIf(remade func(*v1alpha1.KeaReservation) bool) {
 // ExpectedAddress returns the address that a KeaReservation will most likely get when it is created: that of the device's
 // lease. It is not valid if none is known. It reads caches alone, and does not wait for Kea.
 func (c *Controller) ExpectedAddress(ctx context.Context, mg *v1alpha1.KeaReservation) netip.Addr {
-	scope, ok := c.shell.ScopeNow(ctx, mg)
-	in, err := intentIn(mg, scope)
+	scope, ok := c.controller.ScopeNow(ctx, mg)
+	desired, err := desiredInScope(mg, scope)
 	if !ok || err != nil || scope.CheckNew() != nil {
 		return netip.Addr{}
 	}
-	return apply.ExpectedAddress(scope.Servers, in)
+	return apply.ExpectedAddress(scope.Servers, desired)
 }
 
 // counted are the conditions that KeaReservations are counted by.

@@ -12,18 +12,18 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // cacheOf returns the fleet of some resources.
-func cacheOf(t *testing.T, mgs ...*v1alpha1.KeaReservation) *managed.Fleet[*v1alpha1.KeaReservation] {
+func cacheOf(t *testing.T, mgs ...*v1alpha1.KeaReservation) *lifecycle.Lister[*v1alpha1.KeaReservation] {
 	t.Helper()
 	objects := make([]client.Object, len(mgs))
 	for i, mg := range mgs {
 		objects[i] = mg
 	}
-	out := managed.NewFleet(testenv.Informers(objects...), &v1alpha1.KeaReservation{}, TopicsOf)
+	out := lifecycle.NewLister(testenv.Informers(objects...), &v1alpha1.KeaReservation{}, TopicsOf)
 	if err := out.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}

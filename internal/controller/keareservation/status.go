@@ -15,7 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
@@ -78,9 +78,9 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 		out.SubnetID = mg.Status.AtProvider.SubnetID
 	}
 	switch {
-	case o.Held != nil && (!reservation.InfoOf(o.State).Foreign || managed.ObserveOnly(mg)):
-		setHeld(&out, o.Held)
-	case o.Held == nil && (o.State == reservation.Pending || o.State == reservation.AwaitingLease && len(o.Steps) > 0):
+	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
+		setObserved(&out, o.Observed)
+	case o.Observed == nil && (o.State == reservation.Pending || o.State == reservation.AwaitingLease && len(o.Steps) > 0):
 		// Kea has lost it, and it is about to be restored.
 		found := out
 		out = mg.Status.AtProvider
@@ -107,7 +107,7 @@ func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []r
 		for _, last := range mg.Status.AtProvider.Servers {
 			if s.State == reservation.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
 				out[i] = reservation.ServerPlan{
-					Name: s.Name, State: reservation.Reserved, Exists: true, Away: true,
+					Name: s.Name, State: reservation.Reserved, Exists: true, Unavailable: true,
 					SubnetID: lastSubnetID(last.SubnetID),
 				}
 			}
@@ -116,18 +116,18 @@ func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []r
 	return out
 }
 
-// setHeld sets the fields of a reservation.
-func setHeld(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
-	out.HWAddress = managed.Printable(r.Identifier.Value)
+// setObserved sets the fields of a reservation.
+func setObserved(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
+	out.HWAddress = lifecycle.Printable(r.Identifier.Value)
 	if r.IPAddress.IsValid() {
 		out.IPAddress = r.IPAddress.String()
 	}
 	for _, f := range textFields(out, r) {
-		*f.status = managed.Printable(*f.kea)
+		*f.status = lifecycle.Printable(*f.kea)
 	}
-	out.ClientClasses = managed.AllPrintable(r.ClientClasses)
+	out.ClientClasses = lifecycle.AllPrintable(r.ClientClasses)
 	for _, o := range r.OptionData {
-		out.OptionData = append(out.OptionData, managed.ObservedOption(o))
+		out.OptionData = append(out.OptionData, lifecycle.ObservedOption(o))
 	}
 }
 
@@ -215,15 +215,15 @@ func serverState(s reservation.ServerPlan) v1alpha1.ServerState {
 func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Condition, bool) {
 	info := reservation.InfoOf(o.State)
 	switch {
-	case managed.ObserveOnly(mg) && o.Held != nil && o.Held.IPAddress.IsValid():
-		return observed(o), true
+	case lifecycle.ObserveOnly(mg) && o.Observed != nil && o.Observed.IPAddress.IsValid():
+		return observeOnlyReady(o), true
 	case o.State == reservation.Reserved:
 		return reserved(o.Message), true
 	case info.Reason != "":
-		return managed.Unavailable(info.Reason, joinNonEmpty(": ", o.Message, remedy(mg, o.State))), true
+		return lifecycle.Unavailable(info.Reason, joinNonEmpty(": ", o.Message, remedy(mg, o.State))), true
 	case o.Ignored != "":
-		return managed.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored), true
-	case o.Held != nil && o.Held.IPAddress.IsValid() && acceptsAddress(mg, o.Held.IPAddress):
+		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored), true
+	case o.Observed != nil && o.Observed.IPAddress.IsValid() && acceptsAddress(mg, o.Observed.IPAddress):
 		// The address does not differ: it is pinned.
 		return reserved(differs(o)), true
 	case m == beforeWrite && mayCreate(mg, o):
@@ -244,14 +244,14 @@ func remedy(mg *v1alpha1.KeaReservation, s reservation.State) string {
 
 // mayCreate reports whether there is nothing in Kea yet, and the management policies let it be made.
 func mayCreate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	return !o.Exists && managed.Allows(mg, xpv2.ManagementActionCreate)
+	return !o.Exists && lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 }
 
-// observed is the Ready condition of a reservation that is only observed. It says how Kea differs
+// observeOnlyReady is the Ready condition of a reservation that is only observed. It says how Kea differs
 // from the spec, which other management policies would change.
-func observed(o apply.Observation) xpv2.Condition {
+func observeOnlyReady(o apply.Observation) xpv2.Condition {
 	if o.Ignored != "" {
-		return managed.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored)
+		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored)
 	}
 	if o.FieldDifference() == "" {
 		return reserved("")
@@ -310,7 +310,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 		}
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, fmt.Sprintf("the device has two active leases: %s and %s: "+
 			"its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea", leaseText(first), leaseText(second)))
-	case o.Held != nil && o.Lease.IPAddress == o.Held.IPAddress && other == nil:
+	case o.Observed != nil && o.Lease.IPAddress == o.Observed.IPAddress && other == nil:
 		return condition(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
 	case o.Occupant != nil:
 		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, reservation.Occupied(*o.Occupant)))
@@ -342,7 +342,7 @@ func otherAddress(o apply.Observation) string {
 // none.
 func notReserved(o apply.Observation) *reservation.ServerLease {
 	for i, l := range o.Leases {
-		if o.Held == nil || l.IPAddress != o.Held.IPAddress {
+		if o.Observed == nil || l.IPAddress != o.Observed.IPAddress {
 			return &o.Leases[i]
 		}
 	}
@@ -378,13 +378,13 @@ func leaseText(l kea.Lease) string {
 // only observed.
 func replicated(mg *v1alpha1.KeaReservation, o apply.Observation) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
-	if reservation.InfoOf(o.State).Blocked && !managed.ObserveOnly(mg) {
+	if reservation.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
 		return c.WithMessage("there is nothing to replicate before the reservation is made")
 	}
 	var missing []string
 	for _, s := range o.Servers {
-		if reservation.InfoOf(s.State).Held || (s.Exists && managed.ObserveOnly(mg)) || (s.State == reservation.SubnetNotFound && o.Subnet.ID != 0) {
+		if reservation.InfoOf(s.State).UpToDate || (s.Exists && lifecycle.ObserveOnly(mg)) || (s.State == reservation.SubnetNotFound && o.Subnet.ID != 0) {
 			continue // Servers of a hub-and-spoke setup may lack a subnet that others have.
 		}
 		missing = append(missing, joinNonEmpty(": ", s.Name, s.Message))

@@ -38,7 +38,7 @@ func policies(p ...xpv2.ManagementAction) func(*v1alpha1.KeaReservation) {
 	return func(mg *v1alpha1.KeaReservation) { mg.Spec.ManagementPolicies = p }
 }
 
-func held(ip netip.Addr) *kea.Reservation { return &kea.Reservation{SubnetID: 1, IPAddress: ip} }
+func observed(ip netip.Addr) *kea.Reservation { return &kea.Reservation{SubnetID: 1, IPAddress: ip} }
 
 // seen is an observation.
 func seen(state reservation.State, change func(*apply.Observation)) apply.Observation {
@@ -61,7 +61,7 @@ func TestSetStatus(t *testing.T) {
 	servers := func(st reservation.State) []reservation.ServerPlan {
 		return []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: st, Exists: true}}
 	}
-	hostname := []reservation.Difference{{Field: "hostname", Have: "a", Want: "b"}}
+	hostname := []reservation.Difference{{Field: "hostname", Observed: "a", Want: "b"}}
 	lease := func(ip netip.Addr) *kea.Lease {
 		return &kea.Lease{IPAddress: ip, CLTT: someTime, ValidLifetime: time.Hour}
 	}
@@ -75,7 +75,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A device that has what is reserved is confirmed.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Lease, o.Servers = true, held(ip50), true, lease(ip50), servers(reservation.Reserved)
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip50), servers(reservation.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""},
@@ -86,7 +86,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A device that has another address is reported, and the reservation is ready all the same.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Lease, o.Servers = true, held(ip50), true, lease(ip51), servers(reservation.Reserved)
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(reservation.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
@@ -99,7 +99,7 @@ func TestSetStatus(t *testing.T) {
 			mg:     wanted(policies("*")),
 			o: seen(reservation.IgnoredByKea, func(o *apply.Observation) {
 				o.Message, o.Ignored = "Kea ignores the reservation: x", "Kea ignores the reservation: x"
-				o.Exists, o.Held, o.LeasesKnown, o.Lease, o.Servers = true, held(ip50), true, lease(ip51), servers(reservation.IgnoredByKea)
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(reservation.IgnoredByKea)
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -113,7 +113,7 @@ func TestSetStatus(t *testing.T) {
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
 				os, firmware := lease(ip51), lease(ip50)
 				os.ClientID, firmware.ClientID = "01:02", "ff:01"
-				o.Exists, o.Held, o.LeasesKnown, o.Lease, o.Servers = true, held(ip50), true, os, servers(reservation.Reserved)
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, os, servers(reservation.Reserved)
 				o.Leases = []reservation.ServerLease{{Lease: *os, Server: "kea1"}, {Lease: *firmware, Server: "kea1"}}
 			}),
 			want: want{
@@ -127,7 +127,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reserved address that another device has is named with the device.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Servers = true, held(ip50), true, servers(reservation.Reserved)
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(reservation.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -141,7 +141,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A device that has another address is not promised the one that is in use.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Servers, o.Lease = true, held(ip50), true, servers(reservation.Reserved), lease(ip51)
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Lease = true, observed(ip50), true, servers(reservation.Reserved), lease(ip51)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -155,7 +155,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "Kea offers no one an address that was declined.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Servers = true, held(ip50), true, servers(reservation.Reserved)
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(reservation.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.State = kea.LeaseStateDeclined
 			}),
@@ -181,7 +181,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reservation that is only observed is ready as it is, whoever owns it.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(reservation.OwnedByAnother, func(o *apply.Observation) {
-				o.Held, o.LeasesKnown, o.Servers = held(ip50), true, servers(reservation.OwnedByAnother)
+				o.Observed, o.LeasesKnown, o.Servers = observed(ip50), true, servers(reservation.OwnedByAnother)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
@@ -192,7 +192,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "How Kea differs is what a change of the policies would do.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(reservation.Pending, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Servers, o.Differences = true, held(ip50), true, servers(reservation.Pending), hostname
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Differences = true, observed(ip50), true, servers(reservation.Pending), hostname
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
@@ -204,7 +204,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "A reservation that Kea ignores is not ready, though it is only observed.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(reservation.Pending, func(o *apply.Observation) {
-				o.Exists, o.Held, o.LeasesKnown, o.Servers, o.Ignored = true, held(ip50), true, servers(reservation.Pending), "Kea ignores the reservation: x"
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Ignored = true, observed(ip50), true, servers(reservation.Pending), "Kea ignores the reservation: x"
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -216,7 +216,7 @@ func TestSetStatus(t *testing.T) {
 			reason: "What differs is not the address: the address is pinned.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Pending, func(o *apply.Observation) {
-				o.Exists, o.Held, o.Servers, o.Differences = true, held(ip50), servers(reservation.Pending), hostname
+				o.Exists, o.Observed, o.Servers, o.Differences = true, observed(ip50), servers(reservation.Pending), hostname
 				o.Steps = []reservation.Step{{Action: reservation.Update}}
 			}),
 			want: want{
@@ -248,7 +248,7 @@ func TestSetStatus(t *testing.T) {
 func TestAtProvider(t *testing.T) {
 	o := seen(reservation.Reserved, func(o *apply.Observation) {
 		o.Subnet, o.Exists = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}, true
-		o.Held = &kea.Reservation{
+		o.Observed = &kea.Reservation{
 			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, Hostname: "a", NextServer: "10.0.0.9", ServerHostname: "boot", BootFileName: "caf\xe9", ClientClasses: []string{"b", "a"},
 			OptionData: []kea.OptionData{{
 				Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1",
@@ -271,8 +271,8 @@ func TestAtProvider(t *testing.T) {
 
 // TestFirstSubnetID: what the status says of a subnet does not follow which server is down.
 func TestFirstSubnetID(t *testing.T) {
-	server := func(name string, id uint32, away bool) reservation.ServerPlan {
-		return reservation.ServerPlan{Name: name, SubnetID: id, State: reservation.Reserved, Exists: true, Away: away}
+	server := func(name string, id uint32, unavailable bool) reservation.ServerPlan {
+		return reservation.ServerPlan{Name: name, SubnetID: id, State: reservation.Reserved, Exists: true, Unavailable: unavailable}
 	}
 	cases := map[string]struct {
 		reason  string
@@ -288,7 +288,7 @@ func TestFirstSubnetID(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(policies("*"))
 			setStatus(mg, seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Held, o.Servers = true, held(ip50), tc.servers
+				o.Exists, o.Observed, o.Servers = true, observed(ip50), tc.servers
 			}), someTime, afterWrite)
 			if diff := cmp.Diff(tc.want, mg.Status.AtProvider.SubnetID); diff != "" {
 				t.Errorf("\n%s\natProvider.subnetId, -want, +got:\n%s", tc.reason, diff)
@@ -365,7 +365,7 @@ func TestExists(t *testing.T) {
 	type want struct{ Exists, UpToDate bool }
 	steps := []reservation.Step{{}}
 	absent := seen(reservation.Pending, func(o *apply.Observation) { o.Steps = steps })
-	drifted := seen(reservation.Pending, func(o *apply.Observation) { o.Steps, o.Exists, o.Held = steps, true, held(ip50) })
+	drifted := seen(reservation.Pending, func(o *apply.Observation) { o.Steps, o.Exists, o.Observed = steps, true, observed(ip50) })
 	nothing := func(*apply.Observation) {}
 	cases := map[string]struct {
 		reason string

@@ -15,7 +15,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
@@ -25,9 +25,9 @@ import (
 type work struct {
 	*shared
 
-	scope managed.Scope
-	mg    *v1alpha1.KeaReservation
-	in    reservation.Intent
+	scope   lifecycle.Scope
+	mg      *v1alpha1.KeaReservation
+	desired reservation.Desired
 	// last is how the KeaReservation stood before, with its conditions.
 	last       lastKnown
 	conditions []xpv2.Condition
@@ -36,23 +36,23 @@ type work struct {
 	expected, pinned, creates bool
 }
 
-// open is for managed.Kind.
-func (s *shared) open(mg *v1alpha1.KeaReservation, scope managed.Scope) (managed.Work, error) {
+// open is for lifecycle.Kind.
+func (s *shared) open(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (lifecycle.Work, error) {
 	w := &work{shared: s, scope: scope, mg: mg, expected: hasExpectedAddress(mg)}
 	if w.expected {
 		mg.Spec.ForProvider.IPAddress = "" // The device may have another lease by now.
 	}
 	var err error
-	if w.in, err = s.intent(mg, scope); err != nil {
+	if w.desired, err = s.desiredWithPrecedence(mg, scope); err != nil {
 		return nil, err
 	}
-	w.in.Grant.Inherits, w.last = s.inherited(scope.Servers, w.in), lastKnownOf(mg)
+	w.desired.Grant.Inherits, w.last = s.inherited(scope.Servers, w.desired), lastKnownOf(mg)
 	if meta.WasDeleted(mg) {
 		return w, nil // A wrong name must not keep the resource from going.
 	}
-	missing, err := checkExternalName(mg, w.in.Device)
+	missing, err := checkExternalName(mg, w.desired.Device)
 	if missing {
-		meta.SetExternalName(mg, w.in.Device.Value)
+		meta.SetExternalName(mg, w.desired.Device.Value)
 	}
 	return w, err
 }
@@ -64,31 +64,31 @@ const (
 	reasonContentLost event.Reason = "ContentLost"
 )
 
-// Observe implements managed.Work.
-func (w *work) Observe(ctx context.Context) (managed.Observation, error) {
-	o, err := w.look(ctx, managed.Allows(w.mg, xpv2.ManagementActionCreate))
+// Observe implements lifecycle.Work.
+func (w *work) Observe(ctx context.Context) (lifecycle.Observation, error) {
+	o, err := w.look(ctx, lifecycle.Allows(w.mg, xpv2.ManagementActionCreate))
 	if err != nil {
-		return managed.Observation{}, err
+		return lifecycle.Observation{}, err
 	}
 	if o.State == reservation.NotAllowed {
 		w.stopWaiting()
 	}
 	there := exists(w.mg, o, w.last)
-	if !there && !managed.ObserveOnly(w.mg) {
+	if !there && !lifecycle.ObserveOnly(w.mg) {
 		if err := w.scope.CheckNew(); err != nil {
-			return managed.Observation{}, err
+			return lifecycle.Observation{}, err
 		}
 	}
 	o.Servers = lastSeen(w.mg, o.Servers)
 	w.conditions = slices.Clone(w.mg.Status.Conditions)
 	setStatus(w.mg, o, time.Now(), beforeWrite)
 	w.pinned, w.creates = pin(w.mg, o), !there
-	out := managed.Observation{Absent: !there, Denied: o.State == reservation.NotAllowed, SpecChanged: w.pinned || w.expected, Difference: o.Difference()}
+	out := lifecycle.Observation{Absent: !there, Denied: o.State == reservation.NotAllowed, SpecChanged: w.pinned || w.expected, Difference: o.Difference()}
 	switch {
 	case !there:
-		out.Step = managed.Create
+		out.Step = lifecycle.Create
 	case !upToDate(w.mg, o):
-		out.Step = managed.Update
+		out.Step = lifecycle.Update
 	}
 	return out, nil
 }
@@ -96,16 +96,16 @@ func (w *work) Observe(ctx context.Context) (managed.Observation, error) {
 // look returns how the reservation stands, without a look at Kea if it may not use its subnet. With adds, a missing
 // reservation is added next. While the rights depend on the servers, their errors are not shown to the resource.
 func (w *work) look(ctx context.Context, adds bool) (apply.Observation, error) {
-	if w.in.Grant.Denies(w.in.Subnet) {
-		return apply.Observation{Observation: reservation.Observe(nil, w.in, ownership.Owner{})}, nil
+	if w.desired.Grant.Denies(w.desired.Subnet) {
+		return apply.Observation{Observation: reservation.Observe(nil, w.desired, ownership.Owner{})}, nil
 	}
-	err := apply.Refresh(ctx, w.scope.Servers, w.in, adds)
+	err := apply.Refresh(ctx, w.scope.Servers, w.desired, adds)
 	var o apply.Observation
 	if err == nil {
-		o, err = apply.Observe(w.scope.Servers, w.in)
+		o, err = apply.Observe(w.scope.Servers, w.desired)
 	}
-	if err != nil && w.in.Grant.NeedsPrefix(w.in.Subnet) && !w.scope.Servers.Allows(w.in.Subnet, w.in.Grant) {
-		err = fmt.Errorf("cannot tell the prefix of %s now, and whether this namespace may use it: name the subnet by prefix", w.in.Subnet)
+	if err != nil && w.desired.Grant.NeedsPrefix(w.desired.Subnet) && !w.scope.Servers.Allows(w.desired.Subnet, w.desired.Grant) {
+		err = fmt.Errorf("cannot tell the prefix of %s now, and whether this namespace may use it: name the subnet by prefix", w.desired.Subnet)
 	}
 	return o, err
 }
@@ -114,7 +114,7 @@ func (w *work) look(ctx context.Context, adds bool) (apply.Observation, error) {
 // more. One that never could does not end the waiting of another resource of the device.
 func (w *work) stopWaiting() {
 	if w.scope.Servers != nil && w.mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAwaitingLease {
-		apply.StopWaiting(w.scope.Servers, w.in)
+		apply.StopWaiting(w.scope.Servers, w.desired)
 	}
 }
 
@@ -124,45 +124,45 @@ func exists(mg *v1alpha1.KeaReservation, o apply.Observation, last lastKnown) bo
 	switch {
 	case o.State == reservation.NotAllowed:
 		return true
-	case managed.ObserveOnly(mg):
-		return o.Held != nil
+	case lifecycle.ObserveOnly(mg):
+		return o.Observed != nil
 	case o.State != reservation.Pending && o.State != reservation.AwaitingLease, len(o.Steps) == 0:
 		return true
-	case o.State == reservation.AwaitingLease && !managed.Allows(mg, xpv2.ManagementActionUpdate):
+	case o.State == reservation.AwaitingLease && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// It would never get its address.
 		return true
-	case o.Held != nil:
+	case o.Observed != nil:
 		return true
-	case (last.reserved || last.noAddress) && managed.Allows(mg, xpv2.ManagementActionUpdate):
+	case (last.reserved || last.noAddress) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// A lost reservation is restored like any other difference: the resource was created long
 		// ago, and stays Ready meanwhile.
 		return true
 	default:
-		return !managed.Allows(mg, xpv2.ManagementActionCreate)
+		return !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	}
 }
 
 // upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
 // create.
 func upToDate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	return len(o.Steps) == 0 || managed.ObserveOnly(mg) || (o.Held == nil && !managed.Allows(mg, xpv2.ManagementActionCreate))
+	return len(o.Steps) == 0 || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
 }
 
-// Apply implements managed.Work.
-func (w *work) Apply(ctx context.Context) (managed.Applied, error) {
-	in := w.in
-	in.Address, _ = netip.ParseAddr(w.mg.Spec.ForProvider.IPAddress)
-	in.LateInitialized = w.pinned
-	warnings, err := apply.Reserve(ctx, w.scope.Servers, in)
-	out := managed.Applied{SpecChanged: w.unpins(err)}
+// Apply implements lifecycle.Work.
+func (w *work) Apply(ctx context.Context) (lifecycle.Applied, error) {
+	desired := w.desired
+	desired.Address, _ = netip.ParseAddr(w.mg.Spec.ForProvider.IPAddress)
+	desired.LateInitialized = w.pinned
+	warnings, err := apply.Reserve(ctx, w.scope.Servers, desired)
+	out := lifecycle.Applied{SpecChanged: w.unpins(err)}
 	if out.SpecChanged {
-		w.mg.Spec.ForProvider.IPAddress, in.Address = "", netip.Addr{}
+		w.mg.Spec.ForProvider.IPAddress, desired.Address = "", netip.Addr{}
 	}
 	for _, text := range warnings {
-		out.Warnings = append(out.Warnings, managed.Warning{Reason: reasonContentLost, Message: text})
+		out.Warnings = append(out.Warnings, lifecycle.Warning{Reason: reasonContentLost, Message: text})
 	}
-	in.LateInitialized, in.Begun = false, hasBegun(w.mg)
-	if o, oerr := apply.Observe(w.scope.Servers, in); oerr == nil {
+	desired.LateInitialized, desired.Begun = false, hasBegun(w.mg)
+	if o, oerr := apply.Observe(w.scope.Servers, desired); oerr == nil {
 		o.Servers = lastSeen(w.mg, o.Servers)
 		setStatus(w.mg, o, time.Now(), afterWrite)
 		keepTransitions(w.mg, w.conditions)
@@ -178,12 +178,12 @@ func (w *work) Apply(ctx context.Context) (managed.Applied, error) {
 // again, but after that: filled in and taken out each time, it would enqueue the resource each time,
 // whatever its backoff.
 func pin(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	if mg.Spec.ForProvider.IPAddress != "" || !managed.Allows(mg, xpv2.ManagementActionLateInitialize) {
+	if mg.Spec.ForProvider.IPAddress != "" || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
-	reserved := o.Held != nil && o.Held.IPAddress.IsValid() && o.Held.IPAddress == o.Address
+	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && o.Observed.IPAddress == o.Address
 	switch {
-	case reservation.InfoOf(o.State).Held:
+	case reservation.InfoOf(o.State).UpToDate:
 	case o.State == reservation.Pending && (reserved || toBeReserved(mg, o)):
 	default:
 		return false
@@ -197,10 +197,10 @@ func pin(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 
 // toBeReserved reports whether the management policies let the address be reserved now.
 func toBeReserved(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	if o.Held == nil {
-		return managed.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
+	if o.Observed == nil {
+		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
 	}
-	return managed.Allows(mg, xpv2.ManagementActionUpdate)
+	return lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 }
 
 // unpins reports whether the address that this reconcile has put into the spec is to be taken out again, as it was not
@@ -217,22 +217,22 @@ func (w *work) unpins(err error) bool {
 	return w.creates
 }
 
-// Release implements managed.Work. The reservation is removed, wherever it is, unless it is left to another resource.
-func (w *work) Release(ctx context.Context) (managed.Released, error) {
-	if !w.in.Grant.Denies(w.in.Subnet) && w.hasSuccessor() {
+// Release implements lifecycle.Work. The reservation is removed, wherever it is, unless it is left to another resource.
+func (w *work) Release(ctx context.Context) (lifecycle.Released, error) {
+	if !w.desired.Grant.Denies(w.desired.Subnet) && w.hasSuccessor() {
 		err := w.leave(ctx)
-		if err == nil || len(w.in.Abandon) == 0 {
-			return managed.Absent, err
+		if err == nil || len(w.desired.Abandon) == 0 {
+			return lifecycle.Absent, err
 		}
-	} else if len(w.in.Abandon) == 0 && w.awaitsSuccessor() {
-		return managed.Pending, waitError(w.mg)
+	} else if len(w.desired.Abandon) == 0 && w.awaitsSuccessor() {
+		return lifecycle.Pending, waitError(w.mg)
 	}
-	removed, err := apply.Release(ctx, w.scope.Servers, w.in, w.last.reserved)
+	removed, err := apply.Release(ctx, w.scope.Servers, w.desired, w.last.reserved)
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
-		err = &managed.WaitError{Err: err}
+		err = &lifecycle.WaitError{Err: err}
 	}
 	if removed {
-		return managed.Removed, err
+		return lifecycle.Removed, err
 	}
-	return managed.Absent, err
+	return lifecycle.Absent, err
 }

@@ -19,26 +19,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// groupOf starts the group of the default provider configuration, which ends with the test.
-func groupOf(t *testing.T, k *keatest.Server) (*connection.Groups, *servers.Set) {
+// setOf starts the group of the default provider configuration, which ends with the test.
+func setOf(t *testing.T, k *keatest.Server) (*connection.Sets, *servers.Set) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	groups := connection.NewGroups()
-	t.Cleanup(func() { cancel(); groups.Wait() })
-	g, _, err := groups.Open(ctx, connection.DefaultRef, servers.Config{
+	sets := connection.NewSets()
+	t.Cleanup(func() { cancel(); sets.Wait() })
+	set, _, err := sets.Open(ctx, connection.DefaultRef, servers.Config{
 		Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 	}, "1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	return groups, g
+	return sets, set
 }
 
 // TestContentLost: a reservation that Kea has lost comes back without an option whose content Kea had not
@@ -49,18 +49,18 @@ func TestContentLost(t *testing.T) {
 		k.PutReservation(kea.TargetMemory, kea.Reservation{
 			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, OptionData: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}},
 		})
-		groups, g := groupOf(t, k)
+		sets, set := setOf(t, k)
 		mg := wanted(address(ip50.String()))
 		var warnings []event.Reason
-		all := &shared{groups: groups, all: cacheOf(t, mg)}
+		all := &shared{sets: sets, all: cacheOf(t, mg)}
 		reconcile := func() {
-			w, err := all.open(mg, managed.Scope{Servers: g, CheckNew: func() error { return nil }})
+			w, err := all.open(mg, lifecycle.Scope{Servers: set, CheckNew: func() error { return nil }})
 			if err != nil {
 				t.Fatal(err)
 			}
 			o, err := w.Observe(t.Context())
-			if err == nil && o.Step != managed.Nothing {
-				var a managed.Applied
+			if err == nil && o.Step != lifecycle.Nothing {
+				var a lifecycle.Applied
 				a, err = w.Apply(t.Context())
 				for _, warning := range a.Warnings {
 					warnings = append(warnings, warning.Reason)
@@ -86,26 +86,26 @@ func TestContentLost(t *testing.T) {
 // TestPin: the address of a lease is filled in once before it is reserved, not before each attempt.
 func TestPin(t *testing.T) {
 	address := netip.MustParseAddr("10.123.0.50")
-	held := &kea.Reservation{IPAddress: address}
+	observed := &kea.Reservation{IPAddress: address}
 	began := func(mg *v1alpha1.KeaReservation) { meta.SetExternalCreatePending(mg, someTime) }
 	observes := policies(xpv2.ManagementActionObserve, xpv2.ManagementActionLateInitialize)
 	failed := func(mg *v1alpha1.KeaReservation) { mg.SetConditions(xpv2.ReconcileError(errors.New("boom"))) }
 	for name, tc := range map[string]struct {
-		reason string
-		state  reservation.State
-		held   *kea.Reservation
-		change []func(*v1alpha1.KeaReservation)
-		want   string
+		reason   string
+		state    reservation.State
+		observed *kea.Reservation
+		change   []func(*v1alpha1.KeaReservation)
+		want     string
 	}{
 		"New":      {reason: "The API server has it before Kea does.", state: reservation.Pending, want: "10.123.0.50"},
 		"Lost":     {reason: "So it has where it was made before.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
 		"Outage":   {reason: "Nothing was tried while no server could be asked.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
 		"Again":    {reason: "A create that failed is tried again without it.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
-		"Made":     {reason: "It is filled in once Kea has it.", state: reservation.Reserved, held: held, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Adopted":  {reason: "What Kea has of the device is no create.", state: reservation.Pending, held: held, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Made":     {reason: "It is filled in once Kea has it.", state: reservation.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Adopted":  {reason: "What Kea has of the device is no create.", state: reservation.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
 		"Conflict": {reason: "What is in the way has to go first.", state: reservation.AddressConflict},
 		"Observed": {reason: "A lease's address that is not to be reserved may be another device's tomorrow.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
-		"Found":    {reason: "What is reserved is filled in where it is only observed.", state: reservation.Pending, held: held, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
+		"Found":    {reason: "What is reserved is filled in where it is only observed.", state: reservation.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(func(mg *v1alpha1.KeaReservation) {
@@ -115,7 +115,7 @@ func TestPin(t *testing.T) {
 					change(mg)
 				}
 			})
-			o := apply.Observation{Observation: reservation.Observation{Plan: reservation.Plan{State: tc.state, Address: address}, Held: tc.held}}
+			o := apply.Observation{Observation: reservation.Observation{Plan: reservation.Plan{State: tc.state, Address: address}, Observed: tc.observed}}
 			if got := pin(mg, o); got != (tc.want != "") || mg.Spec.ForProvider.IPAddress != tc.want {
 				t.Errorf("%s\npin(...): %t, %q", tc.reason, got, mg.Spec.ForProvider.IPAddress)
 			}

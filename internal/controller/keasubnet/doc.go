@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package keasubnet tells the shell for managed resources (internal/managed) what KeaSubnets are.
+// Package keasubnet tells the shell for managed resources (internal/lifecycle) what KeaSubnets are.
 //
-//	KeaSubnet ──intent.go──▶ subnet.Intent ──▶ internal/subnet/apply ──▶ subnet.Plan ──status.go──▶ status
+//	KeaSubnet ──desired.go──▶ subnet.Desired ──▶ internal/subnet/apply ──▶ subnet.Plan ──status.go──▶ status
 package keasubnet

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/subnet"
@@ -21,13 +21,13 @@ import (
 )
 
 // Setup has the gate add the controller of KeaSubnets to the manager. fleet is all of them, by TopicsOf.
-func Setup(mgr ctrl.Manager, g *gate.Gate, o managed.Options, fleet *managed.Fleet[*v1alpha1.KeaSubnet]) {
-	managed.Setup(mgr, g, o, fleet, Kind(fleet))
+func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, lister *lifecycle.Lister[*v1alpha1.KeaSubnet]) {
+	lifecycle.Setup(mgr, g, o, lister, Kind(lister))
 }
 
 // Kind returns what the shell must know of KeaSubnets, which are all in a fleet.
-func Kind(all *managed.Fleet[*v1alpha1.KeaSubnet]) managed.Kind[*v1alpha1.KeaSubnet] {
-	return managed.Kind[*v1alpha1.KeaSubnet]{
+func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
+	return lifecycle.Kind[*v1alpha1.KeaSubnet]{
 		CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind,
 		New:     func() *v1alpha1.KeaSubnet { return &v1alpha1.KeaSubnet{} },
 		NewList: func() client.ObjectList { return &v1alpha1.KeaSubnetList{} },
@@ -36,23 +36,23 @@ func Kind(all *managed.Fleet[*v1alpha1.KeaSubnet]) managed.Kind[*v1alpha1.KeaSub
 			prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
 			return kea.SubnetRef{Prefix: prefix}, err
 		},
-		Subject:   subjectOf,
-		Trace:     traceOf,
-		NeedsUser: func(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) },
-		Open: func(mg *v1alpha1.KeaSubnet, scope managed.Scope) (managed.Work, error) {
+		ExternalKey:   externalKeyOf,
+		CreationState: creationStateOf,
+		IsBlocked:     func(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) },
+		Open: func(mg *v1alpha1.KeaSubnet, scope lifecycle.Scope) (lifecycle.Work, error) {
 			return open(mg, scope, all)
 		},
 		Allows: func(a v1alpha1.Access) bool { return a.ManageSubnets },
 		Forget: func(mg *v1alpha1.KeaSubnet, set *servers.Set) {
-			if in, err := intentOf(mg); err == nil {
-				apply.Forget(set, in)
+			if desired, err := desiredOf(mg); err == nil {
+				apply.Forget(set, desired)
 			}
 		},
 	}
 }
 
-// subjectOf returns the topic of the subnet's configuration; "" if its prefix cannot be read.
-func subjectOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
+// externalKeyOf returns the topic of the subnet's configuration; "" if its prefix cannot be read.
+func externalKeyOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
 	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
 	if err != nil {
 		return ""
@@ -81,14 +81,14 @@ func TopicsOf(mg *v1alpha1.KeaSubnet) []mirror.Topic {
 	return out
 }
 
-// traceOf returns what Kea may have of a KeaSubnet.
-func traceOf(mg *v1alpha1.KeaSubnet) managed.Trace {
+// creationStateOf returns what Kea may have of a KeaSubnet.
+func creationStateOf(mg *v1alpha1.KeaSubnet) lifecycle.CreationState {
 	switch {
 	case mg.Status.AtProvider.SubnetID != nil:
-		return managed.Existed
+		return lifecycle.Created
 	case !meta.GetExternalCreatePending(mg).IsZero():
-		return managed.Begun
+		return lifecycle.CreationStarted
 	default:
-		return managed.NoTrace
+		return lifecycle.NotCreated
 	}
 }

@@ -10,23 +10,23 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// observed returns a subnet as the status has it. When Kea and the provider restart together, the values that the spec does not
+// observationOf returns a subnet as the status has it. When Kea and the provider restart together, the values that the spec does not
 // name are nowhere else: lastConfig reads them back.
-func observed(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
+func observationOf(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
 	haServer, _ := s.UserContext[subnet.FieldHAServer].(string)
 	out := v1alpha1.KeaSubnetObservation{
 		SubnetID: new(int64(s.ID)), Subnet: s.Prefix.Masked().String(), OptionData: observedOptions(s.OptionData),
 		ValidLifetime: duration(s.ValidLifetime), MinValidLifetime: duration(s.MinValidLifetime), MaxValidLifetime: duration(s.MaxValidLifetime),
 		RenewTimer: duration(s.RenewTimer), RebindTimer: duration(s.RebindTimer),
-		NextServer: s.NextServer, ServerHostname: managed.Printable(s.ServerHostname), BootFileName: managed.Printable(s.BootFileName),
-		ClientClasses: managed.AllPrintable(s.ClientClasses), EvaluateAdditionalClasses: managed.AllPrintable(s.AdditionalClasses),
+		NextServer: s.NextServer, ServerHostname: lifecycle.Printable(s.ServerHostname), BootFileName: lifecycle.Printable(s.BootFileName),
+		ClientClasses: lifecycle.AllPrintable(s.ClientClasses), EvaluateAdditionalClasses: lifecycle.AllPrintable(s.AdditionalClasses),
 		MatchClientID: s.MatchClientID, ReservationsGlobal: s.ReservationsGlobal,
 		ReservationsInSubnet: s.ReservationsInSubnet, ReservationsOutOfPool: s.ReservationsOutOfPool,
-		HAServerName: managed.Printable(haServer),
+		HAServerName: lifecycle.Printable(haServer),
 	}
 	if len(s.RelayAddresses) > 0 {
 		out.Relay = &v1alpha1.SubnetRelayObservation{}
@@ -37,7 +37,7 @@ func observed(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
 	for _, p := range s.Pools {
 		out.Pools = append(out.Pools, v1alpha1.SubnetPoolObservation{
 			First: p.Range.First.String(), Last: p.Range.Last.String(), OptionData: observedOptions(p.OptionData),
-			ClientClasses: managed.AllPrintable(p.ClientClasses), EvaluateAdditionalClasses: managed.AllPrintable(p.AdditionalClasses),
+			ClientClasses: lifecycle.AllPrintable(p.ClientClasses), EvaluateAdditionalClasses: lifecycle.AllPrintable(p.AdditionalClasses),
 		})
 	}
 	return out
@@ -72,7 +72,7 @@ func lastConfig(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
 
 func observedOptions(options []kea.OptionData) (out []v1alpha1.OptionObservation) {
 	for _, o := range options {
-		out = append(out, managed.ObservedOption(o))
+		out = append(out, lifecycle.ObservedOption(o))
 	}
 	return out
 }
@@ -80,8 +80,8 @@ func observedOptions(options []kea.OptionData) (out []v1alpha1.OptionObservation
 // lastOptions returns the options of a status that have their whole content there.
 func lastOptions(options []v1alpha1.OptionObservation) (out []kea.OptionData) {
 	for _, o := range options {
-		if have := managed.OptionOf(v1alpha1.OptionData(o)); !have.Opaque() && !strings.Contains(have.Data, managed.Replacement) {
-			out = append(out, have)
+		if observed := lifecycle.OptionOf(v1alpha1.OptionData(o)); !observed.Opaque() && !strings.Contains(observed.Data, lifecycle.Replacement) {
+			out = append(out, observed)
 		}
 	}
 	return out

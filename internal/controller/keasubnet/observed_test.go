@@ -19,7 +19,7 @@ import (
 func TestLostWithTheProvider(t *testing.T) {
 	prefix := netip.MustParsePrefix("10.64.3.0/24")
 	me := ownership.Owner{Cluster: "c1", Resource: "web/web"}
-	have := kea.SubnetConfig{
+	observed := kea.SubnetConfig{
 		ID: 7, Prefix: prefix, ValidLifetime: new(uint32(4000)), MinValidLifetime: new(uint32(3000)), MaxValidLifetime: new(uint32(5000)),
 		RenewTimer: new(uint32(1000)), RebindTimer: new(uint32(2000)), NextServer: "10.0.0.5", ServerHostname: "boot", BootFileName: "pxelinux.0",
 		RelayAddresses: []netip.Addr{netip.MustParseAddr("10.0.0.1")}, ClientClasses: []string{"known"}, AdditionalClasses: []string{"late"},
@@ -34,17 +34,17 @@ func TestLostWithTheProvider(t *testing.T) {
 	}
 	mg := &v1alpha1.KeaSubnet{}
 	mg.Namespace, mg.Name, mg.Spec.ForProvider.Subnet = "web", "web", prefix.String()
-	setStatus(mg, subnet.Plan{State: subnet.Served, ID: 7, Have: &have, SharedNetwork: "floor-1"}, false)
-	setStatus(mg, subnet.Plan{State: subnet.Pending, ID: 7, Have: new(subnet.Closed(have, me))}, false)
-	in, err := intentOf(mg)
+	setStatus(mg, subnet.Plan{State: subnet.Served, ID: 7, Observed: &observed, SharedNetwork: "floor-1"}, false)
+	setStatus(mg, subnet.Plan{State: subnet.Pending, ID: 7, Observed: new(subnet.Closed(observed, me))}, false)
+	desired, err := desiredOf(mg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: []string{"floor-1"}}}, in, me)
+	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: []string{"floor-1"}}}, desired, me)
 	if p.State != subnet.Pending || len(p.Steps) != 1 {
 		t.Fatalf("the subnet is %s with %d steps, want one", p.State, len(p.Steps))
 	}
-	want := subnet.Step{Server: "kea1", Want: have, To: "floor-1"}
+	want := subnet.Step{Server: "kea1", Want: observed, To: "floor-1"}
 	if diff := cmp.Diff(want, p.Steps[0], cmp.Comparer(func(a, b netip.Addr) bool { return a == b }), cmp.Comparer(func(a, b netip.Prefix) bool { return a == b })); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
@@ -21,7 +21,7 @@ func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 		mg.Status.AtProvider = atProvider(mg.Status.AtProvider, p)
 	}
 	conditions := []xpv2.Condition{ready(p), replicated(p)}
-	if p.Have != nil {
+	if p.Observed != nil {
 		conditions = append(conditions, persisted(saved))
 	}
 	for i := range conditions {
@@ -33,9 +33,9 @@ func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 // atProvider returns the subnet as Kea has it. One that is another resource's, or that Kea has lost, leaves what was there.
 func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaSubnetObservation {
 	out := last
-	if p.Have != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
-		out = observed(*p.Have)
-		if subnet.IsClosed(*p.Have) {
+	if p.Observed != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
+		out = observationOf(*p.Observed)
+		if subnet.IsClosed(*p.Observed) {
 			out.ClientClasses = last.ClientClasses // If it is lost now, it must not come back closed.
 		}
 		out.SharedNetworkName = last.SharedNetworkName
@@ -58,18 +58,18 @@ func ready(p subnet.Plan) xpv2.Condition {
 	case p.State == subnet.Served:
 		return xpv2.Available()
 	case p.State == subnet.Pending && p.HalfServed:
-		return managed.Unavailable(info.Reason, "one server of a pair lacks it, so that neither serves it: "+p.Difference())
-	case p.State == subnet.Pending && p.Have != nil:
+		return lifecycle.Unavailable(info.Reason, "one server of a pair lacks it, so that neither serves it: "+p.Difference())
+	case p.State == subnet.Pending && p.Observed != nil:
 		// Clients are served, only not as the spec says.
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Difference(), kea.MaxMessage))
 	case p.State == subnet.AwaitingServer && p.Serves:
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Message, kea.MaxMessage))
 	case p.State == subnet.Pending:
-		return managed.Unavailable(info.Reason, "Kea does not have it yet")
+		return lifecycle.Unavailable(info.Reason, "Kea does not have it yet")
 	case info.Remedy == "":
-		return managed.Unavailable(info.Reason, p.Message)
+		return lifecycle.Unavailable(info.Reason, p.Message)
 	default:
-		return managed.Unavailable(info.Reason, p.Message+": "+info.Remedy)
+		return lifecycle.Unavailable(info.Reason, p.Message+": "+info.Remedy)
 	}
 }
 

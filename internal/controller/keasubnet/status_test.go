@@ -27,7 +27,7 @@ func TestReadyOfHalf(t *testing.T) {
 			views[0].HA = []kea.HAStatus{{Mode: "hot-standby", ServerName: "a", Role: "primary", PeerName: "b", State: state}}
 			views[1].HA = []kea.HAStatus{{Mode: "hot-standby", ServerName: "b", Role: "standby", PeerName: "a", State: state}}
 		}
-		p := subnet.Decide(views, subnet.Intent{Prefix: prefix, Resource: "web/web"}, ownership.Owner{Cluster: "c1", Resource: "web/web"})
+		p := subnet.Decide(views, subnet.Desired{Prefix: prefix, Resource: "web/web"}, ownership.Owner{Cluster: "c1", Resource: "web/web"})
 		if got := ready(p); got.Status != want || p.State != subnet.Pending {
 			t.Errorf("in state %q, the subnet is %s, and Ready is %s %q, want %s", state, p.State, got.Status, got.Message, want)
 		}

@@ -200,7 +200,7 @@ func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfigu
 		errs = append(errs, r.remove(ctx, have.KeaReservation))
 	}
 	for _, a := range p.apply {
-		if err := r.apply(ctx, nc, p.claim.target, a); err != nil {
+		if err := r.apply(ctx, nc, p.assignment.target, a); err != nil {
 			failed[a.mac] = err
 			errs = append(errs, err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -129,7 +129,7 @@ func byPrecedence(rs []*v1alpha1.KeaReservation) {
 				return -1
 			}
 			return 1
-		case managed.Older(a, b):
+		case lifecycle.Older(a, b):
 			return -1
 		}
 		return 1

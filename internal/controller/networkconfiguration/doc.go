@@ -9,7 +9,7 @@
 //	KeaReservation ───────┤                    │
 //	provider configuration┘                    ▼
 //	  caches ───▶ situation ───▶ plan ───▶ guard ───▶ KeaReservations   (apply.go)
-//	  Kea's marks  situation.go   claim.go  guard.go     and
+//	  Kea's marks  situation.go   assignment.go  guard.go     and
 //	                              children.go            status, events   (status.go, recorder.go)
 //	                              duplicates.go
 //	                              plan.go
@@ -34,6 +34,6 @@
 //     KeaReservations calls remakes.
 //   - An enqueuer has no state; informers call it.
 //   - run has goroutines for VitiStack's cache, for the controller, and to log that the cache
-//     cannot be filled. They end with its context. The manager's cache outlives them (cached.Lasting).
+//     cannot be filled. They end with its context. The manager's cache outlives them (cached.SharedCache).
 //   - Objects from a cache are shared: they are copied before a change.
 package networkconfiguration

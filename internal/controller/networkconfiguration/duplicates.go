@@ -10,15 +10,15 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // A rival is another NetworkConfiguration that names one of the same hardware
 // addresses, and the provider's claim to it.
 type rival struct {
-	nc    *vitistack.NetworkConfiguration
-	claim claim
+	nc         *vitistack.NetworkConfiguration
+	assignment assignment
 }
 
 // An otherChild is a KeaReservation that another NetworkConfiguration controls.
@@ -46,7 +46,7 @@ func otherUser(s *situation, mac kea.Identifier, at *target, keeper *v1alpha1.Ke
 		wanted := s.wants(first.owner, at, mac)
 		return first.text(mac, wanted), wanted && keeper != nil
 	}
-	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && managed.Older(oldest, s.nc) {
+	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.nc) {
 		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: waiting until it is free", mac, oldest.Namespace, oldest.Name), false
 	}
 	return "", false
@@ -84,7 +84,7 @@ func (s *situation) wants(nc *vitistack.NetworkConfiguration, at *target, mac ke
 func (s *situation) oldestRival(at *target, mac kea.Identifier) *vitistack.NetworkConfiguration {
 	var first *vitistack.NetworkConfiguration
 	for _, r := range s.rivals {
-		if r.wants(at, mac) && (first == nil || managed.Older(r.nc, first)) {
+		if r.wants(at, mac) && (first == nil || lifecycle.Older(r.nc, first)) {
 			first = r.nc
 		}
 	}
@@ -94,8 +94,8 @@ func (s *situation) oldestRival(at *target, mac kea.Identifier) *vitistack.Netwo
 // wants reports whether a rival is to have a reservation for the same device in
 // the same place.
 func (r rival) wants(at *target, mac kea.Identifier) bool {
-	p := r.claim.target
-	return r.claim.ours && p != nil && !meta.WasDeleted(r.nc) &&
+	p := r.assignment.target
+	return r.assignment.ours && p != nil && !meta.WasDeleted(r.nc) &&
 		p.subnet == at.subnet && p.config == at.config && slices.Contains(macsOf(r.nc), mac)
 }
 
@@ -103,7 +103,7 @@ func (r rival) wants(at *target, mac kea.Identifier) bool {
 // KeaReservation, through whatever provider configuration: two of these may be one Kea.
 func (s *situation) isContested(r *v1alpha1.KeaReservation, mac kea.Identifier) bool {
 	return slices.ContainsFunc(s.rivals, func(other rival) bool {
-		at := other.claim.target
+		at := other.assignment.target
 		return at != nil && at.subnet == r.Spec.ForProvider.Subnet && other.wants(at, mac)
 	})
 }

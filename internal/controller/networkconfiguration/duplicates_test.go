@@ -33,7 +33,7 @@ func TestOtherUser(t *testing.T) {
 	)
 
 	wants := func(nc *vitistack.NetworkConfiguration, p *target) rival {
-		return rival{nc: nc, claim: claim{ours: true, target: p}}
+		return rival{nc: nc, assignment: assignment{ours: true, target: p}}
 	}
 	of := func(nc *vitistack.NetworkConfiguration, p *target, o ...krOption) []otherChild {
 		return []otherChild{{kr(nc, p, mac1, o...), nc}}
@@ -64,7 +64,7 @@ func TestOtherUser(t *testing.T) {
 		"OtherScope":  {reason: "A ProviderConfig of the same name in another namespace is another one", at: scoped, rivals: []rival{wants(older, otherScope)}},
 		"SameScope":   {reason: "A ProviderConfig is the same one in a namespace", at: scoped, rivals: []rival{wants(oldest, scoped)}, want: oldestText},
 		"NotOurs":     {reason: "One that is not ours makes no reservation", rivals: []rival{{nc: older}}},
-		"Homeless":    {reason: "One whose place is not known makes no reservation yet", rivals: []rival{{nc: older, claim: claim{ours: true, waiting: "waiting"}}}},
+		"Homeless":    {reason: "One whose place is not known makes no reservation yet", rivals: []rival{{nc: older, assignment: assignment{ours: true, waiting: "waiting"}}}},
 		"Deleted":     {reason: "One that is being deleted makes no reservation any more", rivals: []rival{wants(nc("older", []string{mac1}, made("other", 5), deleted), here)}},
 		"GivenUp":     {reason: "One that no longer names it does not want it", rivals: []rival{wants(nc("older", []string{mac2}, made("other", 5)), here)}},
 

@@ -93,7 +93,7 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 			c := requestSet{}
 			w.usersOf(c, e.ObjectNew)
 			w.usersOf(c, e.ObjectOld)
-			if !sameClaim(e.ObjectOld, e.ObjectNew) {
+			if !sameAssignment(e.ObjectOld, e.ObjectNew) {
 				rivals(c, e.ObjectNew)
 			}
 			c.enqueue(q)
@@ -107,9 +107,9 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 	}
 }
 
-// sameClaim reports whether two versions of a KeaReservation mean the same to those
+// sameAssignment reports whether two versions of a KeaReservation mean the same to those
 // that compete for its hardware address.
-func sameClaim(a, b client.Object) bool {
+func sameAssignment(a, b client.Object) bool {
 	x, okX := a.(*v1alpha1.KeaReservation)
 	y, okY := b.(*v1alpha1.KeaReservation)
 	return okX && okY && holds(x) == holds(y) && equality.Semantic.DeepEqual(x.OwnerReferences, y.OwnerReferences)

@@ -30,7 +30,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -106,7 +106,7 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o.Reservations = managed.NewFleet(mgr.GetCache(), &v1alpha1.KeaReservation{}, func(r *v1alpha1.KeaReservation) []mirror.Topic {
+	o.Reservations = lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, func(r *v1alpha1.KeaReservation) []mirror.Topic {
 		device, _ := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress) // The API server refuses what cannot be read.
 		return []mirror.Topic{mirror.DeviceTopic(device)}
 	})
@@ -146,8 +146,8 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	return w
 }
 
-// A site is a namespace that a test has to itself, and what it does there.
-type site struct {
+// A fixture is a namespace that a test has to itself, and what it does there.
+type fixture struct {
 	*testing.T
 
 	kube       client.Client
@@ -156,72 +156,72 @@ type site struct {
 	allocation bool // whether the CRDs have the fields that vitistack/common added
 }
 
-var sites atomic.Int64
+var fixtures atomic.Int64
 
-func newSite(t *testing.T, kube client.Client) *site {
+func newFixture(t *testing.T, kube client.Client) *fixture {
 	t.Helper()
-	s := &site{T: t, kube: kube, namespace: fmt.Sprintf("site-%d", sites.Add(1))}
-	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
-	return s
+	fx := &fixture{T: t, kube: kube, namespace: fmt.Sprintf("site-%d", fixtures.Add(1))}
+	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}})
+	return fx
 }
 
-func (s *site) meta(name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: s.namespace, Name: name}
+func (fx *fixture) meta(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: fx.namespace, Name: name}
 }
 
-func (s *site) create(o client.Object) {
-	s.Helper()
-	if err := s.kube.Create(s.Context(), o); err != nil {
-		s.Fatalf("cannot create %T: %v", o, err)
+func (fx *fixture) create(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Create(fx.Context(), o); err != nil {
+		fx.Fatalf("cannot create %T: %v", o, err)
 	}
 }
 
 // network creates a NetworkNamespace. One without a prefix is not ready yet.
-func (s *site) network(name, prefix string) *vitistack.NetworkNamespace {
-	s.Helper()
-	nn := &vitistack.NetworkNamespace{ObjectMeta: s.meta(name)}
-	gvk, err := s.kube.GroupVersionKindFor(nn)
+func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
+	fx.Helper()
+	nn := &vitistack.NetworkNamespace{ObjectMeta: fx.meta(name)}
+	gvk, err := fx.kube.GroupVersionKindFor(nn)
 	if err != nil {
-		s.Fatal(err)
+		fx.Fatal(err)
 	}
 	// Our type lacks the fields that an object must have.
 	spec := map[string]any{"networkProvisioning": map[string]any{"provider": "nam"}}
 	if gvk.Version == "v1alpha1" {
 		spec = map[string]any{"datacenterIdentifier": "no-west-az1", "supervisorIdentifier": "test"}
 	}
-	if !s.allocation {
+	if !fx.allocation {
 		maps.Copy(spec, map[string]any{"clusterIdentifier": "test", "provider": "test", "environment": "test"})
 	}
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	u.SetGroupVersionKind(gvk)
-	u.SetNamespace(s.namespace)
+	u.SetNamespace(fx.namespace)
 	u.SetName(name)
-	s.create(u)
-	if err := s.get(nn); err != nil {
-		s.Fatal(err)
+	fx.create(u)
+	if err := fx.get(nn); err != nil {
+		fx.Fatal(err)
 	}
 	if prefix != "" {
-		s.prefix(nn, prefix)
+		fx.prefix(nn, prefix)
 	}
 	return nn
 }
 
 // prefix makes a network ready. An old CRD has no phase, and drops it.
-func (s *site) prefix(nn *vitistack.NetworkNamespace, prefix string) {
-	s.Helper()
-	s.change(nn, func() { nn.Status.IPv4Prefix, nn.Status.ProvisioningPhase = prefix, vitistack.ProvisioningPhaseReady })
+func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
+	fx.Helper()
+	fx.change(nn, func() { nn.Status.IPv4Prefix, nn.Status.ProvisioningPhase = prefix, vitistack.ProvisioningPhaseReady })
 }
 
 // machine creates a NetworkConfiguration with an interface for each address.
-func (s *site) machine(name string, macs []string, with ...func(*vitistack.NetworkConfiguration)) *vitistack.NetworkConfiguration {
-	s.Helper()
-	nc := &vitistack.NetworkConfiguration{ObjectMeta: s.meta(name)}
+func (fx *fixture) machine(name string, macs []string, with ...func(*vitistack.NetworkConfiguration)) *vitistack.NetworkConfiguration {
+	fx.Helper()
+	nc := &vitistack.NetworkConfiguration{ObjectMeta: fx.meta(name)}
 	nc.Spec.Name = "test"
 	nc.Spec.NetworkInterfaces = interfaces(macs...)
 	for _, w := range with {
 		w(nc)
 	}
-	s.create(nc)
+	fx.create(nc)
 	return nc
 }
 
@@ -234,45 +234,45 @@ func interfaces(macs ...string) []crds.NetworkConfigurationInterface {
 }
 
 // change changes an object and its status, whoever else writes to it.
-func (s *site) change(o client.Object, how func()) {
-	s.Helper()
-	if err := s.get(o); err != nil {
-		s.Fatal(err)
+func (fx *fixture) change(o client.Object, how func()) {
+	fx.Helper()
+	if err := fx.get(o); err != nil {
+		fx.Fatal(err)
 	}
 	before := o.DeepCopyObject().(client.Object)
 	how()
 	status := o.DeepCopyObject().(client.Object)
-	if err := s.kube.Patch(s.Context(), o, client.MergeFrom(before)); err != nil {
-		s.Fatalf("cannot change %s: %v", o.GetName(), err)
+	if err := fx.kube.Patch(fx.Context(), o, client.MergeFrom(before)); err != nil {
+		fx.Fatalf("cannot change %s: %v", o.GetName(), err)
 	}
 	// The change may have been what it was held by, so that it is gone.
-	if err := s.kube.Status().Patch(s.Context(), status, client.MergeFrom(before)); client.IgnoreNotFound(err) != nil {
-		s.Fatalf("cannot change the status of %s: %v", o.GetName(), err)
+	if err := fx.kube.Status().Patch(fx.Context(), status, client.MergeFrom(before)); client.IgnoreNotFound(err) != nil {
+		fx.Fatalf("cannot change the status of %s: %v", o.GetName(), err)
 	}
 }
 
-func (s *site) get(o client.Object) error {
-	return s.kube.Get(s.Context(), client.ObjectKeyFromObject(o), o)
+func (fx *fixture) get(o client.Object) error {
+	return fx.kube.Get(fx.Context(), client.ObjectKeyFromObject(o), o)
 }
 
 // delete deletes an object, and does not wait until it is gone.
-func (s *site) delete(o client.Object) {
-	s.Helper()
-	if err := s.kube.Delete(s.Context(), o); err != nil {
-		s.Fatalf("cannot delete %s: %v", o.GetName(), err)
+func (fx *fixture) delete(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Delete(fx.Context(), o); err != nil {
+		fx.Fatalf("cannot delete %s: %v", o.GetName(), err)
 	}
 }
 
-func (s *site) eventually(what string, check func() error) {
-	s.Helper()
-	testenv.Eventually(s, what, func(context.Context) error { return check() })
+func (fx *fixture) eventually(what string, check func() error) {
+	fx.Helper()
+	testenv.Eventually(fx, what, func(context.Context) error { return check() })
 }
 
 // until waits until an object is as it should be.
-func until[T client.Object](s *site, o T, what string, is func(T) bool) {
-	s.Helper()
-	s.eventually(what, func() error {
-		if err := s.get(o); err != nil {
+func until[T client.Object](fx *fixture, o T, what string, is func(T) bool) {
+	fx.Helper()
+	fx.eventually(what, func() error {
+		if err := fx.get(o); err != nil {
 			return err
 		}
 		if !is(o) {
@@ -282,10 +282,10 @@ func until[T client.Object](s *site, o T, what string, is func(T) bool) {
 	})
 }
 
-func (s *site) untilGone(o client.Object) {
-	s.Helper()
-	s.eventually("the end of "+o.GetName(), func() error {
-		err := s.get(o)
+func (fx *fixture) untilGone(o client.Object) {
+	fx.Helper()
+	fx.eventually("the end of "+o.GetName(), func() error {
+		err := fx.get(o)
 		if kerrors.IsNotFound(err) {
 			return nil
 		}

@@ -132,7 +132,7 @@ func BenchmarkExpand(b *testing.B) {
 	for b.Loop() {
 		out := p.decide(s)
 		for _, a := range out.apply {
-			_ = applyConfiguration(s.nc, out.claim.target, a.mac, a.name)
+			_ = applyConfiguration(s.nc, out.assignment.target, a.mac, a.name)
 		}
 	}
 }

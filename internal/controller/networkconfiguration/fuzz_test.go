@@ -59,7 +59,7 @@ func FuzzNetwork(f *testing.F) {
 		if annotated {
 			nn.Annotations = map[string]string{network.AnnotationProviderConfig: config}
 		}
-		c := policy{config: connection.DefaultRef}.claimOf(nc, []vitistack.NetworkNamespace{nn})
+		c := policy{config: connection.DefaultRef}.assignmentOf(nc, []vitistack.NetworkNamespace{nn})
 		if c.ours && (c.target != nil) == (c.waiting != "" || c.wrong != "") {
 			t.Errorf("got %+v", c)
 		}

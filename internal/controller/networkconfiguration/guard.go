@@ -170,10 +170,10 @@ func (g *guard) heldText(s *situation, p plan) string {
 // causeOf returns the change that leads to the removals that are held.
 func causeOf(s *situation, p plan) string {
 	switch {
-	case !p.claim.ours:
+	case !p.assignment.ours:
 		return "the NetworkConfiguration is no longer the provider's, by its NetworkNamespace"
-	case p.claim.target == nil || !slices.Contains(macsOf(s.nc), hwAddressOf(p.held[0].KeaReservation)):
+	case p.assignment.target == nil || !slices.Contains(macsOf(s.nc), hwAddressOf(p.held[0].KeaReservation)):
 		return "hardware addresses are gone from it without an edit"
 	}
-	return "its place is now " + p.claim.target.String()
+	return "its place is now " + p.assignment.target.String()
 }

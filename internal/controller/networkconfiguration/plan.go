@@ -47,7 +47,7 @@ type situation struct {
 
 // A plan has the steps for a NetworkConfiguration.
 type plan struct {
-	claim claim
+	assignment assignment
 
 	// apply lists the KeaReservations to apply.
 	apply []application
@@ -93,10 +93,10 @@ type blocker struct {
 // decide returns the plan for a situation. It is pure.
 func (p policy) decide(s *situation) plan {
 	out := plan{
-		claim:   p.claimOf(s.nc, s.networks),
-		blocked: map[kea.Identifier]blocker{},
+		assignment: p.assignmentOf(s.nc, s.networks),
+		blocked:    map[kea.Identifier]blocker{},
 	}
-	if !out.claim.ours {
+	if !out.assignment.ours {
 		for _, r := range s.owned {
 			out.drop(r, !servedByOther(s.nc))
 		}
@@ -104,7 +104,7 @@ func (p policy) decide(s *situation) plan {
 	}
 
 	macs := macsOf(s.nc)
-	if out.claim.target != nil {
+	if out.assignment.target != nil {
 		for _, mac := range macs {
 			out.decideFor(mac, s)
 		}
@@ -116,7 +116,7 @@ func (p policy) decide(s *situation) plan {
 }
 
 func (out *plan) decideFor(mac kea.Identifier, s *situation) {
-	at := out.claim.target
+	at := out.assignment.target
 	c := copiesOf(s, mac, at)
 	if text, yield := otherUser(s, mac, at, c.current); text != "" {
 		out.blocked[mac] = blocker{reason: reasonDuplicate, message: text}
@@ -152,7 +152,7 @@ func (out *plan) create(mac kea.Identifier, s *situation) {
 // leave plans the end of a device's KeaReservations in other places: of one that has an address once there
 // is one here.
 func (out *plan) leave(mac kea.Identifier, s *situation, c copies) {
-	at, owner := out.claim.target, ""
+	at, owner := out.assignment.target, ""
 	if c.current != nil && len(c.old) > 0 && c.current.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonOwnedByAnother {
 		owner = s.markedBy[mac]
 		out.unsure = out.unsure || owner == ""

@@ -42,7 +42,7 @@ func TestDecide(t *testing.T) {
 	})
 	forged := kr(one, here, mac1, func(r *v1alpha1.KeaReservation) { r.Namespace = "other" })
 	younger := nc("younger", []string{mac1}, made("other", 5))
-	youngerWants := []rival{{nc: younger, claim: claim{ours: true, target: here}}}
+	youngerWants := []rival{{nc: younger, assignment: assignment{ours: true, target: here}}}
 	youngerHolds := []otherChild{{kr(younger, here, mac1, holding), younger}}
 	duplicate := blocker{reason: reasonDuplicate, message: mac1 + " belongs to NetworkConfiguration other/younger, which has it reserved: waiting until it is free"}
 
@@ -176,7 +176,7 @@ func TestDecide(t *testing.T) {
 			s: situation{
 				nc: younger, networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, named: named(youngerHolds[0].KeaReservation),
 				owned:  []*v1alpha1.KeaReservation{youngerHolds[0].KeaReservation},
-				rivals: []rival{{nc: one, claim: claim{ours: true, target: here}}},
+				rivals: []rival{{nc: one, assignment: assignment{ours: true, target: here}}},
 			},
 			want: want{ours: true},
 		},
@@ -216,7 +216,7 @@ func TestDecide(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tc.s.markedBy = map[kea.Identifier]string{kea.HWAddress(mac1): tc.owner}
 			p := policy{config: clusterConfig("default")}.decide(&tc.s)
-			got := want{ours: p.claim.ours, blocked: p.blocked, unsure: p.unsure}
+			got := want{ours: p.assignment.ours, blocked: p.blocked, unsure: p.unsure}
 			for _, a := range p.apply {
 				got.apply = append(got.apply, a.name)
 			}

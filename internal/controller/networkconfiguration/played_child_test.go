@@ -27,26 +27,26 @@ import (
 const playedFinalizer = "test.example.com/kea"
 
 // child waits for the KeaReservation of a device.
-func (s *site) child(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
-	s.Helper()
-	r := s.childKey(nc, mac)
-	until(s, r, "KeaReservation "+r.Name, func(*v1alpha1.KeaReservation) bool { return true })
+func (fx *fixture) child(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
+	fx.Helper()
+	r := fx.childKey(nc, mac)
+	until(fx, r, "KeaReservation "+r.Name, func(*v1alpha1.KeaReservation) bool { return true })
 	return r
 }
 
-func (s *site) childKey(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
-	s.Helper()
+func (fx *fixture) childKey(nc *vitistack.NetworkConfiguration, mac string) *v1alpha1.KeaReservation {
+	fx.Helper()
 	parsed, err := kea.ParseHWAddress(mac)
 	if err != nil {
-		s.Fatal(err)
+		fx.Fatal(err)
 	}
 	return &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: nc.Namespace, Name: reservationName(nc.Name, parsed)}}
 }
 
 // reserve has Kea hold an address for a device: it is pinned, and reported.
-func (s *site) reserve(r *v1alpha1.KeaReservation, address string) {
-	s.Helper()
-	s.change(r, func() {
+func (fx *fixture) reserve(r *v1alpha1.KeaReservation, address string) {
+	fx.Helper()
+	fx.change(r, func() {
 		r.Spec.ForProvider.IPAddress = address
 		r.Status.AtProvider.IPAddress = address
 		r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())
@@ -54,9 +54,9 @@ func (s *site) reserve(r *v1alpha1.KeaReservation, address string) {
 }
 
 // refuse has a KeaReservation tell why it is not ready.
-func (s *site) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReason, message string) {
-	s.Helper()
-	s.change(r, func() {
+func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReason, message string) {
+	fx.Helper()
+	fx.change(r, func() {
 		r.Status.AtProvider.IPAddress = ""
 		r.SetConditions(xpv2.Condition{
 			Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message,
@@ -85,49 +85,49 @@ func playReleases(ctx context.Context, kube client.WithWatch) {
 }
 
 // hold keeps a deleted KeaReservation until Kea lets go of it.
-func (s *site) hold(r *v1alpha1.KeaReservation) {
-	s.Helper()
-	s.setFinalizers(r, func() { controllerutil.AddFinalizer(r, playedFinalizer) })
+func (fx *fixture) hold(r *v1alpha1.KeaReservation) {
+	fx.Helper()
+	fx.setFinalizers(r, func() { controllerutil.AddFinalizer(r, playedFinalizer) })
 }
 
-func (s *site) release(r *v1alpha1.KeaReservation) {
-	s.Helper()
-	s.setFinalizers(r, func() { controllerutil.RemoveFinalizer(r, playedFinalizer) })
+func (fx *fixture) release(r *v1alpha1.KeaReservation) {
+	fx.Helper()
+	fx.setFinalizers(r, func() { controllerutil.RemoveFinalizer(r, playedFinalizer) })
 }
 
 // setFinalizers changes finalizers, which playReleases may do at the same time.
-func (s *site) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
-	s.Helper()
-	s.eventually("a change of the finalizers of "+r.Name, func() error {
-		if err := s.get(r); err != nil {
+func (fx *fixture) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
+	fx.Helper()
+	fx.eventually("a change of the finalizers of "+r.Name, func() error {
+		if err := fx.get(r); err != nil {
 			return err
 		}
 		before := r.DeepCopy()
 		change()
-		return s.kube.Patch(s.Context(), r, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return fx.kube.Patch(fx.Context(), r, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	})
 }
 
 // serve makes and reserves everything that a machine needs, and returns its
 // KeaReservations.
-func (s *site) serve(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
-	s.Helper()
+func (fx *fixture) serve(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
+	fx.Helper()
 	for mac, address := range addresses {
-		s.reserve(s.child(nc, mac), address)
+		fx.reserve(fx.child(nc, mac), address)
 	}
-	s.phase(nc, vitistack.PhaseReady)
+	fx.phase(nc, vitistack.PhaseReady)
 }
 
 // phase waits until a NetworkConfiguration is in a phase, with everything that
 // belongs to it, and its message has some texts in it.
-func (s *site) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
-	s.Helper()
+func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
+	fx.Helper()
 	want := map[string][3]string{
 		vitistack.PhaseReady:       {vitistack.StatusSuccess, "True", vitistack.ReasonConfigured},
 		vitistack.PhaseReconciling: {vitistack.StatusInProgress, "False", vitistack.ReasonReconciling},
 		vitistack.PhaseError:       {vitistack.StatusFailed, "False", vitistack.ReasonError},
 	}[phase]
-	until(s, nc, fmt.Sprintf("phase %s with %q", phase, texts), func(nc *vitistack.NetworkConfiguration) bool {
+	until(fx, nc, fmt.Sprintf("phase %s with %q", phase, texts), func(nc *vitistack.NetworkConfiguration) bool {
 		st := nc.Status
 		if st.Phase != phase || st.Status != want[0] || st.Created.IsZero() || len(st.Conditions) == 0 {
 			return false
@@ -145,18 +145,18 @@ func (s *site) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...
 
 // reserved returns what a NetworkConfiguration's status tells of a device that
 // has its address reserved.
-func (s *site) reserved(name, mac, address, prefix string) vitistack.NetworkConfigurationInterface {
-	out := s.pending(name, mac, prefix)
+func (fx *fixture) reserved(name, mac, address, prefix string) vitistack.NetworkConfigurationInterface {
+	out := fx.pending(name, mac, prefix)
 	out.IPv4Addresses = []string{address}
 	out.DHCPReserved = true
-	if s.allocation {
+	if fx.allocation {
 		out.IPAllocated, out.AllocationMethod = true, vitistack.AllocationMethodDHCP
 	}
 	return out
 }
 
 // pending returns what it tells of one that has not.
-func (s *site) pending(name, mac, prefix string) vitistack.NetworkConfigurationInterface {
+func (fx *fixture) pending(name, mac, prefix string) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{}
 	out.Name, out.MacAddress, out.IPv4Subnet = name, mac, prefix
 	return out

@@ -23,7 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -44,7 +44,7 @@ type reconciler struct {
 	kube      client.Client
 	// machines and reservations find the same by their indexes.
 	machines     machines
-	reservations *managed.Fleet[*v1alpha1.KeaReservation]
+	reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
 	// expected is Options.ExpectedAddress.
 	expected func(context.Context, *v1alpha1.KeaReservation) netip.Addr
 
@@ -150,7 +150,7 @@ func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Du
 		// each of them is gone when Kea has removed its reservation. No other
 		// component removes kea-operator's finalizers, whoever serves it now.
 		return 0, r.removeFinalizers(ctx, s.nc)
-	case !p.claim.ours:
+	case !p.assignment.ours:
 		return 0, r.release(ctx, s, p)
 	}
 

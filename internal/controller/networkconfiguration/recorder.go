@@ -46,17 +46,17 @@ func eventsOf(s *situation, p plan, held string, failed error) []event.Event {
 	if held != "" {
 		warn(reasonRemovalsHeld, held)
 	}
-	if p.claim.unserved != "" {
-		warn(reasonUnserved, p.claim.unserved)
+	if p.assignment.unserved != "" {
+		warn(reasonUnserved, p.assignment.unserved)
 	}
-	if !p.claim.ours {
+	if !p.assignment.ours {
 		return out
 	}
-	if p.claim.guess != "" {
-		warn(reasonNetworkGuess, p.claim.guess)
+	if p.assignment.guess != "" {
+		warn(reasonNetworkGuess, p.assignment.guess)
 	}
-	if p.claim.wrong != "" {
-		warn(reasonMisconfigured, p.claim.wrong)
+	if p.assignment.wrong != "" {
+		warn(reasonMisconfigured, p.assignment.wrong)
 	}
 	for _, d := range devicesOf(s.nc) {
 		if d.err != nil {

@@ -14,7 +14,7 @@ import (
 func TestEventsOf(t *testing.T) {
 	s := &situation{nc: nc("vm", []string{mac1, mac2, "nonsense"})}
 	p := plan{
-		claim: claim{ours: true, guess: "guess", wrong: "wrong"},
+		assignment: assignment{ours: true, guess: "guess", wrong: "wrong"},
 		blocked: map[kea.Identifier]blocker{
 			kea.HWAddress(mac1): {reason: reasonDuplicate, message: "duplicate"},
 			kea.HWAddress(mac2): {reason: reasonForeign, message: "foreign"},

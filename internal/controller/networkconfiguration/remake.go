@@ -12,7 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -44,7 +44,7 @@ func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation)
 
 // recreates reports whether a KeaReservation for a device is to be made where another one was.
 func (p policy) recreates(s *situation, mac kea.Identifier, gone *v1alpha1.KeaReservation) bool {
-	c := p.claimOf(s.nc, s.networks)
+	c := p.assignmentOf(s.nc, s.networks)
 	if !c.ours || c.target == nil {
 		// The network will most likely come back as it was.
 		return c.ours
@@ -58,7 +58,7 @@ func (p policy) recreates(s *situation, mac kea.Identifier, gone *v1alpha1.KeaRe
 // generation tells, was not made by this controller, unless it was that of a lease. The deletion has added one.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
 	name, ok := controllerOf(gone)
-	if !ok || gone.Spec.ForProvider.IPAddress == "" || gone.Generation > 2 || gone.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !managed.IsRestored(gone) || r.now().Sub(gone.CreationTimestamp.Time) > restoreTime {
+	if !ok || gone.Spec.ForProvider.IPAddress == "" || gone.Generation > 2 || gone.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.CreationTimestamp.Time) > restoreTime {
 		return false
 	}
 	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.Namespace, Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)

@@ -33,7 +33,7 @@ func TestRecreates(t *testing.T) {
 		"Moved":     {"It belongs to a network that the machine has left.", []vitistack.NetworkNamespace{nn("net", "10.1.0.0/24", 0)}, nil, nil, false},
 		"GivenAway": {"The machine is another component's.", []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0, allocation("static", ""))}, nil, nil, false},
 		"Duplicate": {"There is another one.", []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, []*v1alpha1.KeaReservation{kr(vm, here, mac1, moved)}, nil, false},
-		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, nil, []rival{{other, claim{ours: true, target: here}}}, false},
+		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, nil, []rival{{other, assignment{ours: true, target: here}}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &situation{nc: vm, networks: tc.networks, owned: append(tc.owned, gone), rivals: tc.rivals}

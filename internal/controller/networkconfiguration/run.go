@@ -158,7 +158,7 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 	}
 
 	w := &enqueuer{vitistack: vitistackCache, machines: r.machines, policy: r.policy, shard: s.options.Shard}
-	shared := cached.Lasting{Cache: s.mgr.GetCache()}
+	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	for _, src := range []source.Source{
 		source.Kind[client.Object](vitistackCache, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
 		source.Kind[client.Object](vitistackCache, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),

@@ -12,17 +12,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-func duplicate(s *site) {
+func duplicate(fx *fixture) {
 	const mac = "02:00:00:00:0a:01"
-	s.network("net", "10.10.0.0/24")
-	other := newSite(s.T, s.kube)
-	other.allocation, other.writes = s.allocation, s.writes
+	fx.network("net", "10.10.0.0/24")
+	other := newFixture(fx.T, fx.kube)
+	other.allocation, other.writes = fx.allocation, fx.writes
 	other.network("net", "10.10.0.0/24")
 
 	// Of two that were made in the same second, the namespace's name decides.
-	a, b := s, other
-	if other.namespace < s.namespace {
-		a, b = other, s
+	a, b := fx, other
+	if other.namespace < fx.namespace {
+		a, b = other, fx
 	}
 	first := a.machine("vm", []string{mac})
 	a.serve(first, map[string]string{mac: "10.10.0.5"})
@@ -45,33 +45,33 @@ func duplicate(s *site) {
 	b.serve(second, map[string]string{mac: "10.10.0.5"})
 }
 
-func foreignChild(s *site) {
-	s.network("net", "10.11.0.0/24")
-	foreign := &v1alpha1.KeaReservation{ObjectMeta: s.meta("vm-020000000b01")}
+func foreignChild(fx *fixture) {
+	fx.network("net", "10.11.0.0/24")
+	foreign := &v1alpha1.KeaReservation{ObjectMeta: fx.meta("vm-020000000b01")}
 	foreign.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: "10.11.0.0/24", HWAddress: "02:00:00:00:0b:99"}
-	s.create(foreign)
-	nc := s.machine("vm", []string{"02:00:00:00:0b:01"})
-	s.phase(nc, vitistack.PhaseReconciling, "KeaReservation vm-020000000b01 is not controlled by this NetworkConfiguration")
+	fx.create(foreign)
+	nc := fx.machine("vm", []string{"02:00:00:00:0b:01"})
+	fx.phase(nc, vitistack.PhaseReconciling, "KeaReservation vm-020000000b01 is not controlled by this NetworkConfiguration")
 	version := foreign.ResourceVersion
-	if err := s.get(foreign); err != nil {
-		s.Fatal(err)
+	if err := fx.get(foreign); err != nil {
+		fx.Fatal(err)
 	}
-	s.same("the foreign KeaReservation's version", version, foreign.ResourceVersion)
-	s.delete(foreign)
-	s.serve(nc, map[string]string{"02:00:00:00:0b:01": "10.11.0.5"})
+	fx.same("the foreign KeaReservation's version", version, foreign.ResourceVersion)
+	fx.delete(foreign)
+	fx.serve(nc, map[string]string{"02:00:00:00:0b:01": "10.11.0.5"})
 }
 
-func orphanAdopted(s *site) {
-	s.network("net", "10.12.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:0c:01"})
-	s.serve(nc, map[string]string{"02:00:00:00:0c:01": "10.12.0.5"})
-	if err := s.kube.Delete(s.Context(), nc, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
-		s.Fatal(err)
+func orphanAdopted(fx *fixture) {
+	fx.network("net", "10.12.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:0c:01"})
+	fx.serve(nc, map[string]string{"02:00:00:00:0c:01": "10.12.0.5"})
+	if err := fx.kube.Delete(fx.Context(), nc, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
+		fx.Fatal(err)
 	}
-	s.untilGone(nc)
-	child := s.child(nc, "02:00:00:00:0c:01")
-	again := s.machine("vm", []string{"02:00:00:00:0c:01"})
-	s.phase(again, vitistack.PhaseReady)
-	until(s, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return controls(again, r) })
-	s.same("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
+	fx.untilGone(nc)
+	child := fx.child(nc, "02:00:00:00:0c:01")
+	again := fx.machine("vm", []string{"02:00:00:00:0c:01"})
+	fx.phase(again, vitistack.PhaseReady)
+	until(fx, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return controls(again, r) })
+	fx.same("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
 }

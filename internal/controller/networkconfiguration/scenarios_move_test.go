@@ -16,123 +16,123 @@ import (
 
 // wider changes a network's prefix back and forth. The machine keeps its KeaReservation, and with it its
 // address, also while it is off.
-func wider(s *site) {
+func wider(fx *fixture) {
 	const mac, off = "02:00:00:00:15:01", "02:00:00:00:15:02"
-	nn := s.network("net", "10.21.1.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.21.1.5"})
-	child := s.child(nc, mac)
-	waiting := s.machine("off", []string{off})
-	s.refuse(s.child(waiting, off), v1alpha1.ReasonAwaitingLease, "no lease")
+	nn := fx.network("net", "10.21.1.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.21.1.5"})
+	child := fx.child(nc, mac)
+	waiting := fx.machine("off", []string{off})
+	fx.refuse(fx.child(waiting, off), v1alpha1.ReasonAwaitingLease, "no lease")
 
 	for _, prefix := range []string{"10.21.0.9/23", "10.21.1.0/24"} {
-		s.prefix(nn, prefix)
-		until(s, nc, "the prefix", func(nc *vitistack.NetworkConfiguration) bool {
+		fx.prefix(nn, prefix)
+		until(fx, nc, "the prefix", func(nc *vitistack.NetworkConfiguration) bool {
 			return nc.Status.NetworkInterfaces[0].IPv4Subnet == prefix
 		})
-		s.phase(nc, vitistack.PhaseReady)
-		s.stays(nc, child, s.reserved("eth0", mac, "10.21.1.5", prefix))
+		fx.phase(nc, vitistack.PhaseReady)
+		fx.stays(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
 	}
 	// Without an address, the API does not let it be changed to a prefix that may not have the next one.
-	s.refuse(s.movedChild(nc, off, at("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
-	s.phase(waiting, vitistack.PhaseReconciling, "waits for its DHCP lease")
+	fx.refuse(fx.movedChild(nc, off, at("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.phase(waiting, vitistack.PhaseReconciling, "waits for its DHCP lease")
 }
 
 // networkRecreated deletes a NetworkNamespace and creates it again: its status is empty for a while,
 // and then has a wrong prefix.
-func networkRecreated(s *site) {
+func networkRecreated(fx *fixture) {
 	const mac = "02:00:00:00:16:01"
-	nn := s.network("net", "10.22.0.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.22.0.5"})
-	child := s.child(nc, mac)
+	nn := fx.network("net", "10.22.0.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.22.0.5"})
+	child := fx.child(nc, mac)
 
-	s.delete(nn)
-	s.phase(nc, vitistack.PhaseReconciling, "waiting for a NetworkNamespace", "reserved in Kea: 1 of 1")
-	nn = s.network("net", "")
-	s.phase(nc, vitistack.PhaseReconciling, "status.ipv4Prefix", "reserved in Kea: 1 of 1")
-	s.prefix(nn, "10.99.22.0/24")
-	wrong := s.movedChild(nc, mac, at("10.99.22.0/24"))
-	s.refuse(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
-	s.phase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
-	s.stays(nc, child, s.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
-	s.prefix(nn, "10.22.0.0/24")
-	s.untilGone(wrong)
-	s.phase(nc, vitistack.PhaseReady)
-	s.stays(nc, child, s.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
+	fx.delete(nn)
+	fx.phase(nc, vitistack.PhaseReconciling, "waiting for a NetworkNamespace", "reserved in Kea: 1 of 1")
+	nn = fx.network("net", "")
+	fx.phase(nc, vitistack.PhaseReconciling, "status.ipv4Prefix", "reserved in Kea: 1 of 1")
+	fx.prefix(nn, "10.99.22.0/24")
+	wrong := fx.movedChild(nc, mac, at("10.99.22.0/24"))
+	fx.refuse(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
+	fx.phase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
+	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
+	fx.prefix(nn, "10.22.0.0/24")
+	fx.untilGone(wrong)
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
 }
 
 // prefixChange moves a machine to another subnet: it has its address until it has
 // another one.
-func prefixChange(s *site) {
+func prefixChange(fx *fixture) {
 	const mac = "02:00:00:00:05:01"
-	nn := s.network("net", "10.5.0.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.5.0.5"})
-	old := s.child(nc, mac)
+	nn := fx.network("net", "10.5.0.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.5.0.5"})
+	old := fx.child(nc, mac)
 
-	s.prefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
-	again := s.movedChild(nc, mac, at("10.55.0.0/24"))
-	s.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
-	s.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
-	s.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "waits for its DHCP lease")
-	s.stays(nc, old, s.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
+	fx.prefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
+	again := fx.movedChild(nc, mac, at("10.55.0.0/24"))
+	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
+	fx.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "waits for its DHCP lease")
+	fx.stays(nc, old, fx.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
 
-	s.reserve(again, "10.55.0.5")
-	s.untilGone(old)
-	s.phase(nc, vitistack.PhaseReady)
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{s.reserved("eth0", mac, "10.55.0.5", "10.55.0.7/24")}, nc.Status.NetworkInterfaces)
+	fx.reserve(again, "10.55.0.5")
+	fx.untilGone(old)
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.55.0.5", "10.55.0.7/24")}, nc.Status.NetworkInterfaces)
 }
 
 // configChange moves a machine to another Kea.
-func configChange(s *site) {
+func configChange(fx *fixture) {
 	const mac = "02:00:00:00:06:01"
-	nn := s.network("net", "10.6.0.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.6.0.5"})
+	nn := fx.network("net", "10.6.0.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.6.0.5"})
 
-	annotate(s, nn, "ProviderConfig/other")
+	annotate(fx, nn, "ProviderConfig/other")
 	there := at("10.6.0.0/24")
-	there.config = connection.Ref{Kind: "ProviderConfig", Namespace: s.namespace, Name: "other"}
-	again := s.movedChild(nc, mac, there)
-	s.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "other"}, again.Spec.ProviderConfigReference)
-	s.reserve(again, "10.6.0.9")
-	s.untilGone(s.childKey(nc, mac))
-	s.phase(nc, vitistack.PhaseReady)
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{s.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
+	there.config = connection.Ref{Kind: "ProviderConfig", Namespace: fx.namespace, Name: "other"}
+	again := fx.movedChild(nc, mac, there)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "other"}, again.Spec.ProviderConfigReference)
+	fx.reserve(again, "10.6.0.9")
+	fx.untilGone(fx.childKey(nc, mac))
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
 }
 
 // alias moves a machine to another name of the same Kea.
-func alias(s *site) {
+func alias(fx *fixture) {
 	const mac = "02:00:00:00:1b:01"
-	nn := s.network("net", "10.28.0.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.28.0.5"})
-	old := s.child(nc, mac)
-	s.writes.marked.Store(kea.HWAddress(mac), old.Namespace+"/"+old.Name)
+	nn := fx.network("net", "10.28.0.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.28.0.5"})
+	old := fx.child(nc, mac)
+	fx.writes.marked.Store(kea.HWAddress(mac), old.Namespace+"/"+old.Name)
 
-	annotate(s, nn, "ClusterProviderConfig/alias")
+	annotate(fx, nn, "ClusterProviderConfig/alias")
 	there := at("10.28.0.0/24")
 	there.config = clusterConfig("alias")
-	again := s.movedChild(nc, mac, there)
-	s.refuse(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
-	s.untilGone(old)
-	s.reserve(again, "10.28.0.5")
-	s.phase(nc, vitistack.PhaseReady)
+	again := fx.movedChild(nc, mac, there)
+	fx.refuse(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
+	fx.untilGone(old)
+	fx.reserve(again, "10.28.0.5")
+	fx.phase(nc, vitistack.PhaseReady)
 
 	// What is applied later leaves the address alone.
-	s.change(again, func() { delete(again.Labels, labelNetworkNamespace) })
-	until(s, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
-	s.same("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
+	fx.change(again, func() { delete(again.Labels, labelNetworkNamespace) })
+	until(fx, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
+	fx.same("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
 }
 
 // movedChild waits for the KeaReservation that a device gets in another place.
-func (s *site) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *target) *v1alpha1.KeaReservation {
-	s.Helper()
+func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *target) *v1alpha1.KeaReservation {
+	fx.Helper()
 	var out *v1alpha1.KeaReservation
-	s.eventually("a KeaReservation in "+p.String(), func() error {
+	fx.eventually("a KeaReservation in "+p.String(), func() error {
 		l := &v1alpha1.KeaReservationList{}
-		if err := s.kube.List(s.Context(), l, client.InNamespace(nc.Namespace)); err != nil {
+		if err := fx.kube.List(fx.Context(), l, client.InNamespace(nc.Namespace)); err != nil {
 			return err
 		}
 		for i, r := range l.Items {
@@ -147,14 +147,14 @@ func (s *site) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *tar
 }
 
 // stays checks that a machine has the same KeaReservation as before, and the status of its interface.
-func (s *site) stays(nc *vitistack.NetworkConfiguration, child *v1alpha1.KeaReservation, want vitistack.NetworkConfigurationInterface) {
-	s.Helper()
+func (fx *fixture) stays(nc *vitistack.NetworkConfiguration, child *v1alpha1.KeaReservation, want vitistack.NetworkConfigurationInterface) {
+	fx.Helper()
 	now := child.DeepCopy()
-	if err := s.get(now); err != nil {
-		s.Fatal(err)
+	if err := fx.get(now); err != nil {
+		fx.Fatal(err)
 	}
 	if now.UID != child.UID || !now.DeletionTimestamp.IsZero() {
-		s.Errorf("KeaReservation %s is another one, or is being deleted", child.Name)
+		fx.Errorf("KeaReservation %s is another one, or is being deleted", child.Name)
 	}
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }

@@ -12,62 +12,62 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-func providerChange(s *site) {
-	nn := s.network("net", "10.9.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:09:01"})
-	s.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
+func providerChange(fx *fixture) {
+	nn := fx.network("net", "10.9.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:09:01"})
+	fx.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
 	before := nc.Status.DeepCopy()
 
-	s.change(nc, func() { nc.Spec.Provider = "other" })
-	s.untilGone(s.childKey(nc, "02:00:00:00:09:01"))
-	if err := s.get(nc); err != nil {
-		s.Fatal(err)
+	fx.change(nc, func() { nc.Spec.Provider = "other" })
+	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
+	if err := fx.get(nc); err != nil {
+		fx.Fatal(err)
 	}
-	s.same("status", *before, nc.Status)
+	fx.same("status", *before, nc.Status)
 
-	s.change(nc, func() { nc.Spec.Provider = " KEA"[1:] })
-	s.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
-	if !s.allocation {
+	fx.change(nc, func() { nc.Spec.Provider = " KEA"[1:] })
+	fx.serve(nc, map[string]string{"02:00:00:00:09:01": "10.9.0.5"})
+	if !fx.allocation {
 		return // an old CRD has no ipAllocation
 	}
-	s.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
-	s.untilGone(s.childKey(nc, "02:00:00:00:09:01"))
+	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
+	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 }
 
 // unknownDHCPServer has a typing error in a network, which no component reports.
-func unknownDHCPServer(s *site) {
-	if !s.allocation {
+func unknownDHCPServer(fx *fixture) {
+	if !fx.allocation {
 		return // an old CRD has no ipAllocation
 	}
-	nn := s.network("net", "10.20.0.0/24")
-	s.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp", Provider: "kae"} })
-	nc := s.machine("vm", []string{"02:00:00:00:14:01"})
-	s.event(nc, string(reasonUnserved), "NetworkNamespace net has the DHCP server kae")
-	if err := s.get(nc); err != nil {
-		s.Fatal(err)
+	nn := fx.network("net", "10.20.0.0/24")
+	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp", Provider: "kae"} })
+	nc := fx.machine("vm", []string{"02:00:00:00:14:01"})
+	fx.event(nc, string(reasonUnserved), "NetworkNamespace net has the DHCP server kae")
+	if err := fx.get(nc); err != nil {
+		fx.Fatal(err)
 	}
-	s.same("status", vitistack.NetworkConfigurationStatus{}, nc.Status)
-	s.change(nc, func() { nc.Spec.Provider = "kea" })
-	s.serve(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
+	fx.same("status", vitistack.NetworkConfigurationStatus{}, nc.Status)
+	fx.change(nc, func() { nc.Spec.Provider = "kea" })
+	fx.serve(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
 }
 
 // oldFinalizer deletes machines that kea-operator has put its finalizers on. No one else removes them, whoever
 // serves the machine now.
-func oldFinalizer(s *site) {
-	s.network("net", "10.16.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:10:01"}, finalizedByKeaOperator)
-	s.serve(nc, map[string]string{"02:00:00:00:10:01": "10.16.0.5"})
-	s.same("finalizers", []string{vitistack.KeaOperatorFinalizer}, nc.Finalizers)
-	s.delete(nc)
-	s.untilGone(nc)
-	s.untilGone(s.childKey(nc, "02:00:00:00:10:01"))
+func oldFinalizer(fx *fixture) {
+	fx.network("net", "10.16.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:10:01"}, finalizedByKeaOperator)
+	fx.serve(nc, map[string]string{"02:00:00:00:10:01": "10.16.0.5"})
+	fx.same("finalizers", []string{vitistack.KeaOperatorFinalizer}, nc.Finalizers)
+	fx.delete(nc)
+	fx.untilGone(nc)
+	fx.untilGone(fx.childKey(nc, "02:00:00:00:10:01"))
 	for name, provider := range map[string]string{"oldest": "", "others": "static-ip-operator"} {
-		nc := s.machine(name, nil, finalizedByKeaOperator, func(nc *vitistack.NetworkConfiguration) {
+		nc := fx.machine(name, nil, finalizedByKeaOperator, func(nc *vitistack.NetworkConfiguration) {
 			nc.Finalizers = append(nc.Finalizers, vitistack.OldKeaOperatorFinalizer)
 			nc.Spec.Provider = provider
 		})
-		s.delete(nc)
-		s.untilGone(nc)
+		fx.delete(nc)
+		fx.untilGone(nc)
 	}
 }
 
@@ -75,21 +75,21 @@ func finalizedByKeaOperator(nc *vitistack.NetworkConfiguration) {
 	controllerutil.AddFinalizer(nc, vitistack.KeaOperatorFinalizer)
 }
 
-func deletion(s *site) {
-	s.network("net", "10.17.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:11:01"})
-	s.serve(nc, map[string]string{"02:00:00:00:11:01": "10.17.0.5"})
-	child := s.child(nc, "02:00:00:00:11:01")
-	s.hold(child)
-	s.delete(nc)
-	s.untilGone(nc) // does not wait for Kea
-	until(s, child, "its deletion", func(r *v1alpha1.KeaReservation) bool { return !r.DeletionTimestamp.IsZero() })
+func deletion(fx *fixture) {
+	fx.network("net", "10.17.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:11:01"})
+	fx.serve(nc, map[string]string{"02:00:00:00:11:01": "10.17.0.5"})
+	child := fx.child(nc, "02:00:00:00:11:01")
+	fx.hold(child)
+	fx.delete(nc)
+	fx.untilGone(nc) // does not wait for Kea
+	until(fx, child, "its deletion", func(r *v1alpha1.KeaReservation) bool { return !r.DeletionTimestamp.IsZero() })
 
 	// One of the same name gets another KeaReservation at once.
-	again := s.machine("vm", []string{"02:00:00:00:11:01"})
-	s.eventually("another KeaReservation", func() error {
+	again := fx.machine("vm", []string{"02:00:00:00:11:01"})
+	fx.eventually("another KeaReservation", func() error {
 		all := &v1alpha1.KeaReservationList{}
-		if err := s.kube.List(s.Context(), all, client.InNamespace(s.namespace)); err != nil {
+		if err := fx.kube.List(fx.Context(), all, client.InNamespace(fx.namespace)); err != nil {
 			return err
 		}
 		for i := range all.Items {
@@ -99,5 +99,5 @@ func deletion(s *site) {
 		}
 		return fmt.Errorf("there are %d, none of them", len(all.Items))
 	})
-	s.release(child)
+	fx.release(child)
 }

@@ -16,116 +16,116 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-func messagesPassedUp(s *site) {
-	s.network("net", "10.13.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:0d:01"})
-	s.serve(nc, map[string]string{"02:00:00:00:0d:01": "10.13.0.5"})
-	child := s.child(nc, "02:00:00:00:0d:01")
+func messagesPassedUp(fx *fixture) {
+	fx.network("net", "10.13.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:0d:01"})
+	fx.serve(nc, map[string]string{"02:00:00:00:0d:01": "10.13.0.5"})
+	child := fx.child(nc, "02:00:00:00:0d:01")
 	for reason, message := range map[xpv2.ConditionReason]string{
 		v1alpha1.ReasonAddressConflict:    "10.13.0.5 belongs to another host",
 		v1alpha1.ReasonAddressNotInSubnet: "10.13.0.5 is not inside 10.13.0.0/25",
 	} {
-		s.refuse(child, reason, message)
-		s.phase(nc, vitistack.PhaseReconciling, message)
-		s.same("interfaces", []vitistack.NetworkConfigurationInterface{
-			s.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24"),
+		fx.refuse(child, reason, message)
+		fx.phase(nc, vitistack.PhaseReconciling, message)
+		fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+			fx.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24"),
 		}, nc.Status.NetworkInterfaces)
 	}
 
 	// An error that passes does not remove what was last reported.
-	s.reserve(child, "10.13.0.5")
-	s.phase(nc, vitistack.PhaseReady)
-	s.change(child, func() {
+	fx.reserve(child, "10.13.0.5")
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.change(child, func() {
 		child.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("connection refused")))
 	})
-	s.phase(nc, vitistack.PhaseReconciling, "see its condition Synced")
-	want := s.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24")
+	fx.phase(nc, vitistack.PhaseReconciling, "see its condition Synced")
+	want := fx.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24")
 	want.IPv4Addresses = []string{"10.13.0.5"}
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }
 
 // lossThatPasses keeps the last known addresses while Kea has no subnets for a
 // moment, or ignores the reservation, and takes them back when the machine has none.
-func lossThatPasses(s *site) {
+func lossThatPasses(fx *fixture) {
 	const mac = "02:00:00:00:13:01"
-	s.network("net", "10.19.0.0/24")
-	nc := s.machine("vm", []string{mac})
-	s.serve(nc, map[string]string{mac: "10.19.0.5"})
-	child := s.child(nc, mac)
-	kept := s.pending("eth0", mac, "10.19.0.0/24")
+	fx.network("net", "10.19.0.0/24")
+	nc := fx.machine("vm", []string{mac})
+	fx.serve(nc, map[string]string{mac: "10.19.0.5"})
+	child := fx.child(nc, mac)
+	kept := fx.pending("eth0", mac, "10.19.0.0/24")
 	kept.IPv4Addresses = []string{"10.19.0.5"}
 	for reason, message := range map[xpv2.ConditionReason]string{
 		v1alpha1.ReasonSubnetNotFound: "Kea has no subnet 10.19.0.0/24",
 		v1alpha1.ReasonIgnoredByKea:   "reservations-in-subnet is false",
 	} {
-		s.reserve(child, "10.19.0.5")
-		s.phase(nc, vitistack.PhaseReady)
-		s.change(child, func() { unready(reason, message)(child) })
-		s.phase(nc, vitistack.PhaseReconciling, message)
-		s.same("interfaces", []vitistack.NetworkConfigurationInterface{kept}, nc.Status.NetworkInterfaces)
+		fx.reserve(child, "10.19.0.5")
+		fx.phase(nc, vitistack.PhaseReady)
+		fx.change(child, func() { unready(reason, message)(child) })
+		fx.phase(nc, vitistack.PhaseReconciling, message)
+		fx.same("interfaces", []vitistack.NetworkConfigurationInterface{kept}, nc.Status.NetworkInterfaces)
 	}
 
-	s.change(child, func() { unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")(child) })
-	s.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "option 43 would be erased")
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{
-		s.reserved("eth0", mac, "10.19.0.5", "10.19.0.0/24"),
+	fx.change(child, func() { unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")(child) })
+	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "option 43 would be erased")
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+		fx.reserved("eth0", mac, "10.19.0.5", "10.19.0.0/24"),
 	}, nc.Status.NetworkInterfaces)
 
-	s.refuse(child, v1alpha1.ReasonAwaitingLease, "no lease")
-	s.phase(nc, vitistack.PhaseReconciling, "waits for its DHCP lease")
-	s.same("interfaces", []vitistack.NetworkConfigurationInterface{
-		s.pending("eth0", mac, "10.19.0.0/24"),
+	fx.refuse(child, v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.phase(nc, vitistack.PhaseReconciling, "waits for its DHCP lease")
+	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
+		fx.pending("eth0", mac, "10.19.0.0/24"),
 	}, nc.Status.NetworkInterfaces)
 }
 
 // quiet has passes in which nothing has changed. They write nothing, also where
 // the CRD prunes what they would like to write.
-func quiet(s *site) {
-	nn := s.network("net", "10.14.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:0e:01"})
-	s.serve(nc, map[string]string{"02:00:00:00:0e:01": "10.14.0.5"})
-	child := s.child(nc, "02:00:00:00:0e:01")
+func quiet(fx *fixture) {
+	nn := fx.network("net", "10.14.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:0e:01"})
+	fx.serve(nc, map[string]string{"02:00:00:00:0e:01": "10.14.0.5"})
+	child := fx.child(nc, "02:00:00:00:0e:01")
 	version := nc.ResourceVersion
-	writes := s.writes.in(s.namespace).Load()
+	writes := fx.writes.in(fx.namespace).Load()
 
 	// A missing label comes back, which shows that there was a pass, and that the
 	// one before has ended.
 	const passes = 3
 	for range passes {
-		s.change(nn, func() { nn.SetLabels(map[string]string{"pass": child.ResourceVersion}) })
-		s.change(child, func() { delete(child.Labels, labelNetworkNamespace) })
-		until(s, child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
+		fx.change(nn, func() { nn.SetLabels(map[string]string{"pass": child.ResourceVersion}) })
+		fx.change(child, func() { delete(child.Labels, labelNetworkNamespace) })
+		until(fx, child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
 	}
-	if err := s.get(nc); err != nil {
-		s.Fatal(err)
+	if err := fx.get(nc); err != nil {
+		fx.Fatal(err)
 	}
-	s.same("the NetworkConfiguration's version", version, nc.ResourceVersion)
-	s.same("the pinned address", "10.14.0.5", child.Spec.ForProvider.IPAddress)
-	s.same("finalizers, which are not applied", []string{managed.FinalizerName}, child.Finalizers)
-	s.same("writes", int64(passes), s.writes.in(s.namespace).Load()-writes)
+	fx.same("the NetworkConfiguration's version", version, nc.ResourceVersion)
+	fx.same("the pinned address", "10.14.0.5", child.Spec.ForProvider.IPAddress)
+	fx.same("finalizers, which are not applied", []string{managed.FinalizerName}, child.Finalizers)
+	fx.same("writes", int64(passes), fx.writes.in(fx.namespace).Load()-writes)
 }
 
 // othersStatus has another controller write a condition too.
-func othersStatus(s *site) {
-	nn := s.network("net", "")
-	nc := s.machine("vm", []string{"02:00:00:00:0f:01"})
-	s.phase(nc, vitistack.PhaseReconciling)
+func othersStatus(fx *fixture) {
+	nn := fx.network("net", "")
+	nc := fx.machine("vm", []string{"02:00:00:00:0f:01"})
+	fx.phase(nc, vitistack.PhaseReconciling)
 	other := metav1.Condition{
 		Type: "Attached", Status: metav1.ConditionTrue, Reason: "Other", Message: "another controller's",
 		LastTransitionTime: metav1.Now().Rfc3339Copy(),
 	}
-	s.change(nc, func() { nc.Status.Conditions = append(nc.Status.Conditions, other) })
-	s.prefix(nn, "10.15.0.0/24")
-	s.serve(nc, map[string]string{"02:00:00:00:0f:01": "10.15.0.5"})
-	s.same("the other condition", other, nc.Status.Conditions[1])
+	fx.change(nc, func() { nc.Status.Conditions = append(nc.Status.Conditions, other) })
+	fx.prefix(nn, "10.15.0.0/24")
+	fx.serve(nc, map[string]string{"02:00:00:00:0f:01": "10.15.0.5"})
+	fx.same("the other condition", other, nc.Status.Conditions[1])
 }
 
 // event waits until an object has an event.
-func (s *site) event(o client.Object, reason, text string) {
-	s.Helper()
-	s.eventually("event "+reason, func() error {
+func (fx *fixture) event(o client.Object, reason, text string) {
+	fx.Helper()
+	fx.eventually("event "+reason, func() error {
 		l := &corev1.EventList{}
-		if err := s.kube.List(s.Context(), l, client.InNamespace(o.GetNamespace())); err != nil {
+		if err := fx.kube.List(fx.Context(), l, client.InNamespace(o.GetNamespace())); err != nil {
 			return err
 		}
 		for _, e := range l.Items {

@@ -30,9 +30,9 @@ func TestServing(t *testing.T) {
 				for name, scenario := range scenarios {
 					t.Run(name, func(t *testing.T) {
 						t.Parallel()
-						s := newSite(t, kube)
-						s.writes, s.allocation = w, r.allocation
-						scenario(s)
+						fx := newFixture(t, kube)
+						fx.writes, fx.allocation = w, r.allocation
+						scenario(fx)
 					})
 				}
 			})
@@ -42,9 +42,9 @@ func TestServing(t *testing.T) {
 	}
 }
 
-func (s *site) same(what string, want, got any) {
-	s.Helper()
+func (fx *fixture) same(what string, want, got any) {
+	fx.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
-		s.Errorf("%s: -want, +got:\n%s", what, diff)
+		fx.Errorf("%s: -want, +got:\n%s", what, diff)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -40,11 +40,11 @@ type Options struct {
 	// NetworkNamespaces without a spec.ipAllocation. Otherwise both mean Kea.
 	StrictProvider bool
 
-	// Groups has the Kea servers of each provider configuration, with their known reservations.
-	Groups *connection.Groups
+	// Sets has the Kea servers of each provider configuration, with their known reservations.
+	Sets *connection.Sets
 
 	// Reservations are all KeaReservations.
-	Reservations *managed.Fleet[*v1alpha1.KeaReservation]
+	Reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
 
 	// ExpectedAddress returns the address that a KeaReservation will most likely get when it is created; not valid if none is
 	// known. It reads caches alone.
@@ -73,7 +73,7 @@ type Options struct {
 	// RateLimiter of the controller's queue; nil is controller-runtime's default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 
-	// markedBy replaces what Groups know, in tests without Kea.
+	// markedBy replaces what Sets know, in tests without Kea.
 	markedBy func(at *target, mac kea.Identifier) string
 }
 
@@ -92,7 +92,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		o.DefaultProviderConfig = connection.DefaultRef
 	}
 	if o.markedBy == nil {
-		o.markedBy = func(at *target, mac kea.Identifier) string { return markedBy(o.Groups, at, mac) }
+		o.markedBy = func(at *target, mac kea.Identifier) string { return markedBy(o.Sets, at, mac) }
 	}
 	s := &starter{
 		mgr:     mgr,

@@ -15,7 +15,7 @@ import (
 // configFor returns the provider configuration that a NetworkConfiguration's reservations go to; the
 // zero Ref while it has no place.
 func (p policy) configFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
-	if at := p.claimOf(nc, networks).target; at != nil {
+	if at := p.assignmentOf(nc, networks).target; at != nil {
 		return at.config
 	}
 	return connection.Ref{}

@@ -30,7 +30,7 @@ func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfi
 		return nil, err
 	}
 	s.owned = r.reservations.ControlledBy(nc.Namespace, nc.UID)
-	at := r.policy.claimOf(nc, s.networks).target
+	at := r.policy.assignmentOf(nc, s.networks).target
 	moves := at != nil && slices.ContainsFunc(s.owned, func(have *v1alpha1.KeaReservation) bool { return !inTarget(have, at) })
 	for _, mac := range macsOf(nc) {
 		if moves {
@@ -51,13 +51,13 @@ func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfi
 
 // markedBy returns the KeaReservation, as namespace/name, that Kea's reservation for a device in a target is
 // marked with; "" if none is known, or servers have different ones. It does not wait for Kea.
-func markedBy(groups *connection.Groups, at *target, mac kea.Identifier) string {
-	group, running := groups.Running(at.config)
+func markedBy(sets *connection.Sets, at *target, mac kea.Identifier) string {
+	set, running := sets.Running(at.config)
 	prefix, err := netip.ParsePrefix(at.subnet)
 	if !running || err != nil {
 		return ""
 	}
-	owners := apply.Owners(group, reservation.Intent{Subnet: kea.SubnetRef{Prefix: prefix}, Device: mac})
+	owners := apply.Owners(set, reservation.Desired{Subnet: kea.SubnetRef{Prefix: prefix}, Device: mac})
 	if len(owners) != 1 {
 		return ""
 	}
@@ -137,7 +137,7 @@ func (r *reconciler) addRivals(ctx context.Context, s *situation, mac kea.Identi
 		if err != nil {
 			return err
 		}
-		s.rivals = append(s.rivals, rival{nc: other, claim: r.policy.claimOf(other, there)})
+		s.rivals = append(s.rivals, rival{nc: other, assignment: r.policy.assignmentOf(other, there)})
 	}
 	return nil
 }

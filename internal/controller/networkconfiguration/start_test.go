@@ -32,35 +32,35 @@ func TestStarting(t *testing.T) {
 	user := restrictedUser(t, plane, kube)
 	log := newLineLog()
 	w := startManager(t, user, Options{Logger: log})
-	s := newSite(t, kube)
+	fx := newFixture(t, kube)
 	const notInstalled = "CustomResourceDefinition networkconfigurations.vitistack.io, networknamespaces.vitistack.io is missing: install VitiStack's CRDs"
-	s.says(log, notInstalled, 1)
+	fx.says(log, notInstalled, 1)
 
 	v035.install(t, plane)
-	s.says(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
+	fx.says(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
 	// What it makes has a finalizer, which only what needs Secrets removes.
-	s.says(log, "list, watch secrets", 1)
-	nn := s.network("net", "10.50.0.0/24")
-	nc := s.machine("vm", []string{"02:00:00:00:50:01"}, finalizedByKeaOperator)
+	fx.says(log, "list, watch secrets", 1)
+	nn := fx.network("net", "10.50.0.0/24")
+	nc := fx.machine("vm", []string{"02:00:00:00:50:01"}, finalizedByKeaOperator)
 	allow(t, kube, "vitistack", rbacv1.PolicyRule{
 		APIGroups: []string{"vitistack.io"},
 		Resources: []string{"networkconfigurations", "networkconfigurations/status", "networknamespaces"},
 		Verbs:     []string{"get", "list", "watch", "patch"},
 	}, rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"list", "watch"}})
-	s.serve(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
-	s.says(log, "Missing permissions", 1)
+	fx.serve(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
+	fx.says(log, "Missing permissions", 1)
 
 	// A newer CRD keeps what the old one pruned.
 	version := nc.ResourceVersion
 	v08.install(t, plane)
-	s.allocation = true
-	want := []vitistack.NetworkConfigurationInterface{s.reserved("eth0", "02:00:00:00:50:01", "10.50.0.5", "10.50.0.0/24")}
-	until(s, nc, "the successor's fields", func(nc *vitistack.NetworkConfiguration) bool {
+	fx.allocation = true
+	want := []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", "02:00:00:00:50:01", "10.50.0.5", "10.50.0.0/24")}
+	until(fx, nc, "the successor's fields", func(nc *vitistack.NetworkConfiguration) bool {
 		return nc.ResourceVersion != version
 	})
-	s.same("interfaces", want, nc.Status.NetworkInterfaces)
+	fx.same("interfaces", want, nc.Status.NetworkInterfaces)
 
-	followVersions(s, plane, log, nn, nc)
+	followVersions(fx, plane, log, nn, nc)
 
 	before := log.count("Not serving NetworkConfigurations") // our own CRDs may come a moment late, too
 	// Nothing keeps the CRDs from going. Without them the provider lives on, and with them again it
@@ -68,132 +68,132 @@ func TestStarting(t *testing.T) {
 	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
 		t.Fatal(err)
 	}
-	s.says(log, "Not serving NetworkConfigurations", before+1)
+	fx.says(log, "Not serving NetworkConfigurations", before+1)
 	for _, r := range []schema.GroupResource{vitistack.NetworkConfigurationResource, vitistack.NetworkNamespaceResource} {
-		s.untilGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: r.String()}})
+		fx.untilGone(&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: r.String()}})
 	}
 	v1.install(t, plane)
-	s.network("net", "10.50.0.0/24")
+	fx.network("net", "10.50.0.0/24")
 	// Another one: the garbage collector takes its time to find out that a kind
 	// was gone, and the first one's KeaReservation is there until then.
-	another := s.machine("another", []string{"02:00:00:00:50:02"})
-	s.serve(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
-	s.says(log, "failed, trying again", 0)
+	another := fx.machine("another", []string{"02:00:00:00:50:02"})
+	fx.serve(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
+	fx.says(log, "failed, trying again", 0)
 	w.stop()
 }
 
 // strict runs a strict provider. What it refuses it says, and what was reserved before stays.
 func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
-	s := newSite(t, kube)
-	s.allocation = r.allocation
-	nn := s.network("net", "10.51.0.0/24")
+	fx := newFixture(t, kube)
+	fx.allocation = r.allocation
+	nn := fx.network("net", "10.51.0.0/24")
 	asKea := func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "Kea" }
-	deleted := s.machine("deleted", []string{"02:00:00:00:51:01"}, finalizedByKeaOperator)
-	s.delete(deleted)
-	unset := s.machine("unset", []string{"02:00:00:00:51:02"})
+	deleted := fx.machine("deleted", []string{"02:00:00:00:51:01"}, finalizedByKeaOperator)
+	fx.delete(deleted)
+	unset := fx.machine("unset", []string{"02:00:00:00:51:02"})
 
 	w := startManager(t, cfg, Options{
 		StrictProvider:        true,
 		DefaultProviderConfig: connection.Ref{Kind: "ProviderConfig", Name: "kea"},
 	})
 	defer w.stop()
-	ours := s.machine("ours", []string{"02:00:00:00:51:03"}, asKea)
+	ours := fx.machine("ours", []string{"02:00:00:00:51:03"}, asKea)
 	const refused = "NetworkNamespace net has no spec.ipAllocation"
 	if r.allocation { // an old CRD has none, so that it cannot be asked for
-		s.phase(ours, vitistack.PhaseError, refused)
-		s.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp"} })
+		fx.phase(ours, vitistack.PhaseError, refused)
+		fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp"} })
 	}
-	s.serve(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
-	child := s.child(ours, "02:00:00:00:51:03")
-	s.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "kea"}, child.Spec.ProviderConfigReference)
-	s.phase(unset, vitistack.PhaseError, "spec.provider is not set")
-	s.untilGone(deleted)
+	fx.serve(ours, map[string]string{"02:00:00:00:51:03": "10.51.0.5"})
+	child := fx.child(ours, "02:00:00:00:51:03")
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "kea"}, child.Spec.ProviderConfigReference)
+	fx.phase(unset, vitistack.PhaseError, "spec.provider is not set")
+	fx.untilGone(deleted)
 
-	kept := []vitistack.NetworkConfigurationInterface{s.reserved("eth0", "02:00:00:00:51:03", "10.51.0.5", "10.51.0.0/24")}
-	s.change(ours, func() { ours.Spec.Provider = "" })
-	s.phase(ours, vitistack.PhaseError, "spec.provider is not set", "reserved in Kea: 1 of 1")
-	s.same("interfaces", kept, ours.Status.NetworkInterfaces)
+	kept := []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", "02:00:00:00:51:03", "10.51.0.5", "10.51.0.0/24")}
+	fx.change(ours, func() { ours.Spec.Provider = "" })
+	fx.phase(ours, vitistack.PhaseError, "spec.provider is not set", "reserved in Kea: 1 of 1")
+	fx.same("interfaces", kept, ours.Status.NetworkInterfaces)
 	if r.allocation {
-		s.change(ours, func() { asKea(ours) })
-		s.phase(ours, vitistack.PhaseReady)
-		s.change(nn, func() { nn.Spec.IPAllocation = nil })
-		s.phase(ours, vitistack.PhaseError, refused, "reserved in Kea: 1 of 1")
-		s.same("interfaces", kept, ours.Status.NetworkInterfaces)
+		fx.change(ours, func() { asKea(ours) })
+		fx.phase(ours, vitistack.PhaseReady)
+		fx.change(nn, func() { nn.Spec.IPAllocation = nil })
+		fx.phase(ours, vitistack.PhaseError, refused, "reserved in Kea: 1 of 1")
+		fx.same("interfaces", kept, ours.Status.NetworkInterfaces)
 	}
-	s.same("KeaReservation", child.UID, s.child(ours, "02:00:00:00:51:03").UID)
+	fx.same("KeaReservation", child.UID, fx.child(ours, "02:00:00:00:51:03").UID)
 }
 
 // repair has someone else overwrite a status, of which there is no event. It is repaired with the next
 // SyncInterval, and nothing else is written.
 func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
-	s := newSite(t, kube)
-	s.allocation = true
+	fx := newFixture(t, kube)
+	fx.allocation = true
 	w := startManager(t, cfg, Options{SyncInterval: time.Second})
 	defer w.stop()
-	s.network("net", "10.53.0.0/24")
-	nc, other := s.machine("vm", []string{"02:00:00:00:53:01"}), s.machine("other", []string{"02:00:00:00:53:02"})
-	s.serve(nc, map[string]string{"02:00:00:00:53:01": "10.53.0.5"})
-	s.serve(other, map[string]string{"02:00:00:00:53:02": "10.53.0.6"})
-	writes := w.in(s.namespace).Load()
+	fx.network("net", "10.53.0.0/24")
+	nc, other := fx.machine("vm", []string{"02:00:00:00:53:01"}), fx.machine("other", []string{"02:00:00:00:53:02"})
+	fx.serve(nc, map[string]string{"02:00:00:00:53:01": "10.53.0.5"})
+	fx.serve(other, map[string]string{"02:00:00:00:53:02": "10.53.0.6"})
+	writes := w.in(fx.namespace).Load()
 	const passes = 2 // The other one has been reconciled between them.
 	for range passes {
-		s.change(nc, func() { nc.Status.Phase = vitistack.PhaseError })
-		s.phase(nc, vitistack.PhaseReady)
+		fx.change(nc, func() { nc.Status.Phase = vitistack.PhaseError })
+		fx.phase(nc, vitistack.PhaseReady)
 	}
-	s.same("writes", int64(passes), w.in(s.namespace).Load()-writes)
+	fx.same("writes", int64(passes), w.in(fx.namespace).Load()-writes)
 }
 
 // removalsAreHeld has eight machines that lose their reservations as their NetworkNamespace is given to
 // another component.
 func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
-	s := newSite(t, kube)
-	s.allocation = true
-	nn := s.network("net", "10.52.0.0/24")
+	fx := newFixture(t, kube)
+	fx.allocation = true
+	nn := fx.network("net", "10.52.0.0/24")
 	o := Options{MaxRemovalPercent: 10, DefaultProviderConfig: connection.Ref{Kind: "ProviderConfig", Name: "guarded"}}
 	w := startManager(t, cfg, o)
 	var all []*vitistack.NetworkConfiguration
 	const machines = 8
 	for i := range machines {
 		mac := fmt.Sprintf("02:00:00:00:52:%02x", i)
-		nc := s.machine(fmt.Sprintf("vm%d", i), []string{mac})
-		s.serve(nc, map[string]string{mac: fmt.Sprintf("10.52.0.%d", 5+i)})
+		nc := fx.machine(fmt.Sprintf("vm%d", i), []string{mac})
+		fx.serve(nc, map[string]string{mac: fmt.Sprintf("10.52.0.%d", 5+i)})
 		all = append(all, nc)
 	}
-	s.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
-	s.remain(machines - minRemovals)
+	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"} })
+	fx.remain(machines - minRemovals)
 	held := func() []*vitistack.NetworkConfiguration {
-		return slices.DeleteFunc(slices.Clone(all), func(nc *vitistack.NetworkConfiguration) bool { return s.get(nc) != nil || !removalsHeld(nc) })
+		return slices.DeleteFunc(slices.Clone(all), func(nc *vitistack.NetworkConfiguration) bool { return fx.get(nc) != nil || !removalsHeld(nc) })
 	}
-	s.eventually("the condition of those that are held", func() error {
+	fx.eventually("the condition of those that are held", func() error {
 		if n := len(held()); n != machines-minRemovals {
 			return fmt.Errorf("%d have it", n)
 		}
 		return nil
 	})
 	one := held()[0]
-	s.event(one, string(reasonRemovalsHeld), "by its NetworkNamespace")
-	s.same("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
+	fx.event(one, string(reasonRemovalsHeld), "by its NetworkNamespace")
+	fx.same("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 
 	// A restart does not let more of them go, and the rest is served.
 	w = startManager(t, cfg, o)
-	s.network("more", "10.52.0.0/24")
-	ours := s.machine("ours", []string{"02:00:00:00:52:99"}, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = "more" })
-	s.serve(ours, map[string]string{"02:00:00:00:52:99": "10.52.0.99"})
-	s.remain(1 + machines - minRemovals)
+	fx.network("more", "10.52.0.0/24")
+	ours := fx.machine("ours", []string{"02:00:00:00:52:99"}, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = "more" })
+	fx.serve(ours, map[string]string{"02:00:00:00:52:99": "10.52.0.99"})
+	fx.remain(1 + machines - minRemovals)
 
-	s.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })
-	s.remain(1)
-	until(s, one, "the end of the condition", func(nc *vitistack.NetworkConfiguration) bool { return !removalsHeld(nc) })
+	fx.change(nn, func() { nn.Annotations = map[string]string{annotationConfirmRemovals: "true"} })
+	fx.remain(1)
+	until(fx, one, "the end of the condition", func(nc *vitistack.NetworkConfiguration) bool { return !removalsHeld(nc) })
 	w.stop()
 }
 
 // remain waits until a number of KeaReservations remain.
-func (s *site) remain(want int) {
-	s.Helper()
-	s.eventually(fmt.Sprintf("%d KeaReservations", want), func() error {
+func (fx *fixture) remain(want int) {
+	fx.Helper()
+	fx.eventually(fmt.Sprintf("%d KeaReservations", want), func() error {
 		l := &v1alpha1.KeaReservationList{}
-		if err := s.kube.List(s.Context(), l, client.InNamespace(s.namespace)); err != nil {
+		if err := fx.kube.List(fx.Context(), l, client.InNamespace(fx.namespace)); err != nil {
 			return err
 		}
 		if len(l.Items) != want {
@@ -204,9 +204,9 @@ func (s *site) remain(want int) {
 }
 
 // says waits until a text was logged a number of times.
-func (s *site) says(log *lineLog, text string, times int) {
-	s.Helper()
-	s.eventually("the log line "+text, func() error {
+func (fx *fixture) says(log *lineLog, text string, times int) {
+	fx.Helper()
+	fx.eventually("the log line "+text, func() error {
 		if log.count(text) != times {
 			return fmt.Errorf("the log is %q", log.all())
 		}

@@ -35,9 +35,9 @@ func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string
 	}
 
 	reports := deviceReports(s, p, failed)
-	out.NetworkInterfaces = interfaceStatuses(s, p.claim, reports)
+	out.NetworkInterfaces = interfaceStatuses(s, p.assignment, reports)
 
-	total := summarize(s.nc, p.claim, reports)
+	total := summarize(s.nc, p.assignment, reports)
 	condition := metav1.Condition{
 		Type:               vitistack.ConditionReady,
 		Status:             metav1.ConditionFalse,
@@ -95,7 +95,7 @@ type summary struct {
 }
 
 // summarize returns the summary of the reports, which are in the order of the interfaces.
-func summarize(nc *vitistack.NetworkConfiguration, c claim, reports []deviceReport) summary {
+func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []deviceReport) summary {
 	out := summary{}
 	if c.wrong != "" {
 		out.wrong = append(out.wrong, c.wrong)
@@ -148,7 +148,7 @@ func messageOf(problems []string, reserved, all int) string {
 }
 
 // interfaceStatuses returns the status of each interface, in their order.
-func interfaceStatuses(s *situation, c claim, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
+func interfaceStatuses(s *situation, c assignment, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
 	if len(reports) == 0 {
 		return nil
 	}
@@ -179,7 +179,7 @@ func lastReported(nc *vitistack.NetworkConfiguration) map[kea.Identifier]*vitist
 
 // prefixOf returns the prefix that an interface is in. While the network is not
 // known, it is the last reported one, or that of its reservation.
-func prefixOf(s *situation, c claim, d device, before *vitistack.NetworkConfigurationInterface) string {
+func prefixOf(s *situation, c assignment, d device, before *vitistack.NetworkConfigurationInterface) string {
 	if c.target != nil {
 		return c.target.prefix
 	}
@@ -256,7 +256,7 @@ func deviceReports(s *situation, p plan, failed map[kea.Identifier]error) []devi
 const eui64Bytes = 8
 
 func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceReport {
-	here, old := ownReservations(s, p.claim.target, mac)
+	here, old := ownReservations(s, p.assignment.target, mac)
 	r := targetReport(s, p, here, mac, failed)
 	if r.reserved != "" || old == nil {
 		return r
@@ -275,7 +275,7 @@ func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceRep
 // KeaReservation or nil.
 func targetReport(s *situation, p plan, here *v1alpha1.KeaReservation, mac kea.Identifier, failed error) deviceReport {
 	if h, ok := p.blocked[mac]; ok {
-		return deviceReport{keep: !s.showsAddressOfOther(p.claim.target, mac), waiting: h.message}
+		return deviceReport{keep: !s.showsAddressOfOther(p.assignment.target, mac), waiting: h.message}
 	}
 	if here == nil {
 		r := deviceReport{keep: true, waiting: beingMade(mac)}
@@ -391,7 +391,7 @@ const (
 // yet: it has none, and all that is missing are reservations that are being made, which most often
 // takes a second. 0 if it is worth one.
 func untilWorthReporting(s *situation, p plan, now time.Time) time.Duration {
-	if s.nc.Status.Phase != "" || p.claim.target == nil {
+	if s.nc.Status.Phase != "" || p.assignment.target == nil {
 		return 0
 	}
 	rest := time.Duration(0)
@@ -401,7 +401,7 @@ func untilWorthReporting(s *situation, p plan, now time.Time) time.Duration {
 		case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(devices[i].mac):
 			return 0
 		case r.waiting != "":
-			here, _ := ownReservations(s, p.claim.target, devices[i].mac)
+			here, _ := ownReservations(s, p.assignment.target, devices[i].mac)
 			rest = max(rest, untilOverdue(here, now))
 		}
 	}

@@ -400,9 +400,9 @@ func TestStatusOfDuplicates(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			vm := nc("vm", []string{mac1}, saying(tc.shows...))
-			s := &situation{nc: vm, networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, others: tc.others, rivals: []rival{{other, claim{ours: true, target: at("10.0.0.0/24")}}}}
+			s := &situation{nc: vm, networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, others: tc.others, rivals: []rival{{other, assignment{ours: true, target: at("10.0.0.0/24")}}}}
 			if tc.others == nil {
-				s.rivals[0].claim.target.config = clusterConfig("alias")
+				s.rivals[0].assignment.target.config = clusterConfig("alias")
 			}
 			if tc.child != nil {
 				s.owned = []*v1alpha1.KeaReservation{kr(vm, here, mac1, tc.child...)}

@@ -22,57 +22,57 @@ import (
 
 // followVersions changes the versions of NetworkNamespaces under a running controller, and then
 // breaks the conversion between them.
-func followVersions(s *site, plane *testenv.ControlPlane, log *lineLog, nn *vitistack.NetworkNamespace, nc *vitistack.NetworkConfiguration) {
-	s.Helper()
-	child := s.child(nc, "02:00:00:00:50:01")
-	hook := newConversionWebhook(s.T)
+func followVersions(fx *fixture, plane *testenv.ControlPlane, log *lineLog, nn *vitistack.NetworkNamespace, nc *vitistack.NetworkConfiguration) {
+	fx.Helper()
+	child := fx.child(nc, "02:00:00:00:50:01")
+	hook := newConversionWebhook(fx.T)
 
 	// Objects that are stored in the old version are converted to the new one.
-	hook.install(s.T, plane, func(*extv1.CustomResourceDefinition) {})
-	s.kube = newClient(s.T, plane.Config, "v1alpha2")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
-	s.phase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending", "reserved in Kea: 1 of 1")
-	late := s.machine("late", []string{"02:00:00:00:50:03"})
-	s.phase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // from now on it is stored in the new one
-	s.phase(nc, vitistack.PhaseReady)
-	s.serve(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
+	hook.install(fx.T, plane, func(*extv1.CustomResourceDefinition) {})
+	fx.kube = newClient(fx.T, plane.Config, "v1alpha2")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
+	fx.phase(nc, vitistack.PhaseReconciling, "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending", "reserved in Kea: 1 of 1")
+	late := fx.machine("late", []string{"02:00:00:00:50:03"})
+	fx.phase(late, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" }) // from now on it is stored in the new one
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.serve(late, map[string]string{"02:00:00:00:50:03": "10.50.0.7"})
 
 	// Only the old version is served.
 	oldOnly := func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[1].Served = false }
-	hook.install(s.T, plane, oldOnly)
-	s.kube = newClient(s.T, plane.Config, "v1alpha1")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Error" })
-	s.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Error", "reserved in Kea: 1 of 1")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
-	s.phase(nc, vitistack.PhaseReady)
+	hook.install(fx.T, plane, oldOnly)
+	fx.kube = newClient(fx.T, plane.Config, "v1alpha1")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Error" })
+	fx.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Error", "reserved in Kea: 1 of 1")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
+	fx.phase(nc, vitistack.PhaseReady)
 
 	// The webhook is down when the controller starts with the changed CRD: no NetworkNamespace can
 	// be read, which must not look as if there were none.
 	const cannotRead, canRead = "Cannot read NetworkNamespaces", "Can read NetworkNamespaces again"
 	hook.down.Store(true)
-	hook.install(s.T, plane, func(crd *extv1.CustomResourceDefinition) {
+	hook.install(fx.T, plane, func(crd *extv1.CustomResourceDefinition) {
 		oldOnly(crd)
 		crd.Spec.Names.Categories = []string{"changed"}
 	})
-	s.says(log, cannotRead, 1)
-	later := s.machine("later", []string{"02:00:00:00:50:04"})
-	s.same("KeaReservation", child.UID, s.child(nc, "02:00:00:00:50:01").UID)
-	s.says(log, cannotRead, 1)
+	fx.says(log, cannotRead, 1)
+	later := fx.machine("later", []string{"02:00:00:00:50:04"})
+	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
+	fx.says(log, cannotRead, 1)
 	hook.down.Store(false)
-	s.says(log, canRead, 1)
-	s.serve(later, map[string]string{"02:00:00:00:50:04": "10.50.0.8"})
-	s.phase(nc, vitistack.PhaseReady)
-	s.same("KeaReservation", child.UID, s.child(nc, "02:00:00:00:50:01").UID)
+	fx.says(log, canRead, 1)
+	fx.serve(later, map[string]string{"02:00:00:00:50:04": "10.50.0.8"})
+	fx.phase(nc, vitistack.PhaseReady)
+	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
 
 	// Only the new version is served, which is read without the webhook.
 	hook.down.Store(true)
-	hook.install(s.T, plane, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false })
-	s.kube = newClient(s.T, plane.Config, "v1alpha2")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
-	s.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
-	s.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
-	s.phase(nc, vitistack.PhaseReady)
+	hook.install(fx.T, plane, func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false })
+	fx.kube = newClient(fx.T, plane.Config, "v1alpha2")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Pending" })
+	fx.phase(nc, vitistack.PhaseReconciling, "its status.provisioningPhase is Pending")
+	fx.change(nn, func() { nn.Status.ProvisioningPhase = "Ready" })
+	fx.phase(nc, vitistack.PhaseReady)
 }
 
 // A conversionWebhook converts NetworkNamespaces between versions, while it is not down.

@@ -29,7 +29,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -58,7 +58,7 @@ type reconciler struct {
 	networks  toolscache.Store
 	// kube reads from the manager's cache, and writes.
 	kube    client.Client
-	subnets *managed.Fleet[*v1alpha1.KeaSubnet]
+	subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
 
 	policy policy
 	unread *unread
@@ -126,7 +126,7 @@ func warning(reason event.Reason, message string) []event.Event {
 func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) bool {
 	for _, o := range r.networks.List() {
 		other, ok := o.(*vitistack.NetworkNamespace)
-		if !ok || !managed.Older(other, nn) {
+		if !ok || !lifecycle.Older(other, nn) {
 			continue
 		}
 		if its, _ := r.policy.targetOf(other); its == nil || *its != *at {

@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -95,13 +95,13 @@ func TestCacheBehind(t *testing.T) {
 // newLagging returns a reconciler whose Kea has been read, and its client. It needs a synctest bubble.
 func newLagging(t *testing.T) (*reconciler, *lagging) {
 	t.Helper()
-	groups, informers := connection.NewGroups(), testenv.Informers()
-	_, _, errOpen := groups.Open(t.Context(), connection.DefaultRef, servers.Config{
+	sets, informers := connection.NewSets(), testenv.Informers()
+	_, _, errOpen := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
 		Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1",
 		Servers: []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},
 	}, "1")
-	t.Cleanup(func() { groups.Close(connection.DefaultRef); groups.Wait() })
-	subnets := managed.NewFleet(informers, &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil })
+	t.Cleanup(func() { sets.Close(connection.DefaultRef); sets.Wait() })
+	subnets := lifecycle.NewLister(informers, &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil })
 	cache, errCache := cached.AddIndexers(t.Context(), informers, &v1alpha1.KeaSubnet{})
 	if err := errors.Join(errOpen, errCache, subnets.Fill(t.Context())); err != nil {
 		t.Fatal(err)
@@ -111,6 +111,6 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 	kube := &lagging{Client: fake.NewClientBuilder().WithScheme(newScheme(t, false)).WithObjects(config).Build(), cache: cache}
 	return &reconciler{
 		networks: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc), kube: kube, subnets: subnets,
-		policy: policy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(groups), log: logging.NewNopLogger(),
+		policy: policy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(sets), log: logging.NewNopLogger(),
 	}, kube
 }

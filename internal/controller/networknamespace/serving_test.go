@@ -28,7 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -48,17 +48,17 @@ func TestServing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	groups := connection.NewGroups()
-	startManager(t, plane.Config, groups)
+	sets := connection.NewSets()
+	startManager(t, plane.Config, sets)
 	t.Run("Scenarios", func(t *testing.T) {
-		for name, scenario := range map[string]func(*site){
+		for name, scenario := range map[string]func(*fixture){
 			"made": made, "adopted": adopted, "wider": wider, "moved": moved, "shared": shared, "overlap": overlap, "later": later, "refused": refused, "denied": denied,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				s := &site{T: t, kube: kube, groups: groups, name: name}
-				s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
-				scenario(s)
+				fx := &fixture{T: t, kube: kube, sets: sets, name: name}
+				fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+				scenario(fx)
 			})
 		}
 	})
@@ -77,7 +77,7 @@ func newScheme(t *testing.T, networks bool) *runtime.Scheme {
 }
 
 // startManager runs a provider with nothing but this controller, until the test ends.
-func startManager(t *testing.T, cfg *rest.Config, groups *connection.Groups) {
+func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 	t.Helper()
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{Scheme: newScheme(t, false), Metrics: metricsserver.Options{BindAddress: "0"}})
 	if err != nil {
@@ -88,8 +88,8 @@ func startManager(t *testing.T, cfg *rest.Config, groups *connection.Groups) {
 		t.Fatal(err)
 	}
 	Setup(mgr, g, Options{
-		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Groups: groups,
-		Subnets: managed.NewFleet(mgr.GetCache(), &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil }),
+		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets,
+		Subnets: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil }),
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -99,84 +99,84 @@ func startManager(t *testing.T, cfg *rest.Config, groups *connection.Groups) {
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
-		groups.Wait()
+		sets.Wait()
 	})
 }
 
-// A site is what a scenario has to itself.
-type site struct {
+// A fixture is what a scenario has to itself.
+type fixture struct {
 	*testing.T
 
-	kube   client.Client
-	groups *connection.Groups
-	name   string // of its namespace and its ClusterProviderConfig
+	kube client.Client
+	sets *connection.Sets
+	name string // of its namespace and its ClusterProviderConfig
 }
 
-func (s *site) create(o client.Object) {
-	s.Helper()
-	if err := s.kube.Create(s.Context(), o); err != nil {
-		s.Fatalf("cannot create %T: %v", o, err)
+func (fx *fixture) create(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Create(fx.Context(), o); err != nil {
+		fx.Fatalf("cannot create %T: %v", o, err)
 	}
 }
 
 // open lets the site's servers be read, as the controller of provider configurations does.
-func (s *site) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
-	s.Helper()
-	k := keatest.New(s, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
-	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: s.name}}
+func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
+	fx.Helper()
+	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.name}}
 	pc.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: k.URL}}
 	pc.Spec.Timeout, pc.Spec.SnapshotInterval = metav1.Duration{Duration: time.Minute}, metav1.Duration{Duration: time.Hour}
 	for _, c := range change {
 		c(&pc.Spec)
 	}
-	s.create(pc)
-	ref := connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: s.name}
-	_, _, err := s.groups.Open(context.Background(), ref, servers.Config{
+	fx.create(pc)
+	ref := connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.name}
+	_, _, err := fx.sets.Open(context.Background(), ref, servers.Config{
 		Storage: servers.StorageAuto, Interval: time.Hour, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 	}, "1")
 	if err != nil {
-		s.Fatal(err)
+		fx.Fatal(err)
 	}
-	s.Cleanup(func() { s.groups.Close(ref) })
+	fx.Cleanup(func() { fx.sets.Close(ref) })
 	return k
 }
 
 // network creates a NetworkNamespace that asks for a KeaSubnet.
-func (s *site) network(name, prefix string) *vitistack.NetworkNamespace {
-	s.Helper()
+func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
+	fx.Helper()
 	// Our type lacks the fields that an object must have.
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"datacenterIdentifier": "no-west-az1", "supervisorIdentifier": "test"}}}
 	u.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
-	u.SetNamespace(s.name)
+	u.SetNamespace(fx.name)
 	u.SetName(name)
-	u.SetAnnotations(map[string]string{annotationSubnet: subnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + s.name})
-	s.create(u)
-	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: name}}
-	s.prefix(nn, prefix)
+	u.SetAnnotations(map[string]string{annotationSubnet: subnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name})
+	fx.create(u)
+	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: name}}
+	fx.prefix(nn, prefix)
 	return nn
 }
 
-func (s *site) prefix(nn *vitistack.NetworkNamespace, prefix string) {
-	s.Helper()
-	err := s.kube.Status().Patch(s.Context(), nn, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"ipv4Prefix":"`+prefix+`"}}`)))
+func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
+	fx.Helper()
+	err := fx.kube.Status().Patch(fx.Context(), nn, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"ipv4Prefix":"`+prefix+`"}}`)))
 	if err != nil {
-		s.Fatal(err)
+		fx.Fatal(err)
 	}
 }
 
-func (s *site) delete(o client.Object) {
-	s.Helper()
-	if err := s.kube.Delete(s.Context(), o); err != nil {
-		s.Fatal(err)
+func (fx *fixture) delete(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Delete(fx.Context(), o); err != nil {
+		fx.Fatal(err)
 	}
 }
 
 // subnets waits until the namespace has KeaSubnets with certain prefixes, and returns them in this order.
-func (s *site) subnets(want ...string) []v1alpha1.KeaSubnet {
-	s.Helper()
+func (fx *fixture) subnets(want ...string) []v1alpha1.KeaSubnet {
+	fx.Helper()
 	l := &v1alpha1.KeaSubnetList{}
-	testenv.Eventually(s, fmt.Sprintf("KeaSubnets with %q", want), func(ctx context.Context) error {
-		if err := s.kube.List(ctx, l, client.InNamespace(s.name)); err != nil {
+	testenv.Eventually(fx, fmt.Sprintf("KeaSubnets with %q", want), func(ctx context.Context) error {
+		if err := fx.kube.List(ctx, l, client.InNamespace(fx.name)); err != nil {
 			return err
 		}
 		slices.SortStableFunc(l.Items, func(a, b v1alpha1.KeaSubnet) int {
@@ -195,11 +195,11 @@ func (s *site) subnets(want ...string) []v1alpha1.KeaSubnet {
 }
 
 // event waits for an event about a NetworkNamespace.
-func (s *site) event(nn *vitistack.NetworkNamespace, reason, text string) {
-	s.Helper()
-	testenv.Eventually(s, "the event "+reason, func(ctx context.Context) error {
+func (fx *fixture) event(nn *vitistack.NetworkNamespace, reason, text string) {
+	fx.Helper()
+	testenv.Eventually(fx, "the event "+reason, func(ctx context.Context) error {
 		l := &corev1.EventList{}
-		if err := s.kube.List(ctx, l, client.InNamespace(s.name)); err != nil {
+		if err := fx.kube.List(ctx, l, client.InNamespace(fx.name)); err != nil {
 			return err
 		}
 		if !slices.ContainsFunc(l.Items, func(e corev1.Event) bool {
@@ -211,121 +211,121 @@ func (s *site) event(nn *vitistack.NetworkNamespace, reason, text string) {
 	})
 }
 
-func (s *site) same(what string, want, got any) {
-	s.Helper()
+func (fx *fixture) same(what string, want, got any) {
+	fx.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
-		s.Errorf("%s: -want, +got:\n%s", what, diff)
+		fx.Errorf("%s: -want, +got:\n%s", what, diff)
 	}
 }
 
 // made: a network that Kea does not have gets a KeaSubnet, by the template, which goes with it.
-func made(s *site) {
-	s.open(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+func made(fx *fixture) {
+	fx.open(func(spec *v1alpha1.ClusterProviderConfigSpec) {
 		spec.SubnetTemplate.OptionData = []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}}
 	})
-	nn := s.network("net", "10.1.0.0/24")
-	got := s.subnets("10.1.0.0/24")[0]
+	nn := fx.network("net", "10.1.0.0/24")
+	got := fx.subnets("10.1.0.0/24")[0]
 	want := asKeaOperator("10.1.0.0/24", "10.1.0.4", "10.1.0.254", "10.1.0.1")
 	want.OptionData = append(want.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.2"})
-	s.same("name", "net", got.Name)
-	s.same("spec", want, got.Spec.ForProvider)
-	s.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: s.name}, got.Spec.ProviderConfigReference)
-	s.same("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
-	s.same("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
-	s.delete(nn)
-	s.subnets()
+	fx.same("name", "net", got.Name)
+	fx.same("spec", want, got.Spec.ForProvider)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: fx.name}, got.Spec.ProviderConfigReference)
+	fx.same("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
+	fx.same("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
+	fx.delete(nn)
+	fx.subnets()
 }
 
 // adopted: a network that Kea has gets a KeaSubnet that changes nothing, and leaves it there. So does one that Kea has got since
 // it was read.
-func adopted(s *site) {
-	k := s.open()
-	s.network("known", "10.0.0.0/24")
-	s.subnets("10.0.0.0/24")
+func adopted(fx *fixture) {
+	k := fx.open()
+	fx.network("known", "10.0.0.0/24")
+	fx.subnets("10.0.0.0/24")
 	k.SetSubnets(keatest.Subnet(5, "10.0.0.0/24"), keatest.Subnet(6, "10.1.0.0/24"))
-	s.network("new", "10.1.0.0/24")
-	for _, got := range s.subnets("10.0.0.0/24", "10.1.0.0/24") {
-		s.same("spec", v1alpha1.KeaSubnetParameters{Subnet: got.Spec.ForProvider.Subnet}, got.Spec.ForProvider)
-		s.same("policies", xpv2.ManagementPolicies{"Observe", "Create", "Update", "LateInitialize"}, got.Spec.ManagementPolicies)
+	fx.network("new", "10.1.0.0/24")
+	for _, got := range fx.subnets("10.0.0.0/24", "10.1.0.0/24") {
+		fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: got.Spec.ForProvider.Subnet}, got.Spec.ForProvider)
+		fx.same("policies", xpv2.ManagementPolicies{"Observe", "Create", "Update", "LateInitialize"}, got.Spec.ManagementPolicies)
 	}
 }
 
 // wider: the KeaSubnet grows with its network.
-func wider(s *site) {
-	s.open()
-	nn := s.network("net", "10.1.0.0/24")
-	before := s.subnets("10.1.0.0/24")[0]
-	s.prefix(nn, "10.1.0.0/23")
-	got := s.subnets("10.1.0.0/23")[0]
-	s.same("UID", before.UID, got.UID)
-	s.same("spec", asKeaOperator("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
+func wider(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/24")
+	before := fx.subnets("10.1.0.0/24")[0]
+	fx.prefix(nn, "10.1.0.0/23")
+	got := fx.subnets("10.1.0.0/23")[0]
+	fx.same("UID", before.UID, got.UID)
+	fx.same("spec", asKeaOperator("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
 }
 
 // moved: the machines of the old network keep it, and the new one gets a KeaSubnet, too. Back again, nothing is to be done.
-func moved(s *site) {
-	s.open()
-	nn := s.network("net", "10.1.0.0/24")
-	before := s.subnets("10.1.0.0/24")[0]
-	s.prefix(nn, "10.2.0.0/24")
-	both := s.subnets("10.1.0.0/24", "10.2.0.0/24")
-	s.same("UID", before.UID, both[0].UID)
-	s.prefix(nn, "10.1.0.0/24")
-	s.prefix(nn, "10.3.0.0/24")
-	s.subnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
+func moved(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/24")
+	before := fx.subnets("10.1.0.0/24")[0]
+	fx.prefix(nn, "10.2.0.0/24")
+	both := fx.subnets("10.1.0.0/24", "10.2.0.0/24")
+	fx.same("UID", before.UID, both[0].UID)
+	fx.prefix(nn, "10.1.0.0/24")
+	fx.prefix(nn, "10.3.0.0/24")
+	fx.subnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
 }
 
 // shared: of two NetworkNamespaces for one network the older one has the KeaSubnet, and the other one after it.
-func shared(s *site) {
-	first, second := s.network("first", ""), s.network("second", "")
-	s.prefix(first, "10.1.0.0/24")
-	s.prefix(second, "10.1.0.0/24")
-	s.open()
-	s.same("owner", "first", s.subnets("10.1.0.0/24")[0].OwnerReferences[0].Name)
-	s.delete(first)
-	testenv.Eventually(s, "the KeaSubnet of the second one", func(ctx context.Context) error {
-		return s.kube.Get(ctx, client.ObjectKeyFromObject(second), &v1alpha1.KeaSubnet{})
+func shared(fx *fixture) {
+	first, second := fx.network("first", ""), fx.network("second", "")
+	fx.prefix(first, "10.1.0.0/24")
+	fx.prefix(second, "10.1.0.0/24")
+	fx.open()
+	fx.same("owner", "first", fx.subnets("10.1.0.0/24")[0].OwnerReferences[0].Name)
+	fx.delete(first)
+	testenv.Eventually(fx, "the KeaSubnet of the second one", func(ctx context.Context) error {
+		return fx.kube.Get(ctx, client.ObjectKeyFromObject(second), &v1alpha1.KeaSubnet{})
 	})
-	s.subnets("10.1.0.0/24")
+	fx.subnets("10.1.0.0/24")
 }
 
 // overlap: a network inside another one gets its KeaSubnet when the other one's is gone.
-func overlap(s *site) {
-	s.open()
-	large := s.network("large", "10.1.0.0/16")
-	s.subnets("10.1.0.0/16")
-	small := s.network("small", "10.1.0.0/24")
-	s.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has 10.1.0.0/16")
-	s.delete(large)
-	s.subnets("10.1.0.0/24")
+func overlap(fx *fixture) {
+	fx.open()
+	large := fx.network("large", "10.1.0.0/16")
+	fx.subnets("10.1.0.0/16")
+	small := fx.network("small", "10.1.0.0/24")
+	fx.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has 10.1.0.0/16")
+	fx.delete(large)
+	fx.subnets("10.1.0.0/24")
 }
 
 // later: a network waits until it is known what Kea has.
-func later(s *site) {
-	s.network("net", "10.0.0.0/24")
-	s.open()
-	s.same("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, s.subnets("10.0.0.0/24")[0].Spec.ForProvider)
+func later(fx *fixture) {
+	fx.network("net", "10.0.0.0/24")
+	fx.open()
+	fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, fx.subnets("10.0.0.0/24")[0].Spec.ForProvider)
 }
 
 // refused: a network without room for the pool gets an event, and a KeaSubnet when it has room.
-func refused(s *site) {
-	s.open()
-	nn := s.network("net", "10.1.0.0/30")
-	s.event(nn, "Misconfigured", "10.1.0.0/30 has no room for the pool")
-	s.prefix(nn, "10.1.0.0/29")
-	s.subnets("10.1.0.0/29")
+func refused(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/30")
+	fx.event(nn, "Misconfigured", "10.1.0.0/30 has no room for the pool")
+	fx.prefix(nn, "10.1.0.0/29")
+	fx.subnets("10.1.0.0/29")
 }
 
 // denied: of two NetworkNamespaces for one network the first one may not have the subnet, so that the second one gets it, too.
-func denied(s *site) {
-	first, second := s.network("first", ""), s.network("second", "")
-	s.prefix(first, "10.1.0.0/24")
-	s.prefix(second, "10.1.0.0/24")
-	s.open()
-	s.subnets("10.1.0.0/24")
-	err := s.kube.Status().Patch(s.Context(), &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: first.Name}}, client.RawPatch("application/merge-patch+json",
+func denied(fx *fixture) {
+	first, second := fx.network("first", ""), fx.network("second", "")
+	fx.prefix(first, "10.1.0.0/24")
+	fx.prefix(second, "10.1.0.0/24")
+	fx.open()
+	fx.subnets("10.1.0.0/24")
+	err := fx.kube.Status().Patch(fx.Context(), &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: first.Name}}, client.RawPatch("application/merge-patch+json",
 		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"False","reason":"NotAllowed","lastTransitionTime":"2026-01-01T00:00:00Z"}]}}`)))
 	if err != nil {
-		s.Fatal(err)
+		fx.Fatal(err)
 	}
-	s.same("owner", second.Name, s.subnets("10.1.0.0/24", "10.1.0.0/24")[1].Name)
+	fx.same("owner", second.Name, fx.subnets("10.1.0.0/24", "10.1.0.0/24")[1].Name)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -43,11 +43,11 @@ type Options struct {
 	// ManageSubnets has all NetworkNamespaces get a KeaSubnet, and not only those with the annotation.
 	ManageSubnets bool
 
-	// Groups has the Kea servers of each provider configuration that this process serves.
-	Groups *connection.Groups
+	// Sets has the Kea servers of each provider configuration that this process serves.
+	Sets *connection.Sets
 
 	// Subnets are all KeaSubnets.
-	Subnets *managed.Fleet[*v1alpha1.KeaSubnet]
+	Subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
 
 	// RateLimiter of the controller's queue; nil is controller-runtime's default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
@@ -57,7 +57,7 @@ type Options struct {
 // there. Call it before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
 	s := &starter{
-		Options: o, mgr: mgr, unread: newUnread(o.Groups),
+		Options: o, mgr: mgr, unread: newUnread(o.Sets),
 		events: network.NewRecorder(event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName))), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	}
 	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), gate.KeaSubnets
@@ -117,7 +117,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
 	for _, src := range []source.Source{
 		source.Kind[client.Object](vitistackCache, &vitistack.NetworkNamespace{}, changed),
-		source.Kind[client.Object](cached.Lasting{Cache: s.mgr.GetCache()}, &v1alpha1.KeaSubnet{}, changed),
+		source.Kind[client.Object](cached.SharedCache{Cache: s.mgr.GetCache()}, &v1alpha1.KeaSubnet{}, changed),
 		source.Func(s.unread.start),
 	} {
 		if err := c.Watch(src); err != nil {

@@ -20,7 +20,7 @@ type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 // unread has the NetworkNamespaces that wait for servers to be read. Its methods may be called by several goroutines at once,
 // and do not block.
 type unread struct {
-	groups *connection.Groups
+	sets *connection.Sets
 
 	mu sync.Mutex // guards the fields below
 	// queue is that of the running controller.
@@ -28,9 +28,9 @@ type unread struct {
 	waiting map[connection.Ref]map[reconcile.Request]bool
 }
 
-func newUnread(groups *connection.Groups) *unread {
-	u := &unread{groups: groups, waiting: map[connection.Ref]map[reconcile.Request]bool{}}
-	groups.Listen(u.changed)
+func newUnread(sets *connection.Sets) *unread {
+	u := &unread{sets: sets, waiting: map[connection.Ref]map[reconcile.Request]bool{}}
+	sets.Listen(u.changed)
 	return u
 }
 
@@ -52,14 +52,14 @@ func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Se
 }
 
 func (u *unread) read(ref connection.Ref) *servers.Set {
-	set, running := u.groups.Running(ref)
-	if !running || !set.Probed() || !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !set.Mirror.Scanned(s.Name).IsZero() }) {
+	set, running := u.sets.Running(ref)
+	if !running || !set.Probed() || !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !set.Mirror.LastSnapshot(s.Name).IsZero() }) {
 		return nil
 	}
 	return set
 }
 
-// changed is a listener of connection.Groups.
+// changed is a listener of connection.Sets.
 func (u *unread) changed(ref connection.Ref, c mirror.Changes) {
 	if !c.Everything && !c.Servers {
 		return

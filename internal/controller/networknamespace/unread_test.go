@@ -20,8 +20,8 @@ import (
 // replace the pools of one that is there.
 func TestServerDownAtStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		groups := connection.NewGroups()
-		u := newUnread(groups)
+		sets := connection.NewSets()
+		u := newUnread(sets)
 		q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 		defer q.ShutDown()
 		if err := u.start(t.Context(), q); err != nil {
@@ -29,13 +29,13 @@ func TestServerDownAtStart(t *testing.T) {
 		}
 		k := keatest.NewOffline(t, keatest.Options{})
 		k.Fail(keatest.Fault{Kind: keatest.Refuse})
-		_, _, err := groups.Open(t.Context(), connection.DefaultRef, servers.Config{
+		_, _, err := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
 			Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
 		}, "1")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer func() { groups.Close(connection.DefaultRef); groups.Wait() }()
+		defer func() { sets.Close(connection.DefaultRef); sets.Wait() }()
 		time.Sleep(time.Minute)
 		nn := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "ns", Name: "net"}}
 		if u.serversOf(connection.DefaultRef, nn) != nil {

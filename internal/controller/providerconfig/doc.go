@@ -3,11 +3,11 @@
 // Package providerconfig opens the groups of Kea servers of ProviderConfigs and ClusterProviderConfigs, reports the state of
 // their servers in the status, and counts their users and orphans.
 //
-//	ProviderConfig, Secret ──▶ reconciler ──Open, Fail, Close──▶ connection.Groups
+//	ProviderConfig, Secret ──▶ reconciler ──Open, Fail, Close──▶ connection.Sets
 //	      ▲                        │   ▲                              │
 //	      └─────── status ─────────┘   └───────── queueSource ◀───────┘
 //
-//	managed resources ──▶ managed.Users ──▶ usersReconciler: status.users, finalizer
+//	managed resources ──▶ lifecycle.Users ──▶ usageReconciler: status.users, finalizer
 //	                            └─────────▶ orphansReconciler: status.orphans ◀── servers.Set
 //
 // setup.go adds the three controllers, and configs.go reads and writes provider configurations for them. status.go turns the

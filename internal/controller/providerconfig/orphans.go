@@ -28,7 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -47,21 +47,21 @@ const (
 // at the same time.
 type orphansReconciler struct {
 	configs configs
-	groups  *connection.Groups
-	users   *managed.Users
+	sets    *connection.Sets
+	usage   *lifecycle.UsageTracker
 }
 
 // setupOrphans adds the controller that counts orphans.
-func setupOrphans(mgr ctrl.Manager, c configs, groups *connection.Groups, users *managed.Users) error {
+func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *lifecycle.UsageTracker) error {
 	changed := &queueSource{kind: c.kind.name, delay: orphansDelay}
-	users.Listen(changed.add)
-	groups.Listen(changed.addServers)
+	usage.Listen(changed.add)
+	sets.Listen(changed.addServers)
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("orphans/"+c.kind.name).
 		For(c.kind.newConfig(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(source.Func(changed.start)).
 		WithOptions(controller.Options{RateLimiter: rateLimiter()}).
-		Complete(xperrors.WithSilentRequeueOnConflict(&orphansReconciler{configs: c, groups: groups, users: users}))
+		Complete(xperrors.WithSilentRequeueOnConflict(&orphansReconciler{configs: c, sets: sets, usage: usage}))
 }
 
 // Reconcile a provider configuration.
@@ -74,13 +74,13 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		connection.ForgetOrphans(ref)
 		return ctrl.Result{}, nil
 	}
-	running, ok := r.groups.Running(ref)
+	running, ok := r.sets.Running(ref)
 	if !ok {
 		// Another process may serve it now. If not, the group announces its servers when it has started.
 		connection.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
 	}
-	if !r.users.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, none would seem to exist.
+	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, none would seem to exist.
 		return ctrl.Result{RequeueAfter: orphansDelay}, nil
 	}
 	orphans, err := running.Mirror.Orphans(reservationExists(ctx, r.configs))
@@ -88,7 +88,7 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return ctrl.Result{}, fmt.Errorf("cannot count reservations without a KeaReservation: %w", err)
 	}
 	n := countDevices(orphans)
-	if slices.ContainsFunc(running.Servers(), func(f servers.ServerFacts) bool { return f.LastRead.IsZero() }) {
+	if slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() }) {
 		n = max(n, pc.GetOrphans()) // The server that has not been read yet may have the others.
 	}
 	connection.SetOrphans(ref, n)
@@ -177,7 +177,7 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) ([]Orphan, 
 		errs []error
 	)
 	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
-		cfg, err := l.groupConfig(ctx, ref, all[ref])
+		cfg, err := l.setConfig(ctx, ref, all[ref])
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -230,8 +230,8 @@ func (l OrphanLister) devices(ctx context.Context) (map[string]kea.Identifier, e
 	}
 }
 
-// groupConfig returns the configuration of a group that only reads.
-func (l OrphanLister) groupConfig(ctx context.Context, ref connection.Ref, pc config) (servers.Config, error) {
+// setConfig returns the configuration of a group that only reads.
+func (l OrphanLister) setConfig(ctx context.Context, ref connection.Ref, pc config) (servers.Config, error) {
 	secrets, _, err := readSecrets(ctx, l.Reader, connection.SecretNames(pc.GetSpec(), ref.Namespace))
 	if err != nil {
 		return servers.Config{}, fmt.Errorf("cannot use %s: %w", ref, err)
@@ -245,26 +245,26 @@ func (l OrphanLister) groupConfig(ctx context.Context, ref connection.Ref, pc co
 // readOrphans reads the servers of a provider configuration once, and returns their orphans in order. A reservation in
 // a database that all servers share is returned for one of them.
 func readOrphans(ctx context.Context, ref connection.Ref, cfg servers.Config, exists func(string, kea.Identifier) (bool, error)) ([]Orphan, error) {
-	g, err := servers.New(cfg)
+	set, err := servers.New(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("cannot use %s: %w", ref, err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	running.Go(func() { g.Run(ctx) })
+	running.Go(func() { set.Run(ctx) })
 	defer running.Wait()
 	defer stop()
 	const poll = 50 * time.Millisecond
-	if err := wait.PollUntilContextCancel(ctx, poll, true, func(context.Context) (bool, error) { return g.Probed(), nil }); err != nil {
+	if err := wait.PollUntilContextCancel(ctx, poll, true, func(context.Context) (bool, error) { return set.Probed(), nil }); err != nil {
 		return nil, fmt.Errorf("cannot read the servers of %s: %w", ref, err)
 	}
 	var errs []error
-	for _, f := range g.Servers() {
-		if f.Err != nil {
-			errs = append(errs, fmt.Errorf("cannot read server %s of %s: %w", f.Name, ref, f.Err))
+	for _, st := range set.Servers() {
+		if st.Err != nil {
+			errs = append(errs, fmt.Errorf("cannot read server %s of %s: %w", st.Name, ref, st.Err))
 		}
 	}
-	orphans, err := g.Mirror.Orphans(exists)
+	orphans, err := set.Mirror.Orphans(exists)
 	slices.SortFunc(orphans, compareOrphans)
 	var out []Orphan
 	for _, o := range orphans {

@@ -25,7 +25,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -64,7 +64,7 @@ func orphansMetric(t *testing.T, config string) float64 {
 }
 
 // orphansOf is a reconciler with a ClusterProviderConfig "orphans" that has a status, and counts writes.
-func orphansOf(t *testing.T, u *managed.Users, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
+func orphansOf(t *testing.T, u *lifecycle.UsageTracker, before int64, getErr error, objects ...client.Object) (r *orphansReconciler, pc *v1alpha1.ClusterProviderConfig, writes *int) {
 	t.Helper()
 	s := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
@@ -87,7 +87,7 @@ func orphansOf(t *testing.T, u *managed.Users, before int64, getErr error, objec
 	}
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(objects...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &orphansReconciler{
-		configs: newConfigs(c, clusterWide), groups: connection.NewGroups(), users: u,
+		configs: newConfigs(c, clusterWide), sets: connection.NewSets(), usage: u,
 	}, pc, writes
 }
 
@@ -104,7 +104,7 @@ func TestOrphans(t *testing.T) {
 	const unknown = -1
 	cases := map[string]struct {
 		reason string
-		users  *managed.Users
+		usage  *lifecycle.UsageTracker
 		there  []client.Object
 		host   kea.Reservation
 		// second has a server that was never read in the configuration, and closed no group.
@@ -113,35 +113,35 @@ func TestOrphans(t *testing.T) {
 		before         int64
 		want           result
 	}{
-		"Orphan":    {reason: "Without the KeaReservation there is one.", users: watched(0), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
-		"Unchanged": {reason: "What is in the status is not written again.", users: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
+		"Orphan":    {reason: "Without the KeaReservation there is one.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"Unchanged": {reason: "What is in the status is not written again.", usage: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
 		"Exists": {
-			reason: "With the KeaReservation there is none, however it writes the address.", users: watched(0), host: markedHost("here"), before: 1,
+			reason: "With the KeaReservation there is none, however it writes the address.", usage: watched(0), host: markedHost("here"), before: 1,
 			there: []client.Object{reservation(withMAC(writtenMAC))}, want: result{0, 0, 1, 10 * time.Minute, ""},
 		},
 		"OtherConfig": {
-			reason: "That of another configuration of the same Kea exists, too.", users: watched(0), host: markedHost("here"),
+			reason: "That of another configuration of the same Kea exists, too.", usage: watched(0), host: markedHost("here"),
 			there: []client.Object{reservation(withMAC(writtenMAC), named("b"))}, want: result{0, 0, 0, 10 * time.Minute, ""},
 		},
 		"OtherMAC": {
-			reason: "One of the name for another device is another.", users: watched(0), host: markedHost("here"),
+			reason: "One of the name for another device is another.", usage: watched(0), host: markedHost("here"),
 			there: []client.Object{reservation(withMAC("00:02:12:34:56:7b"))}, want: result{1, 1, 1, 10 * time.Minute, ""},
 		},
-		"Abroad":    {reason: "What another cluster has is not counted.", users: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
-		"Unwatched": {reason: "While KeaReservations are not known, nothing is said.", users: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
-		"Subnets":   {reason: "Other kinds are not waited for.", users: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
-		"NoGroup":   {reason: "Nor is it without a group.", users: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
-		"Unread":    {reason: "A server that has not been read may have what was counted before.", users: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
-		"UnreadNew": {reason: "What the others have beyond is counted.", users: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, 10 * time.Minute, ""}},
-		"NoAnswer":  {reason: "An error of the cache says nothing.", users: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
+		"Abroad":    {reason: "What another cluster has is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
+		"Unwatched": {reason: "While KeaReservations are not known, nothing is said.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
+		"Subnets":   {reason: "Other kinds are not waited for.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"NoGroup":   {reason: "Nor is it without a group.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
+		"Unread":    {reason: "A server that has not been read may have what was counted before.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
+		"UnreadNew": {reason: "What the others have beyond is counted.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"NoAnswer":  {reason: "An error of the cache says nothing.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				connection.ForgetOrphans(refOf("orphans"))
-				r, pc, writes := orphansOf(t, tc.users, tc.before, tc.getErr, tc.there...)
+				r, pc, writes := orphansOf(t, tc.usage, tc.before, tc.getErr, tc.there...)
 				if !tc.closed {
-					defer runGroup(t, r.groups, tc.host, tc.second)()
+					defer runSet(t, r.sets, tc.host, tc.second)()
 				}
 				res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)})
 				if !hasText(err, tc.want.Err) {
@@ -159,9 +159,9 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
-// runGroup runs a group of a server with a reservation, which has been read when it returns, and of a
+// runSet runs a group of a server with a reservation, which has been read when it returns, and of a
 // second one that does not answer if that is wanted. The function that it returns ends the group.
-func runGroup(t *testing.T, groups *connection.Groups, host kea.Reservation, second bool) (end func()) {
+func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bool) (end func()) {
 	t.Helper()
 	server := keatest.NewOffline(t, keatest.Options{})
 	server.PutReservation(kea.TargetMemory, host)
@@ -170,12 +170,12 @@ func runGroup(t *testing.T, groups *connection.Groups, host kea.Reservation, sec
 		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: "kea2", Kea: server.ClientConfig(), Err: errors.New("no Secret")})
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	if _, _, err := groups.Open(ctx, refOf("orphans"), cfg, "1"); err != nil {
+	if _, _, err := sets.Open(ctx, refOf("orphans"), cfg, "1"); err != nil {
 		t.Fatal(err)
 	}
 	synctest.Wait()
 	time.Sleep(time.Second) // Of the bubble's clock.
-	return func() { cancel(); groups.Wait() }
+	return func() { cancel(); sets.Wait() }
 }
 
 // TestOrphansGone: the metric of a configuration goes with it.

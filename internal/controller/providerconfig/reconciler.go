@@ -22,7 +22,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -35,10 +35,10 @@ type reconciler struct {
 	configs configs
 	// reader reads from the API server. Secrets are not cached, and namespaces are read too seldom for a watch.
 	reader  client.Reader
-	groups  *connection.Groups
+	sets    *connection.Sets
 	shard   connection.Shard
 	network connection.Network
-	users   *managed.Users
+	usage   *lifecycle.UsageTracker
 	// running is the context of the groups, which ends with the manager.
 	running  context.Context
 	cluster  *cluster
@@ -59,7 +59,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	r.gone.Delete(ref)
 	if !r.shard.Has(pc.GetLabels()) {
-		r.groups.Release(ref)
+		r.sets.Release(ref)
 		return ctrl.Result{}, nil
 	}
 	a, err := r.open(ctx, ref, pc)
@@ -70,12 +70,12 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if a.forbidden {
 		res.RequeueAfter = permissionDelay
 	}
-	if a.group == nil {
+	if a.set == nil {
 		return res, r.writeStatus(ctx, pc, unusable(pc, a.reason, a.err))
 	}
-	facts := a.group.Servers()
-	if a.err == nil && !a.group.Probed() {
-		wait, serves := untilReport(facts, time.Now())
+	statuses := a.set.Servers()
+	if a.err == nil && !a.set.Probed() {
+		wait, serves := untilReport(statuses, time.Now())
 		if !serves {
 			return res, nil // The group calls its listeners when it has probed its servers.
 		}
@@ -84,12 +84,12 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return res, nil
 		}
 	}
-	addSecretErrors(facts, a.servers)
-	st := statusOf(asReported(facts, pc.GetServers()))
-	keepLastKnown(st.servers, facts, pc.GetServers())
+	addSecretErrors(statuses, a.servers)
+	st := statusOf(asReported(statuses, pc.GetServers()))
+	keepLastKnown(st.servers, statuses, pc.GetServers())
 	warnOfPlainLogins(pc.GetSpec(), st.servers)
 	if a.err != nil {
-		st.addProblem(a.reason, a.err, slices.ContainsFunc(facts, serves))
+		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
 	}
 	return res, r.writeStatus(ctx, pc, st)
 }
@@ -101,22 +101,22 @@ const closeDelay = 10 * time.Second
 
 // close ends the group of a provider configuration that is gone for closeDelay. Otherwise it returns the remaining time.
 func (r *reconciler) close(ref connection.Ref, now time.Time) time.Duration {
-	if _, running := r.groups.Running(ref); running {
+	if _, running := r.sets.Running(ref); running {
 		since, _ := r.gone.LoadOrStore(ref, now)
 		if left := closeDelay - now.Sub(since.(time.Time)); left > 0 {
 			return left
 		}
 	}
 	r.gone.Delete(ref)
-	r.groups.Close(ref)
+	r.sets.Close(ref)
 	return 0
 }
 
 // attempt is the result of opening a group.
 type attempt struct {
-	// group is nil if it could not be opened. err then says why, and reason is the one of the Ready condition. If there
+	// set is nil if it could not be opened. err then says why, and reason is the one of the Ready condition. If there
 	// is a group, err is why nothing new may be reserved; nil as a rule.
-	group  *servers.Set
+	set    *servers.Set
 	reason xpv2.ConditionReason
 	err    error
 	// servers with the errors of their Secrets.
@@ -135,9 +135,9 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 		id, err = r.cluster.id(ctx)
 	}
 	if kerrors.IsForbidden(err) {
-		r.groups.Fail(ref, err)
-		running, _ := r.groups.Running(ref)
-		return attempt{group: running, reason: v1alpha1.ReasonNoPermission, err: err, forbidden: true}, nil
+		r.sets.Fail(ref, err)
+		running, _ := r.sets.Running(ref)
+		return attempt{set: running, reason: v1alpha1.ReasonNoPermission, err: err, forbidden: true}, nil
 	}
 	if err != nil {
 		return attempt{}, err
@@ -147,26 +147,26 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 	if err != nil {
 		return attempt{}, err
 	}
-	if _, running := r.groups.Running(ref); !running && len(found) < len(names) && namespaceTerminating(ctx, r.reader, pc) {
+	if _, running := r.sets.Running(ref); !running && len(found) < len(names) && namespaceTerminating(ctx, r.reader, pc) {
 		for _, n := range names {
 			if _, ok := found[n]; !ok {
 				found[n] = connection.Secret{Err: errSecretWentFirst}
 			}
 		}
 	}
-	cfg, fingerprint := r.groups.Resolve(ref, pc.GetUID(), pc.GetSpec(), found)
+	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), pc.GetSpec(), found)
 	cfg.Cluster = id
 	r.network.Apply(ref, &cfg)
 	a := attempt{reason: v1alpha1.ReasonInvalid, servers: cfg.Servers, forbidden: forbidden}
 	var departed []servers.Departure
-	a.group, departed, a.err = r.groups.Open(r.running, ref, cfg, fingerprint) // A group outlives the reconcile.
+	a.set, departed, a.err = r.sets.Open(r.running, ref, cfg, fingerprint) // A group outlives the reconcile.
 	if _, ok := errors.AsType[*connection.SecretError](a.err); ok {
 		a.reason = v1alpha1.ReasonSecretUnusable
-		if n, known := r.users.Count(ref); a.group != nil && known && n == 0 {
+		if n, known := r.usage.Count(ref); a.set != nil && known && n == 0 {
 			// Nobody needs the former credentials. They may have been deleted to revoke them.
-			r.groups.Close(ref)
-			r.groups.Fail(ref, a.err)
-			a.group = nil
+			r.sets.Close(ref)
+			r.sets.Fail(ref, a.err)
+			a.set = nil
 		}
 	}
 	r.reportDepartures(pc, id, departed)

@@ -61,10 +61,10 @@ func TestBadInputRests(t *testing.T) {
 					return c.SubResource(sub).Patch(ctx, o, p, opts...)
 				}})
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
-				defer r.groups.Wait()
+				defer r.sets.Wait()
 				defer cancel()
 				changed := make(chan struct{}, 100)
-				r.groups.Listen(func(_ connection.Ref, c mirror.Changes) {
+				r.sets.Listen(func(_ connection.Ref, c mirror.Changes) {
 					if c.Servers {
 						changed <- struct{}{}
 					}
@@ -116,11 +116,11 @@ func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.
 	}
 	cfg, fingerprint := connection.Resolve(pc.GetSpec(), "", connection.Secrets{})
 	cfg.Cluster, cfg.Servers[0].Kea.Transport = "here", server
-	g, _, err := r.groups.Open(ctx, ref, cfg, fingerprint)
+	set, _, err := r.sets.Open(ctx, ref, cfg, fingerprint)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return g, server
+	return set, server
 }
 
 // TestNotSaved: a Kea that cannot write its configuration file is reported, and takes reservations all
@@ -133,17 +133,17 @@ func TestNotSaved(t *testing.T) {
 		pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
 		r := newReconciler(t, pc, interceptor.Funcs{})
 		ctx, cancel := context.WithCancel(t.Context())
-		defer r.groups.Wait()
+		defer r.sets.Wait()
 		defer cancel()
-		g, server := openOffline(ctx, t, r, pc, keatest.Fault{Command: "config-write", Kind: keatest.Reject})
+		set, server := openOffline(ctx, t, r, pc, keatest.Fault{Command: "config-write", Kind: keatest.Reject})
 		time.Sleep(time.Second) // Of the bubble's clock.
 		reserve := func(n byte) {
 			t.Helper()
-			in := reservations.Intent{
+			desired := reservations.Desired{
 				Resource: fmt.Sprintf("ns/vm%d", n), Device: kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)),
 				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}, Address: netip.AddrFrom4([4]byte{10, 123, 0, n}),
 			}
-			if _, err := apply.Reserve(ctx, g, in); err != nil {
+			if _, err := apply.Reserve(ctx, set, desired); err != nil {
 				t.Errorf("cannot reserve an address: %v", err)
 			}
 		}
@@ -185,7 +185,7 @@ func TestClose(t *testing.T) {
 			return c.Get(ctx, key, o, opts...)
 		}})
 		ctx, cancel := context.WithCancel(t.Context())
-		defer r.groups.Wait()
+		defer r.sets.Wait()
 		defer cancel()
 		openOffline(ctx, t, r, pc, keatest.Fault{})
 		synctest.Wait()
@@ -205,7 +205,7 @@ func TestClose(t *testing.T) {
 			time.Sleep(step.passes)
 			exists = step.exists
 			res, err := r.Reconcile(ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)})
-			_, running := r.groups.Running(ref)
+			_, running := r.sets.Running(ref)
 			if err != nil || res.RequeueAfter != step.again || running == step.closed {
 				t.Errorf("%s\nagain after %s, want %s; the group runs: %t; %v", step.reason, res.RequeueAfter, step.again, running, err)
 			}

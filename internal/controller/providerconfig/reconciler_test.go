@@ -77,7 +77,7 @@ func TestForbiddenSecret(t *testing.T) {
 	if pc.Status.Serving != "0/1" {
 		t.Errorf("%s servers serve", pc.Status.Serving)
 	}
-	if _, err := r.groups.Group(t.Context(), ref); !hasText(err, got.Message) {
+	if _, err := r.sets.Get(t.Context(), ref); !hasText(err, got.Message) {
 		t.Errorf("users get %v", err)
 	}
 }
@@ -103,7 +103,7 @@ func TestSecretOfOneServer(t *testing.T) {
 		if want := map[bool]time.Duration{true: permissionDelay}[forbidden]; err != nil || res.RequeueAfter != want {
 			t.Errorf("forbidden %t: it is tried again after %s, want %s: %v", forbidden, res.RequeueAfter, want, err)
 		}
-		if _, ok := r.groups.Running(ref); !ok {
+		if _, ok := r.sets.Running(ref); !ok {
 			t.Errorf("forbidden %t: no group runs", forbidden)
 		}
 	}
@@ -156,6 +156,6 @@ func newReconciler(t *testing.T, pc client.Object, faults interceptor.Funcs, mor
 	}
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(more...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &reconciler{
-		configs: newConfigs(c, clusterWide), reader: c, groups: connection.NewGroups(), users: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
+		configs: newConfigs(c, clusterWide), reader: c, sets: connection.NewSets(), usage: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
 	}
 }

@@ -86,7 +86,7 @@ func TestSecretLost(t *testing.T) {
 			r.network.TenantHosts, _ = connection.ParseAllowedHosts([]string{"127.0.0.1"})
 			ctx, cancel := context.WithCancel(t.Context())
 			r.running = ctx
-			defer r.groups.Wait()
+			defer r.sets.Wait()
 			defer cancel()
 
 			reconcile := func(message, wantErr string, after time.Duration) {
@@ -109,17 +109,17 @@ func TestSecretLost(t *testing.T) {
 			if _, err := r.Reconcile(ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)}); err != nil {
 				t.Fatal(err)
 			}
-			g, _ := r.groups.Running(own)
-			g.AwaitTried(ctx)
+			set, _ := r.sets.Running(own)
+			set.AwaitTried(ctx)
 			reconcile("", "", 0)
-			in := reservations.Intent{
+			desired := reservations.Desired{
 				Resource: "ns/vm", Device: kea.HWAddress("00:02:12:00:00:01"), Address: netip.MustParseAddr("10.123.0.1"),
 				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")},
 			}
-			if _, err := apply.Reserve(ctx, g, in); err != nil {
+			if _, err := apply.Reserve(ctx, set, desired); err != nil {
 				t.Fatal(err)
 			}
-			r.groups.Listen(func(_ connection.Ref, c mirror.Changes) {
+			r.sets.Listen(func(_ connection.Ref, c mirror.Changes) {
 				if c.Everything && !tc.unused {
 					t.Errorf("%s\nall KeaReservations are woken", tc.reason)
 				}
@@ -134,19 +134,19 @@ func TestSecretLost(t *testing.T) {
 				}
 			}
 			if tc.unused {
-				r.users = watched(0)
+				r.usage = watched(0)
 			}
 			reconcile(tc.message, tc.err, tc.after)
-			if _, running := r.groups.Running(own); running == tc.unused {
+			if _, running := r.sets.Running(own); running == tc.unused {
 				t.Errorf("%s\nthe group runs: %t", tc.reason, running)
 			}
 			if tc.unused {
 				return
 			}
-			if err := r.groups.CheckNew(own, mirror.DeviceTopic(in.Device)); !hasText(err, strings.Split(tc.message, ";")[0]) {
+			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); !hasText(err, strings.Split(tc.message, ";")[0]) {
 				t.Errorf("%s\nCheckNew(...): %v", tc.reason, err)
 			}
-			if _, err := apply.Release(ctx, g, in, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
+			if _, err := apply.Release(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
 				t.Errorf("%s\nits reservation is not removed: %v", tc.reason, err)
 			}
 
@@ -155,7 +155,7 @@ func TestSecretLost(t *testing.T) {
 				t.Fatal(err)
 			}
 			reconcile("", "", 0)
-			if err := r.groups.CheckNew(own, mirror.DeviceTopic(in.Device)); err != nil || server.Commands()["version-get"] != probes {
+			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); err != nil || server.Commands()["version-get"] != probes {
 				t.Errorf("%s\nafter it is back: CheckNew(...): %v; the server was probed again: %t", tc.reason, err, server.Commands()["version-get"] != probes)
 			}
 		})

@@ -10,7 +10,7 @@ import (
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	usage "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
+	xpconfig "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,7 +27,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
-	"github.com/vitistack/provider-kea/internal/managed"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
@@ -37,12 +37,12 @@ const bySecret = "secret"
 // Setup adds the controllers of both kinds of provider configuration to the manager once their kind is served. They stay
 // there if the CRD is deleted. Provider configurations outside the shard are neither opened nor written to. The groups run
 // until ctx ends.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, groups *connection.Groups, shard connection.Shard, network connection.Network, users *managed.Users) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)
 		r := &reconciler{
-			configs: c, reader: mgr.GetAPIReader(), groups: groups, shard: shard, network: network, users: users, running: ctx, cluster: cluster,
+			configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, running: ctx, cluster: cluster,
 			recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor("connection/" + k.name)), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 		}
 		g.AddOnce(gate.Part{
@@ -55,10 +55,10 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, groups *connecti
 				if err := setupConnection(mgr, r); err != nil {
 					return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
 				}
-				if err := setupUsers(mgr, c, shard, users); err != nil {
+				if err := setupUsage(mgr, c, shard, usage); err != nil {
 					return fmt.Errorf("cannot set up the user counter of %s: %w", k.name, err)
 				}
-				if err := setupOrphans(mgr, c, groups, users); err != nil {
+				if err := setupOrphans(mgr, c, sets, usage); err != nil {
 					return fmt.Errorf("cannot set up the counter of orphans of %s: %w", k.name, err)
 				}
 				return nil
@@ -77,9 +77,9 @@ const openers = 4
 func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 	k := r.configs.kind
 	changed := &queueSource{kind: k.name}
-	r.groups.Listen(changed.addServers)
-	r.users.Listen(func(ref connection.Ref) {
-		if n, _ := r.users.Count(ref); n == 0 { // See open.
+	r.sets.Listen(changed.addServers)
+	r.usage.Listen(func(ref connection.Ref) {
+		if n, _ := r.usage.Count(ref); n == 0 { // See open.
 			changed.add(ref)
 		}
 	})
@@ -93,13 +93,13 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
 
-// setupUsers adds the controller that reports the number of users, and keeps a configuration while it has any.
-func setupUsers(mgr ctrl.Manager, c configs, shard connection.Shard, users *managed.Users) error {
-	name := usage.ControllerName(c.kind.name)
-	changed := &queueSource{kind: c.kind.name, delay: usersDelay}
-	users.Listen(changed.add)
-	r := &usersReconciler{
-		configs: c, reader: mgr.GetAPIReader(), users: users, shard: shard,
+// setupUsage adds the controller that reports the number of users, and keeps a configuration while it has any.
+func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *lifecycle.UsageTracker) error {
+	name := xpconfig.ControllerName(c.kind.name)
+	changed := &queueSource{kind: c.kind.name, delay: usageDelay}
+	usage.Listen(changed.add)
+	r := &usageReconciler{
+		configs: c, reader: mgr.GetAPIReader(), usage: usage, shard: shard,
 		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	}
 	return ctrl.NewControllerManagedBy(mgr).
@@ -165,7 +165,7 @@ func (s *queueSource) add(ref connection.Ref) {
 	}
 }
 
-// addServers is a listener of connection.Groups. It enqueues provider configurations whose servers have changed.
+// addServers is a listener of connection.Sets. It enqueues provider configurations whose servers have changed.
 func (s *queueSource) addServers(ref connection.Ref, c mirror.Changes) {
 	if c.Servers {
 		s.add(ref)

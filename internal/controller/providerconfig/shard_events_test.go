@@ -81,9 +81,9 @@ func TestOtherShard(t *testing.T) {
 				},
 			})
 			users.shard = shardOf(t, "shard=b")
-			groups := connection.NewGroups()
-			groups.Fail(refOf("a"), errors.New("was served here"))
-			connections := &reconciler{configs: newConfigs(c, clusterWide), reader: c, groups: groups, shard: users.shard}
+			sets := connection.NewSets()
+			sets.Fail(refOf("a"), errors.New("was served here"))
+			connections := &reconciler{configs: newConfigs(c, clusterWide), reader: c, sets: sets, shard: users.shard}
 			req := ctrl.Request{NamespacedName: client.ObjectKey{Name: "a"}}
 			for _, r := range []reconcile.Reconciler{users, connections} {
 				if res, err := r.Reconcile(t.Context(), req); err != nil || res != (ctrl.Result{}) {
@@ -92,7 +92,7 @@ func TestOtherShard(t *testing.T) {
 			}
 			ctx, cancel := context.WithCancel(t.Context())
 			cancel()
-			if _, err := groups.Group(ctx, refOf("a")); !errors.Is(err, context.Canceled) {
+			if _, err := sets.Get(ctx, refOf("a")); !errors.Is(err, context.Canceled) {
 				t.Errorf("the configuration is still served: %v", err)
 			}
 		})

@@ -49,15 +49,15 @@ type problem struct {
 }
 
 // statusOf returns the status that follows from the facts of all servers.
-func statusOf(facts []servers.ServerFacts) status {
+func statusOf(statuses []servers.ServerStatus) status {
 	var (
 		problems []problem
 		serving  int
 		out      status
 	)
-	for _, f := range facts {
-		p := problemOf(f)
-		out.servers = append(out.servers, serverStatus(f, p.message))
+	for _, st := range statuses {
+		p := problemOf(st)
+		out.servers = append(out.servers, serverStatus(st, p.message))
 		if p.serves {
 			serving++
 		}
@@ -65,8 +65,8 @@ func statusOf(facts []servers.ServerFacts) status {
 			problems = append(problems, p)
 		}
 	}
-	out.serving = servingText(serving, len(facts))
-	out.ready = readyOf(problems, serving, len(problems) < len(facts))
+	out.serving = servingText(serving, len(statuses))
+	out.ready = readyOf(problems, serving, len(problems) < len(statuses))
 	out.healthy = healthyOf(problems)
 	return out
 }
@@ -124,22 +124,22 @@ func (p *problem) sinceText() string {
 }
 
 // serverStatus returns the status of a server.
-func serverStatus(f servers.ServerFacts, message string) v1alpha1.ServerStatus {
+func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus {
 	out := v1alpha1.ServerStatus{
-		Name: f.Name, State: v1alpha1.ServerHealth(f.State), Version: f.Version, Storage: storageNames[f.Storage],
-		HAState: f.HAState, Message: message, Warnings: f.Warnings,
+		Name: st.Name, State: v1alpha1.ServerHealth(st.State), Version: st.Version, Storage: storageNames[st.Storage],
+		HAState: st.HAState, Message: message, Warnings: st.Warnings,
 	}
-	if !f.Since.IsZero() {
+	if !st.Since.IsZero() {
 		// The API keeps whole seconds. A fraction would look like a change each time.
-		out.Since = &metav1.Time{Time: f.Since.Truncate(time.Second)}
+		out.Since = &metav1.Time{Time: st.Since.Truncate(time.Second)}
 	}
-	if !f.LastRead.IsZero() {
-		out.Reservations = new(int64(f.Reservations))
-		if !serves(f) {
-			out.LastRead = &metav1.Time{Time: f.LastRead.Truncate(time.Second)}
+	if !st.LastRead.IsZero() {
+		out.Reservations = new(int64(st.Reservations))
+		if !serves(st) {
+			out.LastRead = &metav1.Time{Time: st.LastRead.Truncate(time.Second)}
 		}
 	}
-	for _, h := range f.HA {
+	for _, h := range st.HA {
 		out.HA = append(out.HA, v1alpha1.HAStatus{
 			Mode: h.Mode, ServerName: h.ServerName, Role: h.Role, State: h.State, PeerName: h.PeerName, PeerState: h.PeerState,
 		})
@@ -160,26 +160,26 @@ func warnOfPlainLogins(spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.Ser
 }
 
 // serves reports whether a server serves.
-func serves(f servers.ServerFacts) bool { return f.State == servers.Up }
+func serves(st servers.ServerStatus) bool { return st.State == servers.Up }
 
 // stillUsed is added to the error of a Secret whose former content is still in use.
 const stillUsed = "it is still used with the former credentials; to revoke them, change them in Kea"
 
 // addSecretErrors adds errors of Secrets to the facts. A server with such an error may still serve with former Secrets.
-func addSecretErrors(facts []servers.ServerFacts, configured []servers.ServerConfig) {
+func addSecretErrors(statuses []servers.ServerStatus, configured []servers.ServerConfig) {
 	var secret *connection.SecretError
 	for _, s := range configured {
-		i := slices.IndexFunc(facts, func(f servers.ServerFacts) bool { return f.Name == s.Name })
-		if i < 0 || !errors.As(s.Err, &secret) || errors.As(facts[i].Err, &secret) {
+		i := slices.IndexFunc(statuses, func(st servers.ServerStatus) bool { return st.Name == s.Name })
+		if i < 0 || !errors.As(s.Err, &secret) || errors.As(statuses[i].Err, &secret) {
 			continue
 		}
 		if secret.Kept {
 			s.Err = fmt.Errorf("%w; %s", s.Err, stillUsed)
 		}
-		if facts[i].Err != nil {
-			s.Err = fmt.Errorf("%w; %w", s.Err, facts[i].Err)
+		if statuses[i].Err != nil {
+			s.Err = fmt.Errorf("%w; %w", s.Err, statuses[i].Err)
 		}
-		facts[i].Err = s.Err
+		statuses[i].Err = s.Err
 	}
 }
 
@@ -188,45 +188,45 @@ func addSecretErrors(facts []servers.ServerFacts, configured []servers.ServerCon
 const unprobedDelay = 5 * time.Second
 
 // untilReport returns the rest of unprobedDelay, and whether there is a server that serves.
-func untilReport(facts []servers.ServerFacts, now time.Time) (time.Duration, bool) {
+func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration, bool) {
 	var first time.Time
 	found := false
-	for _, f := range facts {
-		if serves(f) && (!found || f.Since.Before(first)) {
-			first, found = f.Since, true
+	for _, st := range statuses {
+		if serves(st) && (!found || st.Since.Before(first)) {
+			first, found = st.Since, true
 		}
 	}
 	return max(0, first.Add(unprobedDelay).Sub(now)), found
 }
 
 // problemOf returns the worst problem of a server.
-func problemOf(f servers.ServerFacts) problem {
-	p := problem{server: f.Name, serves: serves(f), state: f.State, since: f.Since}
-	p.reason, p.message = reasonAndMessage(f, p.serves)
+func problemOf(st servers.ServerStatus) problem {
+	p := problem{server: st.Name, serves: serves(st), state: st.State, since: st.Since}
+	p.reason, p.message = reasonAndMessage(st, p.serves)
 	p.message = kea.Printable(p.message, kea.MaxMessage)
 	return p
 }
 
 // reasonAndMessage returns the worst problem of a server; "" if there is none.
-func reasonAndMessage(f servers.ServerFacts, serves bool) (xpv2.ConditionReason, string) {
-	if f.Err != nil {
-		return reasonOf(f.Err), f.Err.Error()
+func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReason, string) {
+	if st.Err != nil {
+		return reasonOf(st.Err), st.Err.Error()
 	}
 	if !serves {
 		return v1alpha1.ReasonUnreachable, "it has not answered yet: check that kea-dhcp4 is running and not overloaded"
 	}
-	if len(f.MissingHooks) > 0 {
-		texts := make([]string, 0, len(f.MissingHooks))
-		for _, h := range f.MissingHooks {
-			texts = append(texts, fmt.Sprintf("%s is not there: %s; until then %s", h, kea.LoadHook(h, f.Version), hookUses[h]))
+	if len(st.MissingHooks) > 0 {
+		texts := make([]string, 0, len(st.MissingHooks))
+		for _, h := range st.MissingHooks {
+			texts = append(texts, fmt.Sprintf("%s is not there: %s; until then %s", h, kea.LoadHook(h, st.Version), hookUses[h]))
 		}
 		return v1alpha1.ReasonHookMissing, strings.Join(texts, "; ")
 	}
-	if f.SubnetsErr != nil {
-		return v1alpha1.ReasonNoSubnets, f.SubnetsErr.Error()
+	if st.SubnetsErr != nil {
+		return v1alpha1.ReasonNoSubnets, st.SubnetsErr.Error()
 	}
-	if f.SaveErr != nil {
-		return v1alpha1.ReasonNotSaved, notSaved(f.SaveErr)
+	if st.SaveErr != nil {
+		return v1alpha1.ReasonNotSaved, notSaved(st.SaveErr)
 	}
 	return "", ""
 }
@@ -310,31 +310,31 @@ func notReady(reason xpv2.ConditionReason, message string) (ready, unhealthy xpv
 
 // asReported returns facts in which State and Since go on from the last status, so that a restart of the provider does not
 // look like a change of a server.
-func asReported(facts []servers.ServerFacts, reported []v1alpha1.ServerStatus) []servers.ServerFacts {
-	out := slices.Clone(facts)
+func asReported(statuses []servers.ServerStatus, reported []v1alpha1.ServerStatus) []servers.ServerStatus {
+	out := slices.Clone(statuses)
 	for i := range out {
-		f := &out[i]
-		r := statusNamed(reported, f.Name)
-		if !f.Initial || r == nil || r.State == "" || r.Since == nil {
+		st := &out[i]
+		r := statusNamed(reported, st.Name)
+		if !st.Initial || r == nil || r.State == "" || r.Since == nil {
 			continue
 		}
 		served := r.State == v1alpha1.ServerUp
 		switch {
-		case f.State == "" && !served:
-			f.State, f.Since = servers.Down, r.Since.Time
-		case f.State != "" && served == (f.State == servers.Up) && r.Since.Time.Before(f.Since):
-			f.Since = r.Since.Time
+		case st.State == "" && !served:
+			st.State, st.Since = servers.Down, r.Since.Time
+		case st.State != "" && served == (st.State == servers.Up) && r.Since.Time.Before(st.Since):
+			st.Since = r.Since.Time
 		}
 	}
 	return out
 }
 
 // keepLastKnown copies the details of servers that have not answered since the provider was started from the last status.
-func keepLastKnown(servers []v1alpha1.ServerStatus, facts []servers.ServerFacts, reported []v1alpha1.ServerStatus) {
+func keepLastKnown(servers []v1alpha1.ServerStatus, statuses []servers.ServerStatus, reported []v1alpha1.ServerStatus) {
 	for i := range servers {
 		s := &servers[i]
 		r := statusNamed(reported, s.Name)
-		if r == nil || !facts[i].Initial || facts[i].Version != "" {
+		if r == nil || !statuses[i].Initial || statuses[i].Version != "" {
 			continue
 		}
 		s.Version, s.Storage, s.HAState, s.HA = r.Version, r.Storage, r.HAState, r.HA

@@ -22,31 +22,31 @@ import (
 
 func TestProblems(t *testing.T) {
 	t.Parallel()
-	failing := func(err error) func(*servers.ServerFacts) {
-		return func(f *servers.ServerFacts) { f.State, f.Err = servers.Down, err }
+	failing := func(err error) func(*servers.ServerStatus) {
+		return func(st *servers.ServerStatus) { st.State, st.Err = servers.Down, err }
 	}
 	cases := map[string]struct {
 		reason  string
-		change  func(*servers.ServerFacts)
+		change  func(*servers.ServerStatus)
 		want    xpv2.ConditionReason
 		message string
 	}{
 		"Unreachable":  {reason: "No answer.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
-		"Unprobed":     {reason: "No answer yet.", change: func(f *servers.ServerFacts) { f.State = "" }, want: v1alpha1.ReasonUnreachable, message: "it has not answered yet: check that kea-dhcp4 is running and not overloaded"},
+		"Unprobed":     {reason: "No answer yet.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "it has not answered yet: check that kea-dhcp4 is running and not overloaded"},
 		"Unauthorized": {reason: "Wrong password.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
 		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: create it, or correct the reference to it"},
 		"Unsupported":  {reason: "A hook that nothing works without.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
 		"NoDatabase":   {reason: "A database is wanted.", change: failing(servers.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: servers.ErrNoDatabase.Error()},
 		"ReadOnly":     {reason: "A database that only others write.", change: failing(servers.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: servers.ErrDatabaseReadOnly.Error()},
 		"NoSubnets":    {reason: "A configuration that comes later.", change: failing(fmt.Errorf("cannot use it: %w", servers.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + servers.ErrNoSubnets.Error()},
-		"SubnetsLost":  {reason: "The server is used all the same.", change: func(f *servers.ServerFacts) { f.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
+		"SubnetsLost":  {reason: "The server is used all the same.", change: func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
 		"Limit":        {reason: "More than is read.", change: failing(&kea.LimitError{Command: "c", Reason: "no"}), want: v1alpha1.ReasonLimitExceeded, message: "cannot use the answer to c: no"},
 		"Long":         {reason: "A condition has a bounded size.", change: failing(errors.New(strings.Repeat("x\n", 5000))), want: v1alpha1.ReasonUnexpectedAnswer, message: strings.Repeat("x ", 2046) + "x…"},
 		"Rejected":     {reason: "Anything else.", change: failing(&kea.RejectedError{Command: "c", Text: "no"}), want: v1alpha1.ReasonUnexpectedAnswer, message: "Kea refused c: no"},
 		"HooksMissing": {
 			reason: "Hooks that some things work without, in one order.",
-			change: func(f *servers.ServerFacts) {
-				f.MissingHooks = []string{"libdhcp_subnet_cmds.so", "libdhcp_lease_cmds.so"}
+			change: func(st *servers.ServerStatus) {
+				st.MissingHooks = []string{"libdhcp_subnet_cmds.so", "libdhcp_lease_cmds.so"}
 			},
 			want: v1alpha1.ReasonHookMissing,
 			message: "libdhcp_subnet_cmds.so is not there: load libdhcp_subnet_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations that name their subnet by prefix wait; those with a subnetId work; " +
@@ -54,15 +54,15 @@ func TestProblems(t *testing.T) {
 		},
 		"NotSaved": {
 			reason: "Reservations work, and are not saved.",
-			change: func(f *servers.ServerFacts) { f.SaveErr = &kea.RejectedError{Command: "config-write", Text: "no"} },
+			change: func(st *servers.ServerStatus) { st.SaveErr = &kea.RejectedError{Command: "config-write", Text: "no"} },
 			want:   v1alpha1.ReasonNotSaved,
 			message: "cannot save reservations in memory to Kea's configuration file: Kea refused config-write: no; let kea-dhcp4 write its configuration file, " +
 				"or set hosts.persist to Never; reservations work, and are restored after a restart of Kea",
 		},
 		"NotSavedOnPurpose": {
 			reason: "The text of one that was not sent has its own remedy.",
-			change: func(f *servers.ServerFacts) {
-				f.SaveErr = errors.New("config-write would empty option 43 in subnet 10.64.0.0/16: remove it")
+			change: func(st *servers.ServerStatus) {
+				st.SaveErr = errors.New("config-write would empty option 43 in subnet 10.64.0.0/16: remove it")
 			},
 			want: v1alpha1.ReasonNotSaved,
 			message: "cannot save reservations in memory to Kea's configuration file: config-write would empty option 43 in subnet 10.64.0.0/16: remove it; " +
@@ -70,8 +70,8 @@ func TestProblems(t *testing.T) {
 		},
 		"TheWorstFirst": {
 			reason: "An error hides what is less.",
-			change: func(f *servers.ServerFacts) {
-				f.State, f.Err, f.SaveErr, f.MissingHooks = servers.Down, errors.New("bad"), errors.New("worse"), []string{"libdhcp_lease_cmds.so"}
+			change: func(st *servers.ServerStatus) {
+				st.State, st.Err, st.SaveErr, st.MissingHooks = servers.Down, errors.New("bad"), errors.New("worse"), []string{"libdhcp_lease_cmds.so"}
 			},
 			want: v1alpha1.ReasonUnexpectedAnswer, message: "bad",
 		},
@@ -79,9 +79,9 @@ func TestProblems(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := servers.ServerFacts{Name: "kea1", State: servers.Up}
-			tc.change(&f)
-			got := statusOf([]servers.ServerFacts{f})
+			st := servers.ServerStatus{Name: "kea1", State: servers.Up}
+			tc.change(&st)
+			got := statusOf([]servers.ServerStatus{st})
 			if c := got.ready; c.Type != xpv2.TypeReady || c.Status != corev1.ConditionFalse || c.Reason != tc.want || c.Message != "server kea1: "+tc.message {
 				t.Errorf("%s\n%s=%s %s %q", tc.reason, c.Type, c.Status, c.Reason, c.Message)
 			}
@@ -104,15 +104,15 @@ func TestStatusOf(t *testing.T) {
 	t.Parallel()
 	since := time.Date(2026, 1, 2, 4, 4, 5, 999, time.FixedZone("", 3600))
 	const text = "2026-01-02T03:04:05Z"
-	server := func(name string, state servers.Health, err error) servers.ServerFacts {
-		return servers.ServerFacts{Name: name, State: state, Since: since, Err: err}
+	server := func(name string, state servers.Health, err error) servers.ServerStatus {
+		return servers.ServerStatus{Name: name, State: state, Since: since, Err: err}
 	}
-	with := func(f servers.ServerFacts, change func(*servers.ServerFacts)) servers.ServerFacts {
-		change(&f)
-		return f
+	with := func(st servers.ServerStatus, change func(*servers.ServerStatus)) servers.ServerStatus {
+		change(&st)
+		return st
 	}
-	unsaved := func(f *servers.ServerFacts) { f.SaveErr = errors.New("no") }
-	subnetless := func(f *servers.ServerFacts) { f.SubnetsErr = servers.ErrSubnetsLost }
+	unsaved := func(st *servers.ServerStatus) { st.SaveErr = errors.New("no") }
+	subnetless := func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }
 	const notSavedText = "cannot save reservations in memory to Kea's configuration file: no; or set hosts.persist to Never; reservations work, and are restored after a restart of Kea"
 	down, fine := &kea.UnreachableError{Reason: "down"}, server("kea1", servers.Up, nil)
 	const downText = "cannot reach Kea: down"
@@ -127,51 +127,51 @@ func TestStatusOf(t *testing.T) {
 		return condition{corev1.ConditionFalse, reason, message}
 	}
 	cases := map[string]struct {
-		reason  string
-		facts   []servers.ServerFacts
-		ready   condition
-		healthy condition
-		serving string
+		reason   string
+		statuses []servers.ServerStatus
+		ready    condition
+		healthy  condition
+		serving  string
 	}{
-		"One":      {reason: "All is well.", facts: []servers.ServerFacts{fine}, ready: ready, healthy: healthy, serving: "1/1"},
-		"Two":      {reason: "All is well.", facts: []servers.ServerFacts{fine, server("kea2", servers.Up, nil)}, ready: ready, healthy: healthy, serving: "2/2"},
-		"Warnings": {reason: "The server is used all the same.", facts: []servers.ServerFacts{with(fine, func(f *servers.ServerFacts) { f.Warnings = []string{"a", "b"} })}, ready: ready, healthy: healthy, serving: "1/1"},
+		"One":      {reason: "All is well.", statuses: []servers.ServerStatus{fine}, ready: ready, healthy: healthy, serving: "1/1"},
+		"Two":      {reason: "All is well.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Up, nil)}, ready: ready, healthy: healthy, serving: "2/2"},
+		"Warnings": {reason: "The server is used all the same.", statuses: []servers.ServerStatus{with(fine, func(st *servers.ServerStatus) { st.Warnings = []string{"a", "b"} })}, ready: ready, healthy: healthy, serving: "1/1"},
 		"OneDown": {
-			reason: "One server is enough to be Ready.", facts: []servers.ServerFacts{server("kea1", servers.Down, down), server("kea2", servers.Up, nil)},
+			reason: "One server is enough to be Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), server("kea2", servers.Up, nil)},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "1/2",
 		},
 		"Returning": {
-			reason: "It does not serve before it has been read.", facts: []servers.ServerFacts{fine, server("kea2", servers.Returning, down)},
+			reason: "It does not serve before it has been read.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Returning, down)},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2 is Returning since "+text+": "+downText), serving: "1/2",
 		},
 		"Unprobed": {
-			reason: "It hangs from the beginning.", facts: []servers.ServerFacts{fine, {Name: "kea2"}},
+			reason: "It hangs from the beginning.", statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2: it has not answered yet: check that kea-dhcp4 is running and not overloaded"), serving: "1/2",
 		},
 		"OnlyDown": {
-			reason: "Without one that serves, it is not Ready.", facts: []servers.ServerFacts{server("kea1", servers.Down, down)},
+			reason: "Without one that serves, it is not Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
 			ready: no(v1alpha1.ReasonUnreachable, "server kea1: "+downText), healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "0/1",
 		},
 		"AllDown": {
-			reason: "Each server is named; the first gives the reason.", facts: []servers.ServerFacts{server("kea1", servers.Down, servers.ErrNoDatabase), server("kea2", servers.Down, down)},
+			reason: "Each server is named; the first gives the reason.", statuses: []servers.ServerStatus{server("kea1", servers.Down, servers.ErrNoDatabase), server("kea2", servers.Down, down)},
 			ready:   no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+servers.ErrNoDatabase.Error()+"; server kea2: "+downText),
 			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+servers.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText), serving: "0/2",
 		},
 		"OnlyUnsaved": {
-			reason: "A server that serves with a problem, and no other.", facts: []servers.ServerFacts{with(fine, unsaved)},
+			reason: "A server that serves with a problem, and no other.", statuses: []servers.ServerStatus{with(fine, unsaved)},
 			ready: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "1/1",
 		},
 		"OneUnsaved": {
-			reason: "Another one serves without a problem.", facts: []servers.ServerFacts{with(fine, unsaved), server("kea2", servers.Up, nil)},
+			reason: "Another one serves without a problem.", statuses: []servers.ServerStatus{with(fine, unsaved), server("kea2", servers.Up, nil)},
 			ready: ready, healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "2/2",
 		},
 		"AllWithProblems": {
-			reason: "No server serves without a problem.", facts: []servers.ServerFacts{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
+			reason: "No server serves without a problem.", statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
 			ready:   no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
 			healthy: no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText), serving: "2/2",
 		},
 		"DownAndUnsaved": {
-			reason: "What matters to Ready is what is wrong with the server that serves.", facts: []servers.ServerFacts{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
+			reason: "What matters to Ready is what is wrong with the server that serves.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
 			ready:   no(v1alpha1.ReasonNotSaved, "server kea2: "+notSavedText),
 			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText+"; server kea2: "+notSavedText), serving: "1/2",
 		},
@@ -179,7 +179,7 @@ func TestStatusOf(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := statusOf(tc.facts)
+			got := statusOf(tc.statuses)
 			for _, c := range []struct {
 				of   xpv2.ConditionType
 				got  xpv2.Condition
@@ -204,21 +204,21 @@ func TestSecretErrors(t *testing.T) {
 	cases := map[string]struct {
 		reason           string
 		kept             bool
-		facts            servers.ServerFacts
+		serverStatus     servers.ServerStatus
 		message, serving string
 		healthy          xpv2.ConditionReason
 	}{
-		"Serves":  {reason: "It goes on with what it had.", kept: true, facts: servers.ServerFacts{State: servers.Up}, message: text + "; " + stillUsed, serving: "2/2", healthy: v1alpha1.ReasonSecretUnusable},
-		"Down":    {reason: "Both are to be corrected.", kept: true, facts: servers.ServerFacts{State: servers.Down, Err: down}, message: text + "; " + stillUsed + "; " + down.Error(), serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
-		"HadNone": {reason: "That is why it is down.", facts: servers.ServerFacts{State: servers.Down, Err: secretError()}, message: text, serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
+		"Serves":  {reason: "It goes on with what it had.", kept: true, serverStatus: servers.ServerStatus{State: servers.Up}, message: text + "; " + stillUsed, serving: "2/2", healthy: v1alpha1.ReasonSecretUnusable},
+		"Down":    {reason: "Both are to be corrected.", kept: true, serverStatus: servers.ServerStatus{State: servers.Down, Err: down}, message: text + "; " + stillUsed + "; " + down.Error(), serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
+		"HadNone": {reason: "That is why it is down.", serverStatus: servers.ServerStatus{State: servers.Down, Err: secretError()}, message: text, serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tc.facts.Name = "kea2"
-			facts := []servers.ServerFacts{{Name: "kea1", State: servers.Up}, tc.facts}
-			addSecretErrors(facts, []servers.ServerConfig{{Name: "kea1"}, {Name: "kea2", Err: lostSecret(tc.kept)}})
-			got := statusOf(facts)
+			tc.serverStatus.Name = "kea2"
+			statuses := []servers.ServerStatus{{Name: "kea1", State: servers.Up}, tc.serverStatus}
+			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1"}, {Name: "kea2", Err: lostSecret(tc.kept)}})
+			got := statusOf(statuses)
 			if got.ready.Status != corev1.ConditionTrue || got.healthy.Reason != tc.healthy || got.serving != tc.serving || got.servers[1].Message != tc.message {
 				t.Errorf("%s\nReady is %s, Healthy %s, %s serve, and the server says %q", tc.reason, got.ready.Status, got.healthy.Reason, got.serving, got.servers[1].Message)
 			}
@@ -226,7 +226,7 @@ func TestSecretErrors(t *testing.T) {
 	}
 }
 
-// lostSecret is what Groups.Resolve reports of a Secret that is missing.
+// lostSecret is what Sets.Resolve reports of a Secret that is missing.
 func lostSecret(kept bool) error {
 	secret, _ := errors.AsType[*connection.SecretError](secretError())
 	secret.Kept = kept
@@ -239,25 +239,25 @@ func TestAddProblem(t *testing.T) {
 	const secret = "cannot get Secret ns/login: create it, or correct the reference to it"
 	refused := &kea.UnauthorizedError{Command: "status-get", Status: 401}
 	cases := map[string]struct {
-		reason string
-		facts  servers.ServerFacts
-		err    error
-		why    xpv2.ConditionReason
-		want   string
+		reason       string
+		serverStatus servers.ServerStatus
+		err          error
+		why          xpv2.ConditionReason
+		want         string
 	}{
-		"Serves":          {reason: "Nothing but the Secret is missing.", facts: servers.ServerFacts{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + goesOn},
-		"PasswordChanged": {reason: "Kea refuses the former password.", facts: servers.ServerFacts{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
-		"Moved":           {reason: "Without the Secret it is not asked at another URL.", facts: servers.ServerFacts{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
-		"NoPermission":    {reason: "The servers know nothing of that.", facts: servers.ServerFacts{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},
+		"Serves":          {reason: "Nothing but the Secret is missing.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + goesOn},
+		"PasswordChanged": {reason: "Kea refuses the former password.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
+		"Moved":           {reason: "Without the Secret it is not asked at another URL.", serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
+		"NoPermission":    {reason: "The servers know nothing of that.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tc.facts.Name = "kea1"
-			facts := []servers.ServerFacts{tc.facts}
-			addSecretErrors(facts, []servers.ServerConfig{{Name: "kea1", Err: tc.err}})
-			got := statusOf(facts)
-			got.addProblem(tc.why, tc.err, serves(tc.facts))
+			tc.serverStatus.Name = "kea1"
+			statuses := []servers.ServerStatus{tc.serverStatus}
+			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1", Err: tc.err}})
+			got := statusOf(statuses)
+			got.addProblem(tc.why, tc.err, serves(tc.serverStatus))
 			if got.ready.Status != corev1.ConditionFalse || got.ready.Reason != tc.why || got.ready.Message != tc.want {
 				t.Errorf("%s\nReady is %s %s %q, want %q", tc.reason, got.ready.Status, got.ready.Reason, got.ready.Message, tc.want)
 			}
@@ -270,7 +270,7 @@ func TestAddProblem(t *testing.T) {
 func TestServerStatus(t *testing.T) {
 	t.Parallel()
 	since, read := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC), time.Date(2026, 1, 2, 3, 4, 0, 999, time.UTC)
-	got := statusOf([]servers.ServerFacts{{
+	got := statusOf([]servers.ServerStatus{{
 		Name: "kea1", State: servers.Up, Since: since, Version: "3.0.3", Storage: kea.TargetDatabase, HAState: "hot-standby", Warnings: []string{"a", "b"},
 		HA: []kea.HAStatus{
 			{Mode: "hot-standby", ServerName: "hub1", Role: "primary", State: "hot-standby", PeerName: "branch1", PeerState: "hot-standby"},
@@ -306,24 +306,24 @@ func TestServerStatus(t *testing.T) {
 func TestUntilReport(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	server := func(state servers.Health, ago time.Duration) servers.ServerFacts {
-		return servers.ServerFacts{State: state, Since: now.Add(-ago)}
+	server := func(state servers.Health, ago time.Duration) servers.ServerStatus {
+		return servers.ServerStatus{State: state, Since: now.Add(-ago)}
 	}
 	cases := map[string]struct {
-		reason string
-		facts  []servers.ServerFacts
-		wait   time.Duration
-		one    bool
+		reason   string
+		statuses []servers.ServerStatus
+		wait     time.Duration
+		one      bool
 	}{
-		"None":    {reason: "No server has answered.", facts: []servers.ServerFacts{{}, {}}},
-		"OneDown": {reason: "The other one may serve in a moment.", facts: []servers.ServerFacts{server(servers.Down, time.Hour), {}}},
-		"JustNow": {reason: "The other one may serve in a moment.", facts: []servers.ServerFacts{{}, server(servers.Up, time.Second)}, wait: unprobedDelay - time.Second, one: true},
-		"LongAgo": {reason: "A server was added, and hangs.", facts: []servers.ServerFacts{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}}, one: true},
+		"None":    {reason: "No server has answered.", statuses: []servers.ServerStatus{{}, {}}},
+		"OneDown": {reason: "The other one may serve in a moment.", statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}}},
+		"JustNow": {reason: "The other one may serve in a moment.", statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)}, wait: unprobedDelay - time.Second, one: true},
+		"LongAgo": {reason: "A server was added, and hangs.", statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}}, one: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if wait, one := untilReport(tc.facts, now); wait != tc.wait && one || one != tc.one {
+			if wait, one := untilReport(tc.statuses, now); wait != tc.wait && one || one != tc.one {
 				t.Errorf("%s\nit waits for %s, one serves: %t", tc.reason, wait, one)
 			}
 		})
@@ -350,19 +350,19 @@ func TestAsReported(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	earlier := now.Add(-time.Hour)
-	found := func(state servers.Health) servers.ServerFacts {
-		return servers.ServerFacts{Name: "kea1", State: state, Since: now, Initial: true}
+	found := func(state servers.Health) servers.ServerStatus {
+		return servers.ServerStatus{Name: "kea1", State: state, Since: now, Initial: true}
 	}
 	was := func(state v1alpha1.ServerHealth, since time.Time) []v1alpha1.ServerStatus {
 		return []v1alpha1.ServerStatus{{Name: "kea2"}, {Name: "kea1", State: state, Since: &metav1.Time{Time: since}}}
 	}
-	unprobed := servers.ServerFacts{Name: "kea1", Initial: true}
-	seen := func(state servers.Health) servers.ServerFacts {
-		return servers.ServerFacts{Name: "kea1", State: state, Since: now}
+	unprobed := servers.ServerStatus{Name: "kea1", Initial: true}
+	seen := func(state servers.Health) servers.ServerStatus {
+		return servers.ServerStatus{Name: "kea1", State: state, Since: now}
 	}
 	cases := map[string]struct {
 		reason   string
-		found    servers.ServerFacts
+		found    servers.ServerStatus
 		reported []v1alpha1.ServerStatus
 		state    servers.Health
 		since    time.Time
@@ -383,12 +383,12 @@ func TestAsReported(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			facts := []servers.ServerFacts{tc.found}
-			got := asReported(facts, tc.reported)[0]
+			statuses := []servers.ServerStatus{tc.found}
+			got := asReported(statuses, tc.reported)[0]
 			if got.State != tc.state || !got.Since.Equal(tc.since) {
 				t.Errorf("%s\nit is %q since %s, want %q since %s", tc.reason, got.State, got.Since, tc.state, tc.since)
 			}
-			if diff := cmp.Diff(tc.found, facts[0]); diff != "" {
+			if diff := cmp.Diff(tc.found, statuses[0]); diff != "" {
 				t.Errorf("the facts have changed: -before, +after:\n%s", diff)
 			}
 		})
@@ -405,19 +405,19 @@ func TestKeepLastKnown(t *testing.T) {
 	}
 	fresh := v1alpha1.ServerStatus{Name: "kea1", State: v1alpha1.ServerDown, Message: "down"}
 	cases := map[string]struct {
-		reason string
-		facts  servers.ServerFacts
-		want   v1alpha1.ServerStatus
+		reason       string
+		serverStatus servers.ServerStatus
+		want         v1alpha1.ServerStatus
 	}{
-		"Down":     {"It has not answered.", servers.ServerFacts{Initial: true}, known},
-		"Answered": {"What it answered counts.", servers.ServerFacts{Initial: true, Version: "3.0.3"}, fresh},
-		"Added":    {"A server with another URL is another one.", servers.ServerFacts{}, fresh},
+		"Down":     {"It has not answered.", servers.ServerStatus{Initial: true}, known},
+		"Answered": {"What it answered counts.", servers.ServerStatus{Initial: true, Version: "3.0.3"}, fresh},
+		"Added":    {"A server with another URL is another one.", servers.ServerStatus{}, fresh},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := []v1alpha1.ServerStatus{fresh}
-			keepLastKnown(got, []servers.ServerFacts{tc.facts}, []v1alpha1.ServerStatus{known})
+			keepLastKnown(got, []servers.ServerStatus{tc.serverStatus}, []v1alpha1.ServerStatus{known})
 			if diff := cmp.Diff(tc.want, got[0]); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 			}

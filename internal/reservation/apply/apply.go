@@ -30,22 +30,22 @@ const attempts = 2
 // not be restored with a reservation that had been lost. The error is a *BlockedError if something in Kea is in the
 // way: nothing is written to any server then. A server that does not answer is no error while another one does: it is
 // brought up to date when it returns.
-func Reserve(ctx context.Context, set *servers.Set, in reservation.Intent) (warnings []string, err error) {
-	w := newWork(set, in)
+func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired) (warnings []string, err error) {
+	e := newExecutor(set, desired)
 	for attempt := range attempts {
-		plan, failed := w.plan(ctx, attempt == 0)
+		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {
 			return nil, cmp.Or(err, failed) // The first says more.
 		}
 		if len(plan.Steps) == 0 {
 			return nil, blocked(plan)
 		}
-		err = w.execute(ctx, plan.Steps)
+		err = e.execute(ctx, plan.Steps)
 		if err == nil {
 			return plan.Warnings, nil
 		}
 		// A server that does not answer is left out of the next plan.
-		if !isRefusal(err) && !servers.IsAway(err) {
+		if !isRefusal(err) && !servers.IsUnavailable(err) {
 			return nil, err
 		}
 	}
@@ -69,19 +69,19 @@ func isRefusal(err error) bool {
 
 // execute takes the steps of a plan, those of each server in order, and all servers at once. An error
 // on one does not keep the others from their steps.
-func (w *work) execute(ctx context.Context, steps []reservation.Step) error {
+func (e *executor) execute(ctx context.Context, steps []reservation.Step) error {
 	own := map[string][]reservation.Step{}
 	for _, step := range steps {
 		own[step.Server] = append(own[step.Server], step)
 	}
-	involved := slices.DeleteFunc(slices.Clone(w.set.All()), func(s *servers.Server) bool { return len(own[s.Name]) == 0 })
-	return servers.Outcome(servers.EachInTurn(involved, func(s *servers.Server, before []error) error {
-		if err := errors.Join(before...); err != nil && w.set.IsShared() {
+	involved := slices.DeleteFunc(slices.Clone(e.set.All()), func(s *servers.Server) bool { return len(own[s.Name]) == 0 })
+	return servers.Outcome(servers.EachForWrite(involved, func(s *servers.Server, before []error) error {
+		if err := errors.Join(before...); err != nil && e.set.IsShared() {
 			// A copy in the memory of a server must not go before the database has the reservation.
 			return err
 		}
-		return server{s, w}.executeAll(ctx, own[s.Name], len(before) > 0)
-	}), w.topic())
+		return server{s, e}.executeAll(ctx, own[s.Name], len(before) > 0)
+	}), e.topic())
 }
 
 // executeAll takes the steps of one server, in order; after those of another one with a database, if

@@ -50,14 +50,14 @@ type fleet struct {
 	set  *servers.Set
 	todo sync.WaitGroup
 
-	mu      sync.Mutex // guards intents
-	intents map[mirror.Topic]reservation.Intent
+	mu            sync.Mutex // guards intents
+	desiredStates map[mirror.Topic]reservation.Desired
 }
 
 func (f *fleet) want(i, address int) {
 	hw := kea.HWAddress(fmt.Sprintf("02:00:00:01:00:%02x", i))
 	f.mu.Lock()
-	f.intents[mirror.DeviceTopic(hw)] = reservation.Intent{
+	f.desiredStates[mirror.DeviceTopic(hw)] = reservation.Desired{
 		Resource: fmt.Sprintf("ns/vm%d", i), Device: hw, Address: netip.AddrFrom4([4]byte{10, 64, 0, byte(address)}),
 		Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
 	}
@@ -67,16 +67,16 @@ func (f *fleet) want(i, address int) {
 
 func (f *fleet) apply(device mirror.Topic) {
 	f.mu.Lock()
-	in, ok := f.intents[device]
+	desired, ok := f.desiredStates[device]
 	f.mu.Unlock()
 	if !ok {
 		return
 	}
-	if o, err := apply.Observe(f.set, in); err == nil && len(o.Steps) == 0 {
+	if o, err := apply.Observe(f.set, desired); err == nil && len(o.Steps) == 0 {
 		return
 	}
-	if _, err := apply.Reserve(f.t.Context(), f.set, in); err != nil {
-		f.t.Errorf("%s: %v", in.Resource, err)
+	if _, err := apply.Reserve(f.t.Context(), f.set, desired); err != nil {
+		f.t.Errorf("%s: %v", desired.Resource, err)
 	}
 }
 
@@ -91,16 +91,16 @@ func (f *fleet) notify(c mirror.Changes) {
 func TestCatchUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size, takes = 30, 50 * time.Millisecond
-		w := newWorld(t)
-		w.servers = 2
-		w.startKeas()
-		kea2 := &outage{RoundTripper: w.config.Servers[1].Kea.Transport, one: make(chan struct{}, 1)}
-		w.config.Servers[1].Kea.Transport = kea2
-		f := &fleet{t: t, intents: map[mirror.Topic]reservation.Intent{}}
-		w.config.Notify = f.notify
-		w.start()
-		defer w.stop()
-		f.set = w.set
+		fx := newFixture(t)
+		fx.servers = 2
+		fx.startKeas()
+		kea2 := &outage{RoundTripper: fx.config.Servers[1].Kea.Transport, one: make(chan struct{}, 1)}
+		fx.config.Servers[1].Kea.Transport = kea2
+		f := &fleet{t: t, desiredStates: map[mirror.Topic]reservation.Desired{}}
+		fx.config.Notify = f.notify
+		fx.start()
+		defer fx.stop()
+		f.set = fx.set
 		for i := range size {
 			f.want(i, 10+i)
 		}
@@ -115,7 +115,7 @@ func TestCatchUp(t *testing.T) {
 		returned := time.Now()
 		upToDate := func() int {
 			n := 0
-			for _, r := range w.keas[1].Reservations(kea.TargetMemory) {
+			for _, r := range fx.keas[1].Reservations(kea.TargetMemory) {
 				if r.IPAddress.As4()[3] >= 100 {
 					n++
 				}

@@ -25,16 +25,16 @@ func machine(i int) (hw kea.Identifier, ip string) {
 func TestCommandsPerMachine(t *testing.T) {
 	skipIfShort(t)
 	const batch, pace = 400, 20 * time.Millisecond
-	lease := func(w *world, i int) {
+	lease := func(fx *fixture, i int) {
 		hw, ip := machine(i)
-		w.kea.AddLease(w.lease([]string{hw.Value, ip}))
+		fx.kea.AddLease(fx.lease([]string{hw.Value, ip}))
 	}
 	// The reads of leases, single ones and pages, are to be at most this part of the machines.
 	const share = 0.2
 	for name, tc := range map[string]struct {
 		reason string
 		// before is done for each machine before the provider starts, or just before it is wanted.
-		before, just func(*world, int)
+		before, just func(*fixture, int)
 		leases       float64
 	}{
 		"LeaseSeen": {"The snapshot has the lease.", lease, nil, share},
@@ -42,117 +42,117 @@ func TestCommandsPerMachine(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				defer w.stop()
-				w.startKeas()
+				fx := newFixture(t)
+				defer fx.stop()
+				fx.startKeas()
 				for i := range batch {
 					if tc.before != nil {
-						tc.before(w, i)
+						tc.before(fx, i)
 					}
 				}
-				w.start()
-				w.kea.ResetCommands()
+				fx.start()
+				fx.kea.ResetCommands()
 				for i := range batch {
 					if tc.just != nil {
-						tc.just(w, i)
+						tc.just(fx, i)
 					}
 					hw, _ := machine(i)
-					w.step("want m" + strconv.Itoa(i) + " " + hw.Value)
+					fx.step("want m" + strconv.Itoa(i) + " " + hw.Value)
 					time.Sleep(pace)
 				}
-				w.tick(5 * time.Second)
-				checkReserved(t, w, batch)
-				checkCommands(t, tc.reason, w, batch, batch, tc.leases)
+				fx.tick(5 * time.Second)
+				checkReserved(t, fx, batch)
+				checkCommands(t, tc.reason, fx, batch, batch, tc.leases)
 			})
 		})
 	}
 	t.Run("LeasesAtOnce", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t)
-			defer w.stop()
-			w.start()
+			fx := newFixture(t)
+			defer fx.stop()
+			fx.start()
 			for i := range batch {
 				hw, _ := machine(i)
-				w.step("want m" + strconv.Itoa(i) + " " + hw.Value)
+				fx.step("want m" + strconv.Itoa(i) + " " + hw.Value)
 			}
-			w.tick(5 * time.Second)
-			w.kea.ResetCommands()
+			fx.tick(5 * time.Second)
+			fx.kea.ResetCommands()
 			for i := range batch {
-				lease(w, i)
+				lease(fx, i)
 			}
-			w.tick(5 * time.Second)
-			checkReserved(t, w, batch)
-			checkCommands(t, "Leases of devices that wait together.", w, batch, batch, share)
+			fx.tick(5 * time.Second)
+			checkReserved(t, fx, batch)
+			checkCommands(t, "Leases of devices that wait together.", fx, batch, batch, share)
 		})
 	})
 	t.Run("Alone", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			const others, alone = 2500, 5
-			w := newWorld(t)
-			defer w.stop()
-			w.startKeas()
+			fx := newFixture(t)
+			defer fx.stop()
+			fx.startKeas()
 			for i := range others {
-				lease(w, i)
+				lease(fx, i)
 			}
-			w.start()
-			w.kea.ResetCommands()
+			fx.start()
+			fx.kea.ResetCommands()
 			for i := range alone {
-				w.tick(3 * time.Second)
+				fx.tick(3 * time.Second)
 				hw, _ := machine(i)
-				w.step("want m" + strconv.Itoa(i) + " " + hw.Value)
+				fx.step("want m" + strconv.Itoa(i) + " " + hw.Value)
 			}
-			checkReserved(t, w, alone)
-			if got := w.kea.Commands(); got["lease4-get-by-hw-address"] != alone || got["lease4-get-page"] != 0 {
+			checkReserved(t, fx, alone)
+			if got := fx.kea.Commands(); got["lease4-get-by-hw-address"] != alone || got["lease4-get-page"] != 0 {
 				t.Errorf("Machines that come one by one are looked up one by one: got %v", got)
 			}
 		})
 	})
 	t.Run("MemoryLost", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t)
-			defer w.stop()
-			w.start()
+			fx := newFixture(t)
+			defer fx.stop()
+			fx.start()
 			for i := range batch {
 				hw, ip := machine(i)
-				w.step("want m" + strconv.Itoa(i) + " " + hw.Value + " " + ip)
+				fx.step("want m" + strconv.Itoa(i) + " " + hw.Value + " " + ip)
 			}
-			w.kea.Restart()
-			w.kea.ResetCommands()
-			w.tick(10 * time.Second)
-			checkReserved(t, w, batch)
-			checkCommands(t, "What Kea lost with its memory is put back.", w, batch, 0, 0)
+			fx.kea.Restart()
+			fx.kea.ResetCommands()
+			fx.tick(10 * time.Second)
+			checkReserved(t, fx, batch)
+			checkCommands(t, "What Kea lost with its memory is put back.", fx, batch, 0, 0)
 		})
 	})
 }
 
 // checkReserved makes sure that each machine is reserved with the address of its lease.
-func checkReserved(t *testing.T, w *world, batch int) {
+func checkReserved(t *testing.T, fx *fixture, batch int) {
 	t.Helper()
 	held := map[kea.Identifier]netip.Addr{}
-	for _, r := range w.kea.Reservations(kea.TargetMemory) {
+	for _, r := range fx.kea.Reservations(kea.TargetMemory) {
 		held[r.Identifier] = r.IPAddress
 	}
 	for i := range batch {
 		hw, ip := machine(i)
-		r := w.resources["m"+strconv.Itoa(i)]
-		if held[hw].String() != ip || !r.reserved || r.intent.Address.String() != ip {
-			t.Fatalf("machine %d: Kea holds %s, the resource has %s and is %q, want %s", i, held[hw], r.intent.Address, r.state, ip)
+		r := fx.resources["m"+strconv.Itoa(i)]
+		if held[hw].String() != ip || !r.reserved || r.desired.Address.String() != ip {
+			t.Fatalf("machine %d: Kea holds %s, the resource has %s and is %q, want %s", i, held[hw], r.desired.Address, r.state, ip)
 		}
 	}
 }
 
 // checkCommands makes sure of what a batch costs Kea, beside the routine of reading.
-func checkCommands(t *testing.T, reason string, w *world, batch, reads int, leases float64) {
+func checkCommands(t *testing.T, reason string, fx *fixture, batch, reads int, leases float64) {
 	t.Helper()
-	got := w.kea.Commands()
+	got := fx.kea.Commands()
 	for command, want := range map[string]int{"reservation-add": batch, "reservation-get": reads, "reservation-get-by-address": 0, "reservation-update": 0} {
 		if got[command] != want {
 			t.Errorf("%s %s: %d, want %d", reason, command, got[command], want)
 		}
 	}
 	// A scan reads pages of leases as well: two of them at most in this time.
-	const scans = 2
-	if n := got["lease4-get-by-hw-address"] + got["lease4-get-page"] - scans; float64(n) > leases*float64(batch) {
+	const snapshots = 2
+	if n := got["lease4-get-by-hw-address"] + got["lease4-get-page"] - snapshots; float64(n) > leases*float64(batch) {
 		t.Errorf("%s leases were read %d times, want %g for each of %d machines at most", reason, n, leases, batch)
 	}
 	t.Logf("%s %v", reason, got)
@@ -241,30 +241,30 @@ func TestAddWithoutReading(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				defer w.stop()
+				fx := newFixture(t)
+				defer fx.stop()
 				if tc.config != "" {
-					w.step("config " + tc.config)
+					fx.step("config " + tc.config)
 				}
-				w.startKeas()
-				w.step("kea lease " + mac + " 10.64.0.50")
+				fx.startKeas()
+				fx.step("kea lease " + mac + " 10.64.0.50")
 				if tc.known != "" {
-					w.step("kea put memory " + tc.known)
+					fx.step("kea put memory " + tc.known)
 				}
-				w.start()
+				fx.start()
 				if tc.put != "" {
-					w.step("kea put memory " + tc.put)
+					fx.step("kea put memory " + tc.put)
 				}
-				w.kea.ResetLog()
-				out := w.step("want vm01 " + tc.want)
-				if got := w.resources["vm01"].state; got != tc.state {
+				fx.kea.ResetLog()
+				out := fx.step("want vm01 " + tc.want)
+				if got := fx.resources["vm01"].state; got != tc.state {
 					t.Errorf("%s The resource is %q, want %q\n%s", tc.reason, got, tc.state, out)
 				}
-				if got := w.hosts(0, kea.TargetMemory); !slices.Equal(got, tc.held) {
+				if got := fx.hosts(0, kea.TargetMemory); !slices.Equal(got, tc.held) {
 					t.Errorf("%s Kea holds %q, want %q\n%s", tc.reason, got, tc.held, out)
 				}
-				if w.servers > 1 && len(w.hosts(1, kea.TargetMemory)) > 0 {
-					t.Errorf("%s The second server holds %q", tc.reason, w.hosts(1, kea.TargetMemory))
+				if fx.servers > 1 && len(fx.hosts(1, kea.TargetMemory)) > 0 {
+					t.Errorf("%s The second server holds %q", tc.reason, fx.hosts(1, kea.TargetMemory))
 				}
 				before, _, added := strings.Cut(out, "> reservation-add")
 				var read []string
@@ -277,8 +277,8 @@ func TestAddWithoutReading(t *testing.T) {
 					t.Errorf("%s Before the add it sent %q, want %q", tc.reason, read, tc.before)
 				}
 				// An address that is not reserved is not kept: the next lease may have another.
-				if p := w.resources["vm01"]; !p.reserved && p.intent.Address != p.spec.Address {
-					t.Errorf("%s The address %s stays in the spec", tc.reason, p.intent.Address)
+				if p := fx.resources["vm01"]; !p.reserved && p.desired.Address != p.spec.Address {
+					t.Errorf("%s The address %s stays in the spec", tc.reason, p.desired.Address)
 				}
 			})
 		})

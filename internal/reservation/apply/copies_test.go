@@ -30,11 +30,11 @@ func TestCopies(t *testing.T) {
 		}
 		return kea.HostOf(&r)
 	}
-	scan := set.Mirror.BeginScan("kea1", time.Now())
-	scan.SetSubnets([]kea.Subnet{{ID: 1, Prefix: prefix}})
-	scan.AddHosts(kea.TargetMemory, []kea.Host{host(1, "copy", ""), host(7, "unmarked elsewhere", "")})
-	scan.AddHosts(kea.TargetDatabase, []kea.Host{host(1, "another's", "ns/b"), host(8, "in a subnet that is gone", "ns/a"), host(9, "another's elsewhere", "ns/b")})
-	set.Mirror.Commit(scan, mirror.Settings{Primary: kea.TargetDatabase, Database: true, SubnetsKnown: true}, time.Now())
+	snapshot := set.Mirror.BeginSnapshot("kea1", time.Now())
+	snapshot.SetSubnets([]kea.Subnet{{ID: 1, Prefix: prefix}})
+	snapshot.AddHosts(kea.TargetMemory, []kea.Host{host(1, "copy", ""), host(7, "unmarked elsewhere", "")})
+	snapshot.AddHosts(kea.TargetDatabase, []kea.Host{host(1, "another's", "ns/b"), host(8, "in a subnet that is gone", "ns/a"), host(9, "another's elsewhere", "ns/b")})
+	set.Mirror.Commit(snapshot, mirror.Settings{Primary: kea.TargetDatabase, Database: true, SubnetsKnown: true}, time.Now())
 
 	for name, tc := range map[string]struct {
 		reason string
@@ -51,7 +51,7 @@ func TestCopies(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := server{set.All()[0], newWork(set, reservation.Intent{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device, Resource: "ns/a"})}
+			s := server{set.All()[0], newExecutor(set, reservation.Desired{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device, Resource: "ns/a"})}
 			var got []string
 			for _, c := range s.copies() {
 				got = append(got, c.Store.String()+" "+c.Host.Hostname)

@@ -15,29 +15,29 @@ import (
 // name. Its reservations do not conflict with themselves, and are removed with their resources.
 func TestOneServerTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		w.startKeas()
-		again := w.config.Servers[0].Kea
+		fx := newFixture(t)
+		fx.startKeas()
+		again := fx.config.Servers[0].Kea
 		again.URL = "http://localhost:8000"
-		w.config.Servers = append(w.config.Servers, servers.ServerConfig{Name: "again", Kea: again})
-		w.start()
-		defer w.stop()
-		w.tick(w.config.Interval) // Both are read at once at first, and the next heartbeat compares them.
-		if err := w.set.Servers()[1].Err; err == nil || !strings.Contains(err.Error(), "the same kea-dhcp4 as that of server kea1") {
+		fx.config.Servers = append(fx.config.Servers, servers.ServerConfig{Name: "again", Kea: again})
+		fx.start()
+		defer fx.stop()
+		fx.tick(fx.config.Interval) // Both are read at once at first, and the next heartbeat compares them.
+		if err := fx.set.Servers()[1].Err; err == nil || !strings.Contains(err.Error(), "the same kea-dhcp4 as that of server kea1") {
 			t.Errorf("the second name: %v", err)
 		}
-		w.step("want vm01 " + mac + " 10.64.0.50")
-		w.tick(2 * w.config.Interval)
+		fx.step("want vm01 " + mac + " 10.64.0.50")
+		fx.tick(2 * fx.config.Interval)
 		// Whether the second one was read before depends on which of them was faster.
-		if got := w.resources["vm01"].state; !strings.HasPrefix(got, "Reserved 10.64.0.50 (again is ") {
+		if got := fx.resources["vm01"].state; !strings.HasPrefix(got, "Reserved 10.64.0.50 (again is ") {
 			t.Errorf("the resource is %q, want it Reserved and without the second name", got)
 		}
-		if got := w.kea.Commands()["reservation-add"]; got != 1 {
+		if got := fx.kea.Commands()["reservation-add"]; got != 1 {
 			t.Errorf("%d reservation-add, want 1", got)
 		}
-		w.step("remove again")
-		w.step("delete vm01")
-		if got := w.kea.Reservations(kea.TargetMemory); len(got) > 0 {
+		fx.step("remove again")
+		fx.step("delete vm01")
+		if got := fx.kea.Reservations(kea.TargetMemory); len(got) > 0 {
 			t.Errorf("Kea has %+v", got)
 		}
 	})

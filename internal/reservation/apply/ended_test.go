@@ -14,22 +14,22 @@ import (
 // another process's by now, changes nothing in Kea.
 func TestEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		w.start()
-		w.step("want a 02:00:00:00:00:01 10.64.0.10")
-		w.tick(time.Second)
-		in := w.resources["a"].intent
-		ended := w.set
-		w.stop()
-		w.kea.ResetCommands()
-		if _, err := apply.Release(t.Context(), ended, in, false); err == nil {
+		fx := newFixture(t)
+		fx.start()
+		fx.step("want a 02:00:00:00:00:01 10.64.0.10")
+		fx.tick(time.Second)
+		desired := fx.resources["a"].desired
+		ended := fx.set
+		fx.stop()
+		fx.kea.ResetCommands()
+		if _, err := apply.Release(t.Context(), ended, desired, false); err == nil {
 			t.Error("Release: want an error")
 		}
-		in.Texts["hostname"] = new("other")
-		if _, err := apply.Reserve(t.Context(), ended, in); err == nil {
+		desired.Texts["hostname"] = new("other")
+		if _, err := apply.Reserve(t.Context(), ended, desired); err == nil {
 			t.Error("Reserve: want an error")
 		}
-		if got := w.kea.Commands(); len(got) > 0 {
+		if got := fx.kea.Commands(); len(got) > 0 {
 			t.Errorf("Kea was sent %v, want nothing", got)
 		}
 	})

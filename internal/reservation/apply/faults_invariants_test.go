@@ -50,32 +50,32 @@ type result struct {
 
 // play has a story happen on a setup, with a fault at a place, until everything is as it is wanted and
 // nothing more happens. Without a fault it returns what is wanted.
-func (s story) play(w *world, on setup, f *fault, at place, want *result) (out result) {
-	w.fail = func(format string, args ...any) { out.wrong = append(out.wrong, fmt.Sprintf(format, args...)) }
-	defer w.stop()
+func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (out result) {
+	fx.fail = func(format string, args ...any) { out.wrong = append(out.wrong, fmt.Sprintf(format, args...)) }
+	defer fx.stop()
 	in := newInjection(f, at)
-	w.injection = in
-	theirs := s.begin(w, on)
-	for _, k := range w.keas {
+	fx.injection = in
+	theirs := s.begin(fx, on)
+	for _, k := range fx.keas {
 		k.ResetLog()
 	}
 	in.count(true)
 	began := time.Now()
-	w.take(on, s.act)
-	w.pass(window)
+	fx.take(on, s.act)
+	fx.pass(window)
 	in.count(false)
-	for end := time.Now().Add(recovery); f != nil && time.Now().Before(end) && (!in.over() || !w.is(want)); {
-		w.tick(beat)
+	for end := time.Now().Add(recovery); f != nil && time.Now().Before(end) && (!in.over() || !fx.is(want)); {
+		fx.tick(beat)
 	}
-	for _, k := range w.keas {
+	for _, k := range fx.keas {
 		out.sent = append(out.sent, "-- "+k.ClientConfig().URL)
 		out.sent = append(out.sent, k.Log()...)
 		k.ResetLog()
 	}
-	w.pass(rest)
+	fx.pass(rest)
 	out.met, out.counts, out.total, out.took = in.met, in.counts, in.total, time.Since(began)
-	out.wrong = append(append(out.wrong, in.stray...), w.writesAtRest()...)
-	out.kea, out.resources, out.ours = w.holdings(), w.stands(), w.ours(on, theirs)
+	out.wrong = append(append(out.wrong, in.stray...), fx.writesAtRest()...)
+	out.kea, out.resources, out.ours = fx.holdings(), fx.stands(), fx.ours(on, theirs)
 	for _, line := range theirs {
 		if !slices.Contains(out.kea, line) {
 			out.wrong = append(out.wrong, "of others, and no longer as it was: "+line)
@@ -86,10 +86,10 @@ func (s story) play(w *world, on setup, f *fault, at place, want *result) (out r
 
 // ours returns what each server has beside the reservations of others; with the store, if that is
 // another one than it writes to.
-func (w *world) ours(on setup, theirs []string) [][]string {
-	out := make([][]string, len(w.keas))
-	for i := range w.keas {
-		for _, h := range w.hostsOf(i) {
+func (fx *fixture) ours(on setup, theirs []string) [][]string {
+	out := make([][]string, len(fx.keas))
+	for i := range fx.keas {
+		for _, h := range fx.hostsOf(i) {
 			if slices.Contains(theirs, h.full(i)) {
 				continue
 			}
@@ -105,20 +105,20 @@ func (w *world) ours(on setup, theirs []string) [][]string {
 }
 
 // pass lets time pass, in which the controller tries again what has failed.
-func (w *world) pass(d time.Duration) {
+func (fx *fixture) pass(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		w.tick(beat)
+		fx.tick(beat)
 	}
 }
 
 // is reports whether everything is as it is wanted.
-func (w *world) is(want *result) bool {
-	return slices.Equal(w.stands(), want.resources) && slices.Equal(w.holdings(), want.kea)
+func (fx *fixture) is(want *result) bool {
+	return slices.Equal(fx.stands(), want.resources) && slices.Equal(fx.holdings(), want.kea)
 }
 
-func (w *world) writesAtRest() []string {
+func (fx *fixture) writesAtRest() []string {
 	var out []string
-	for _, k := range w.keas {
+	for _, k := range fx.keas {
 		for _, line := range k.Log() {
 			if command, _, _ := strings.Cut(line, " "); isWrite(command) && !strings.Contains(line, probe) {
 				out = append(out, "written though nothing happens: "+line)
@@ -129,10 +129,10 @@ func (w *world) writesAtRest() []string {
 }
 
 // holdings returns everything that is in Kea.
-func (w *world) holdings() []string {
+func (fx *fixture) holdings() []string {
 	var out []string
-	for i := range w.keas {
-		for _, h := range w.hostsOf(i) {
+	for i := range fx.keas {
+		for _, h := range fx.hostsOf(i) {
 			out = append(out, h.full(i))
 		}
 	}
@@ -141,13 +141,13 @@ func (w *world) holdings() []string {
 }
 
 // hostsOf returns what is in the stores of a server.
-func (w *world) hostsOf(server int) []stored {
+func (fx *fixture) hostsOf(server int) []stored {
 	var out []stored
 	for _, store := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
-		if store == kea.TargetDatabase && w.options.Database == nil {
+		if store == kea.TargetDatabase && fx.options.Database == nil {
 			continue
 		}
-		for _, h := range w.keas[server].Reservations(store) {
+		for _, h := range fx.keas[server].Reservations(store) {
 			out = append(out, stored{store, h})
 		}
 	}
@@ -164,17 +164,17 @@ func (s stored) full(server int) string {
 }
 
 // stands returns how the resources stand.
-func (w *world) stands() []string {
+func (fx *fixture) stands() []string {
 	var out []string
-	for _, name := range w.names() {
-		out = append(out, name+" "+w.resources[name].state)
+	for _, name := range fx.names() {
+		out = append(out, name+" "+fx.resources[name].state)
 	}
 	return out
 }
 
 // check returns what is wrong with a run without a fault: each server must have what the story says, in
 // the store that it writes to, and the resources must stand as it says.
-func (s story) check(got result, on setup) []string {
+func (s script) check(got result, on setup) []string {
 	out := got.wrong
 	for server := range on.servers() {
 		if diff := cmp.Diff(s.hosts, got.ours[server]); diff != "" {

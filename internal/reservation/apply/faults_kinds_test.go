@@ -79,8 +79,8 @@ var faults = []fault{
 	{name: "read-only", what: "a reload makes the database read-only, and another one 45 s later writable", lasts: outageTime, database: true, begin: readOnly(true), end: readOnly(false)},
 	{name: "provider killed", what: "Kea executes the command, and the provider is killed before the answer, and started again", answer: func(m *met) (*http.Response, error) {
 		_, _ = m.pass()
-		m.at.w.killed.Store(true)
-		m.at.w.kill()
+		m.at.fx.killed.Store(true)
+		m.at.fx.kill()
 		return nil, context.Canceled
 	}},
 }

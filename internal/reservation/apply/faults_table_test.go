@@ -103,19 +103,19 @@ func table(commands map[string][]string) string {
 	}
 	var kinds, rows, cells, except strings.Builder
 	fmt.Fprintf(&cells, "| |")
-	for _, s := range stories {
+	for _, s := range scripts {
 		fmt.Fprintf(&cells, " %s |", s.name)
 	}
-	fmt.Fprintf(&cells, "\n|---|%s\n", strings.Repeat("---|", len(stories)))
+	fmt.Fprintf(&cells, "\n|---|%s\n", strings.Repeat("---|", len(scripts)))
 	for _, f := range faults {
 		fmt.Fprintf(&kinds, "| %s | %s |\n", f.name, f.what)
 		mark := " ✓ |"
 		if f.database {
 			mark = " d |"
 		}
-		fmt.Fprintf(&cells, "| %s |%s\n", f.name, strings.Repeat(mark, len(stories)))
+		fmt.Fprintf(&cells, "| %s |%s\n", f.name, strings.Repeat(mark, len(scripts)))
 	}
-	for _, s := range stories {
+	for _, s := range scripts {
 		var names []string
 		for _, name := range commands[s.name] {
 			names = append(names, "`"+name+"`")

@@ -22,7 +22,7 @@ const thinning = 97
 
 // TestFaults has every fault meet every command of a few stories: what a resource needs is done with
 // faults_kinds_test.go between the provider and Kea, on the setups and in the stories of
-// faults_stories_test.go. When the fault is over, everything must be as faults_invariants_test.go wants
+// faults_scripts_test.go. When the fault is over, everything must be as faults_invariants_test.go wants
 // it. The table in docs/design/faults.md lists the cells. As a rule one in some of them is run; to run all of
 // them (ten minutes of CPU time), one story, or to write the table:
 //
@@ -35,10 +35,10 @@ func TestFaults(t *testing.T) {
 	commands := map[string][]string{}
 	var ran, all atomic.Int64
 	t.Run("Stories", func(t *testing.T) {
-		for i, s := range stories {
+		for i, s := range scripts {
 			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()
-				walk := walk{story: s, turn: i}
+				walk := walk{script: s, turn: i}
 				for _, on := range setups {
 					if s.on == nil || s.on(on) {
 						walk.through(t, on)
@@ -53,14 +53,14 @@ func TestFaults(t *testing.T) {
 		}
 	})
 	t.Logf("%d of %d cells were run", ran.Load(), all.Load())
-	if len(commands) == len(stories) {
+	if len(commands) == len(scripts) {
 		checkTable(t, commands)
 	}
 }
 
 // walk goes through the cells of a story.
 type walk struct {
-	story story
+	script script
 	// turn counts cells, ran those that were run, and missed those in which the fault met no command.
 	turn, ran, missed int
 	// commands are those that faults meet.
@@ -70,8 +70,8 @@ type walk struct {
 func (w *walk) through(t *testing.T, on setup) {
 	t.Helper()
 	var want result
-	synctest.Test(t, func(t *testing.T) { want = w.story.play(newWorld(t), on, nil, place{}, nil) })
-	for _, wrong := range w.story.check(want, on) {
+	synctest.Test(t, func(t *testing.T) { want = w.script.play(newFixture(t), on, nil, place{}, nil) })
+	for _, wrong := range w.script.check(want, on) {
 		t.Errorf("%s, without a fault: %s\n%s", on.name, wrong, strings.Join(want.sent, "\n"))
 	}
 	for _, at := range w.places(want) {
@@ -96,7 +96,7 @@ func (w *walk) cell(t *testing.T, on setup, f *fault, at place, want result) {
 	t.Helper()
 	w.ran++
 	var got result
-	synctest.Test(t, func(t *testing.T) { got = w.story.play(newWorld(t), on, f, at, &want) })
+	synctest.Test(t, func(t *testing.T) { got = w.script.play(newFixture(t), on, f, at, &want) })
 	if !got.met {
 		w.missed++ // Two servers, and the loop of each, do not send everything in the same order each time.
 	}
@@ -119,7 +119,7 @@ func (w *walk) places(want result) []place {
 		most := mostOfAKind
 		if slices.Contains(routine, at.command) {
 			most = mostOfRoutine
-			if !w.story.reads {
+			if !w.script.reads {
 				continue
 			}
 		}

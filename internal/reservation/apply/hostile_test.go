@@ -67,15 +67,15 @@ func (h *hostile) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // startHostile starts a set whose server answers some commands with what reply returns.
-func startHostile(t *testing.T, change func(*servers.Config), reply func(command string, n int) string) (*world, *hostile) {
+func startHostile(t *testing.T, change func(*servers.Config), reply func(command string, n int) string) (*fixture, *hostile) {
 	t.Helper()
-	w := newWorld(t)
-	w.startKeas()
-	h := &hostile{RoundTripper: w.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: reply}
-	w.config.Servers[0].Kea.Transport = h
-	change(&w.config)
-	w.start()
-	return w, h
+	fx := newFixture(t)
+	fx.startKeas()
+	h := &hostile{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: reply}
+	fx.config.Servers[0].Kea.Transport = h
+	change(&fx.config)
+	fx.start()
+	return fx, h
 }
 
 const page = `[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": %d, "source-index": 0}}}]`
@@ -118,11 +118,11 @@ func TestHostileServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w, h := startHostile(t, func(c *servers.Config) { c.Memory = 1 << 20 }, tc.reply)
-				defer w.stop()
-				f := w.set.Servers()[0]
-				if f.State != servers.Down || f.Err == nil || !strings.Contains(f.Err.Error(), tc.want) {
-					t.Fatalf("%s The server is %s: %v", tc.reason, f.State, f.Err)
+				fx, h := startHostile(t, func(c *servers.Config) { c.Memory = 1 << 20 }, tc.reply)
+				defer fx.stop()
+				st := fx.set.Servers()[0]
+				if st.State != servers.Down || st.Err == nil || !strings.Contains(st.Err.Error(), tc.want) {
+					t.Fatalf("%s The server is %s: %v", tc.reason, st.State, st.Err)
 				}
 				command := "reservation-get-page"
 				if name == "Leases" {
@@ -132,7 +132,7 @@ func TestHostileServer(t *testing.T) {
 					t.Errorf("%s It sent %d pages, want %d", tc.reason, n, tc.pages)
 				}
 				before := h.commands(command)
-				w.tick(20 * time.Second)
+				fx.tick(20 * time.Second)
 				if n := h.commands(command) - before; n != 0 {
 					t.Errorf("%s It was read again: %d pages", tc.reason, n)
 				}
@@ -165,10 +165,10 @@ func TestChangingTexts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var (
-					hostileNow       atomic.Bool
-					announced, woken atomic.Int64
+					hostileNow          atomic.Bool
+					announced, enqueued atomic.Int64
 				)
-				w, h := startHostile(t, func(c *servers.Config) {
+				fx, h := startHostile(t, func(c *servers.Config) {
 					c.Interval = time.Second
 					notify := c.Notify
 					c.Notify = func(c mirror.Changes) {
@@ -177,11 +177,11 @@ func TestChangingTexts(t *testing.T) {
 							announced.Add(1)
 						}
 						if c.Everything {
-							woken.Add(resources)
+							enqueued.Add(resources)
 						}
 						for t := range c.Topics {
 							if t.IsDevice() {
-								woken.Add(1)
+								enqueued.Add(1)
 							}
 						}
 					}
@@ -191,19 +191,19 @@ func TestChangingTexts(t *testing.T) {
 					}
 					return tc.reply(n)
 				})
-				defer w.stop()
+				defer fx.stop()
 				for i := range resources {
-					wantReservation(w, i)
+					wantReservation(fx, i)
 				}
 				time.Sleep(10 * time.Second)
-				w.settle()
+				fx.settle()
 				announced.Store(0)
-				woken.Store(0)
+				enqueued.Store(0)
 				hostileNow.Store(true)
 				time.Sleep(time.Minute)
 				synctest.Wait()
-				if announced.Load() > tc.announced || woken.Load() > 0 {
-					t.Errorf("%s It was announced %d times, want %d at most, and woke %d resources; %d commands", tc.reason, announced.Load(), tc.announced, woken.Load(), h.commands(tc.command))
+				if announced.Load() > tc.announced || enqueued.Load() > 0 {
+					t.Errorf("%s It was announced %d times, want %d at most, and woke %d resources; %d commands", tc.reason, announced.Load(), tc.announced, enqueued.Load(), h.commands(tc.command))
 				}
 			})
 		})
@@ -225,12 +225,12 @@ func severalKinds(n int) string {
 }
 
 // wantReservation reserves an address for a device.
-func wantReservation(w *world, i int) {
+func wantReservation(fx *fixture, i int) {
 	name := fmt.Sprintf("vm%d", i)
-	in := reservation.Intent{
+	desired := reservation.Desired{
 		Resource: "ns/" + name, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
 		Device: kea.HWAddress(fmt.Sprintf("02:00:00:00:01:%02x", i)), Address: netip.AddrFrom4([4]byte{10, 64, 1, byte(i)}),
 	}
-	w.resources[name] = &resource{intent: in, spec: in}
-	w.reconcile(name)
+	fx.resources[name] = &resource{desired: desired, spec: desired}
+	fx.reconcile(name)
 }

@@ -95,7 +95,7 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 
 // model is a world with what is known of it from outside.
 type model struct {
-	*world
+	*fixture
 
 	store kea.Target
 	errs  []string
@@ -112,7 +112,7 @@ func (m *model) errorf(format string, args ...any) {
 
 // runModel takes the steps, lets everything come to rest, and returns what is wrong then.
 func runModel(t *testing.T, database bool, servers int, steps []string) []string {
-	m := &model{world: newWorld(t), store: kea.TargetMemory}
+	m := &model{fixture: newFixture(t), store: kea.TargetMemory}
 	m.fail, m.servers = m.errorf, servers
 	for range servers {
 		m.foreign, m.leases = append(m.foreign, map[string]string{}), append(m.leases, map[string]kea.Lease{})
@@ -232,7 +232,7 @@ func (m *model) check() {
 		}
 		state, _, _ := strings.Cut(strings.TrimSuffix(strings.Fields(r.state + " ")[0], ":"), " ")
 		if state != string(want) || !ok || strings.Contains(r.state, "(kea") {
-			m.errorf("%s is %q, want %s; Kea holds %q", name, r.state, want, m.line(0, r.intent.Device.Value))
+			m.errorf("%s is %q, want %s; Kea holds %q", name, r.state, want, m.line(0, r.desired.Device.Value))
 		}
 	}
 }
@@ -259,44 +259,44 @@ func (m *model) checkServer(server int) {
 // reference says how a resource must stand, given what Kea holds at rest, and whether Kea holds
 // what it must for that.
 func (m *model) reference(r *resource, a netip.Addr, hosts []kea.Reservation) (reservation.State, bool) {
-	var held *kea.Reservation
+	var observed *kea.Reservation
 	for i, h := range hosts {
-		if h.Identifier == r.intent.Device {
-			held = &hosts[i]
+		if h.Identifier == r.desired.Device {
+			observed = &hosts[i]
 		}
 	}
 	if !a.IsValid() {
-		return reservation.AwaitingLease, held == nil || !held.IPAddress.IsValid()
+		return reservation.AwaitingLease, observed == nil || !observed.IPAddress.IsValid()
 	}
 	for _, h := range hosts {
-		if h.IPAddress == a && h.Identifier != r.intent.Device {
+		if h.IPAddress == a && h.Identifier != r.desired.Device {
 			return reservation.AddressConflict, true
 		}
 	}
-	if held == nil {
+	if observed == nil {
 		return reservation.Reserved, false
 	}
-	owner, _ := ownership.OwnerOf(held)
-	right := held.IPAddress == a && owner.Resource == r.intent.Resource && (r.intent.Texts["hostname"] == nil || held.Hostname == *r.intent.Texts["hostname"])
-	for _, w := range r.intent.OptionData {
-		right = right && slices.ContainsFunc(held.OptionData, func(o kea.OptionData) bool { return o.Code == w.Code && o.Data == w.Data })
+	owner, _ := ownership.OwnerOf(observed)
+	right := observed.IPAddress == a && owner.Resource == r.desired.Resource && (r.desired.Texts["hostname"] == nil || observed.Hostname == *r.desired.Texts["hostname"])
+	for _, w := range r.desired.OptionData {
+		right = right && slices.ContainsFunc(observed.OptionData, func(o kea.OptionData) bool { return o.Code == w.Code && o.Data == w.Data })
 	}
 	return reservation.Reserved, right
 }
 
 // promised returns the address that a resource is to have.
 func (m *model) promised(r *resource) netip.Addr {
-	if r.intent.Address.IsValid() {
-		return r.intent.Address
+	if r.desired.Address.IsValid() {
+		return r.desired.Address
 	}
 	for _, k := range m.keas {
 		for _, h := range k.Reservations(m.store) {
-			if h.Identifier == r.intent.Device && h.IPAddress.IsValid() {
+			if h.Identifier == r.desired.Device && h.IPAddress.IsValid() {
 				return h.IPAddress
 			}
 		}
 	}
-	if lease := m.newestLease(r.intent.Device); lease != nil {
+	if lease := m.newestLease(r.desired.Device); lease != nil {
 		return lease.IPAddress
 	}
 	return netip.Addr{}

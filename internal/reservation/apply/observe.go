@@ -25,18 +25,18 @@ type Observation struct {
 
 // Observe returns how an intent stands, by the mirror: it sends no command. An error if no server that may have the
 // subnet can be used; that never means "not there".
-func Observe(set *servers.Set, in reservation.Intent) (Observation, error) {
-	w := newWork(set, in)
-	v, err := w.viewsOrLastKnown()
+func Observe(set *servers.Set, desired reservation.Desired) (Observation, error) {
+	e := newExecutor(set, desired)
+	v, err := e.viewsOrLastKnown()
 	if err != nil {
 		return Observation{}, err
 	}
-	o := Observation{Observation: reservation.Observe(v.stores, in, w.owner)}
-	w.wakeForPlan(o.Plan, v)
+	o := Observation{Observation: reservation.Observe(v.stores, desired, e.owner)}
+	e.enqueueForPlan(o.Plan, v)
 	if o.State == reservation.NotAllowed {
 		return o, nil
 	}
-	w.forgetRefusals(o.State, v.stores)
+	e.forgetRefusals(o.State, v.stores)
 	standing := o.Servers
 	o.Servers = nil
 	for _, s := range v.servers {
@@ -45,8 +45,8 @@ func Observe(set *servers.Set, in reservation.Intent) (Observation, error) {
 				continue
 			}
 			o.Servers = append(o.Servers, sp)
-			if sp.SubnetID != 0 && !sp.Away {
-				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: in.Device}, o.State == reservation.AwaitingLease)
+			if sp.SubnetID != 0 && !sp.Unavailable {
+				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State == reservation.AwaitingLease)
 			}
 		}
 		if slices.Contains(v.unread, s.Name) {
@@ -55,7 +55,7 @@ func Observe(set *servers.Set, in reservation.Intent) (Observation, error) {
 	}
 	for _, v := range v.stores {
 		if v.Primary && v.SubnetFound {
-			options, _ := w.mirror.SubnetOptions(v.Server, v.Subnet.ID)
+			options, _ := e.mirror.SubnetOptions(v.Server, v.Subnet.ID)
 			o.Options = o.Options.Or(options)
 		}
 	}
@@ -63,10 +63,10 @@ func Observe(set *servers.Set, in reservation.Intent) (Observation, error) {
 }
 
 // forgetRefusals drops the changes that Kea did not accept, unless they are still wanted.
-func (w *work) forgetRefusals(state reservation.State, views []reservation.View) {
+func (e *executor) forgetRefusals(state reservation.State, views []reservation.View) {
 	for _, v := range views {
 		if v.Refusal != nil && state != reservation.Refused {
-			w.mirror.ForgetRefusal(v.Store, w.key(v))
+			e.mirror.ForgetRefusal(v.Store, e.key(v))
 		}
 	}
 }
@@ -74,41 +74,41 @@ func (w *work) forgetRefusals(state reservation.State, views []reservation.View)
 // Refresh reads from the servers whatever Observe needs and the mirror lacks. That is a host whose last write had no
 // known outcome. Where a lease is to give the address, it is also the device's reservation and lease: a device keeps
 // its address for good, so that neither a reservation that was made after the last scan nor a newer lease must be
-// missed. With adds, a missing reservation is added next, which finds an existing one (see Intent.LateInitialized); it
+// missed. With adds, a missing reservation is added next, which finds an existing one (see Desired.LateInitialized); it
 // is read only if something is in the way of that. Refresh sends no other command, and none for an intent that may not
 // use its subnet.
-func Refresh(ctx context.Context, set *servers.Set, in reservation.Intent, adds bool) error {
-	w := newWork(set, in)
-	v, err := w.viewsOrLastKnown()
+func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired, adds bool) error {
+	e := newExecutor(set, desired)
+	v, err := e.viewsOrLastKnown()
 	if err != nil {
 		return err
 	}
-	if !reservation.Allowed(v.stores, in) {
+	if !reservation.Allowed(v.stores, desired) {
 		return nil
 	}
-	fromLease, adopts := reservation.AddressComesFromLease(v.stores, in), w.adoptsAddress(v)
-	err = w.onEach(v, func(s server, v reservation.View) error {
+	fromLease, adopts := reservation.AddressComesFromLease(v.stores, desired), e.adoptsAddress(v)
+	err = e.onEach(v, func(s server, v reservation.View) error {
 		s.AskSubnetOptions(ctx, v.Subnet.ID)
 		if adds && v.Host == nil && s.PassedOverHosts() {
 			// A create that begins while an unreadable host is there would make that count as the resource's.
-			if err := s.readOwn(ctx, w.key(v)); err != nil {
+			if err := s.readOwn(ctx, e.key(v)); err != nil {
 				return err
 			}
 		}
-		if fromLease && !adds || adopts || w.mirror.Unconfirmed(s.Name, w.key(v)) {
-			if err := s.refreshHost(ctx, w.key(v)); err != nil {
+		if fromLease && !adds || adopts || e.mirror.Unconfirmed(s.Name, e.key(v)) {
+			if err := s.refreshHost(ctx, e.key(v)); err != nil {
 				return err
 			}
 		}
 		if fromLease && v.LeasesKnown {
-			return s.RefreshLeases(ctx, in.Device)
+			return s.RefreshLeases(ctx, desired.Device)
 		}
 		return nil
 	})
-	if err != nil || !fromLease || !adds || w.decide(w.views((*servers.Server).CheckAnswers)).State == reservation.Pending {
+	if err != nil || !fromLease || !adds || e.decide(e.views((*servers.Server).CheckAnswers)).State == reservation.Pending {
 		return err
 	}
-	return w.onEach(v, func(s server, v reservation.View) error { return s.refreshHost(ctx, w.key(v)) })
+	return e.onEach(v, func(s server, v reservation.View) error { return s.refreshHost(ctx, e.key(v)) })
 }
 
 // refreshHost asks a server for a host. One that Kea refuses to read stays as it is known.
@@ -121,24 +121,24 @@ func (s server) refreshHost(ctx context.Context, k mirror.Key) error {
 
 // adoptsAddress reports whether the address is to be that of a reservation which is not marked as
 // the owner's, and which anyone may have changed since the last scan.
-func (w *work) adoptsAddress(v views) bool {
-	return !w.in.Address.IsValid() && slices.ContainsFunc(v.stores, func(v reservation.View) bool {
+func (e *executor) adoptsAddress(v views) bool {
+	return !e.desired.Address.IsValid() && slices.ContainsFunc(v.stores, func(v reservation.View) bool {
 		o, _ := ownership.OwnerOf(v.Host)
-		return v.Host != nil && o != w.owner
+		return v.Host != nil && o != e.owner
 	})
 }
 
 // Expect says that an intent will be observed soon. It reports whether the intent needs the
 // device's lease, and if so has the servers asked for it now.
-func Expect(set *servers.Set, in reservation.Intent) bool {
-	w := newWork(set, in)
-	v := w.views((*servers.Server).CheckUsable)
-	if !reservation.Allowed(v.stores, in) || !reservation.NeedsLease(v.stores, in) {
+func Expect(set *servers.Set, desired reservation.Desired) bool {
+	e := newExecutor(set, desired)
+	v := e.views((*servers.Server).CheckUsable)
+	if !reservation.Allowed(v.stores, desired) || !reservation.NeedsLease(v.stores, desired) {
 		return false
 	}
-	_ = w.onEach(v, func(s server, v reservation.View) error {
+	_ = e.onEach(v, func(s server, v reservation.View) error {
 		if v.LeasesKnown {
-			s.AwaitLease(w.key(v), true)
+			s.AwaitLease(e.key(v), true)
 		}
 		return nil
 	})
@@ -147,28 +147,28 @@ func Expect(set *servers.Set, in reservation.Intent) bool {
 
 // ExpectedAddress returns the address that would be reserved for an intent now, by the mirror: it sends no command. It is
 // not valid if there is none, or something is in the way.
-func ExpectedAddress(set *servers.Set, in reservation.Intent) netip.Addr {
-	w := newWork(set, in)
-	v := w.views((*servers.Server).CheckUsable)
-	if v.check() != nil || w.decide(v).State != reservation.Pending {
+func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
+	e := newExecutor(set, desired)
+	v := e.views((*servers.Server).CheckUsable)
+	if v.check() != nil || e.decide(v).State != reservation.Pending {
 		return netip.Addr{}
 	}
-	return reservation.Address(v.stores, in)
+	return reservation.Address(v.stores, desired)
 }
 
 // Forget drops the vanished reservations, rewrites and refusals of an intent that no resource has any longer, and
 // calls StopWaiting.
-func Forget(set *servers.Set, in reservation.Intent) {
-	w := newWork(set, in)
-	w.mirror.Forget(w.query(), w.owner)
-	StopWaiting(set, in)
+func Forget(set *servers.Set, desired reservation.Desired) {
+	e := newExecutor(set, desired)
+	e.mirror.Forget(e.query(), e.owner)
+	StopWaiting(set, desired)
 }
 
 // StopWaiting has the servers no longer asked for the lease of an intent that waited for one.
-func StopWaiting(set *servers.Set, in reservation.Intent) {
+func StopWaiting(set *servers.Set, desired reservation.Desired) {
 	for _, s := range set.All() {
-		if sub, ok := set.Mirror.Resolve(s.Name, in.SubnetOn(s.Name)); ok {
-			s.AwaitLease(mirror.Key{SubnetID: sub.ID, ID: in.Device}, false)
+		if sub, ok := set.Mirror.Resolve(s.Name, desired.SubnetOn(s.Name)); ok {
+			s.AwaitLease(mirror.Key{SubnetID: sub.ID, ID: desired.Device}, false)
 		}
 	}
 }

@@ -16,33 +16,33 @@ import (
 
 // plan makes the plan of an intent for the servers that answer, after a look at the hosts that it depends on.
 // With trusting, it does not read what Kea checks itself.
-func (w *work) plan(ctx context.Context, trusting bool) (reservation.Plan, error) {
-	v, err := w.viewsOfAnswering()
+func (e *executor) plan(ctx context.Context, trusting bool) (reservation.Plan, error) {
+	v, err := e.viewsOfAnswering()
 	if err != nil {
 		return reservation.Plan{}, err
 	}
-	if !reservation.Allowed(v.stores, w.in) {
-		return w.decide(v), nil
+	if !reservation.Allowed(v.stores, e.desired) {
+		return e.decide(v), nil
 	}
 	hosts, holders := true, true
 	if trusting {
-		hosts, holders = w.hostsToRead(v)
+		hosts, holders = e.hostsToRead(v)
 	}
 	if hosts {
-		if err := w.readHosts(ctx, v); err != nil {
+		if err := e.readHosts(ctx, v); err != nil {
 			return reservation.Plan{}, err
 		}
 	}
 	if holders {
-		if err := w.readHolders(ctx); err != nil {
+		if err := e.readHolders(ctx); err != nil {
 			return reservation.Plan{}, err
 		}
 	}
-	if v, err = w.viewsOfAnswering(); err != nil {
+	if v, err = e.viewsOfAnswering(); err != nil {
 		return reservation.Plan{}, err
 	}
-	p := w.decide(v)
-	w.wakeForPlan(p, v)
+	p := e.decide(v)
+	e.enqueueForPlan(p, v)
 	return p, nil
 }
 
@@ -51,15 +51,15 @@ func (w *work) plan(ctx context.Context, trusting bool) (reservation.Plan, error
 // unless it is configured not to (contract suite, AddConflict and NotUnique). That is enough for an add to one
 // server with one store. Of several servers none may be written to if another one refuses; hosts of another
 // store, and global ones, are not checked; and a host that is updated or adopted is read first.
-func (w *work) hostsToRead(v views) (hosts, holders bool) {
+func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
 		return true, true
 	}
 	view, s := v.stores[0], v.servers[0]
-	if view.Host != nil || s.Capabilities().HostCache || w.mirror.Unconfirmed(s.Name, w.key(view)) || (view.Policy != nil && view.Policy.ReservationsGlobal) {
+	if view.Host != nil || s.Capabilities().HostCache || e.mirror.Unconfirmed(s.Name, e.key(view)) || (view.Policy != nil && view.Policy.ReservationsGlobal) {
 		return true, true
 	}
-	p := w.decide(v)
+	p := e.decide(v)
 	if p.State != reservation.Pending || len(p.Steps) != 1 || p.Steps[0].Action != reservation.Add {
 		return true, true
 	}
@@ -67,8 +67,8 @@ func (w *work) hostsToRead(v views) (hosts, holders bool) {
 }
 
 // readHosts reads the device's host in every store.
-func (w *work) readHosts(ctx context.Context, v views) error {
-	return w.onEach(v, func(s server, v reservation.View) error {
+func (e *executor) readHosts(ctx context.Context, v views) error {
+	return e.onEach(v, func(s server, v reservation.View) error {
 		if err := s.CheckUnknownDatabase(ctx, v.Store); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (w *work) readHosts(ctx context.Context, v views) error {
 				return err
 			}
 		}
-		return s.readOwn(ctx, w.key(v))
+		return s.readOwn(ctx, e.key(v))
 	})
 }
 
@@ -111,13 +111,13 @@ func (s server) readHost(ctx context.Context, at kea.Store, k mirror.Key) error 
 // readHolders reads the hosts that have the addresses to be written. Kea checks an address in the store that
 // it writes to and in no other, and with ip-reservations-unique false not even there (contract suite,
 // AddConflict and NotUnique).
-func (w *work) readHolders(ctx context.Context) error {
-	v := w.views((*servers.Server).CheckAnswers)
-	address := reservation.Address(v.stores, w.in)
-	return w.onEach(v, func(s server, v reservation.View) error {
+func (e *executor) readHolders(ctx context.Context) error {
+	v := e.views((*servers.Server).CheckAnswers)
+	address := reservation.Address(v.stores, e.desired)
+	return e.onEach(v, func(s server, v reservation.View) error {
 		for _, a := range addressesToCheck(v, address) {
 			for _, id := range subnetsOfHolders(v) {
-				if _, err := s.readHoldersOf(ctx, id, a, w.in.Device); err != nil {
+				if _, err := s.readHoldersOf(ctx, id, a, e.desired.Device); err != nil {
 					return err
 				}
 			}
@@ -164,8 +164,8 @@ func addressesToCheck(v reservation.View, address netip.Addr) []netip.Addr {
 	if address.IsValid() && (v.Host == nil || v.Host.IPAddress != address) {
 		out = append(out, address)
 	}
-	if v.Host == nil && v.Vanished != nil && v.Vanished.IPAddress.IsValid() && v.Vanished.IPAddress != address {
-		out = append(out, v.Vanished.IPAddress)
+	if v.Host == nil && v.Tombstone != nil && v.Tombstone.IPAddress.IsValid() && v.Tombstone.IPAddress != address {
+		out = append(out, v.Tombstone.IPAddress)
 	}
 	return out
 }

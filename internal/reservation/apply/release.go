@@ -36,12 +36,12 @@ func (e *WaitingError) Error() string {
 // the subnet may be used, one without a mark. It reports whether there was any, and returns no error once every server has
 // confirmed that there is none. A *WaitingError if those that answer have, and others may still hold one: the resource is looked
 // at again when they return.
-func Release(ctx context.Context, set *servers.Set, in reservation.Intent, wasReserved bool) (removed bool, err error) {
-	w := newWork(set, in)
-	wasReserved = wasReserved && set.Allows(in.Subnet, in.Grant)
+func Release(ctx context.Context, set *servers.Set, desired reservation.Desired, wasReserved bool) (removed bool, err error) {
+	e := newExecutor(set, desired)
+	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
 	var found atomic.Bool
-	results := servers.EachInTurn(set.All(), func(one *servers.Server, _ []error) error {
-		s := server{one, w}
+	results := servers.EachForWrite(set.All(), func(one *servers.Server, _ []error) error {
+		s := server{one, e}
 		left, err := s.leftovers(ctx, wasReserved)
 		if len(left) > 0 {
 			found.Store(true)
@@ -56,10 +56,10 @@ func Release(ctx context.Context, set *servers.Set, in reservation.Intent, wasRe
 	waiting := &WaitingError{}
 	var errs []error
 	for _, r := range results {
-		if !servers.IsAway(r.Err) {
+		if !servers.IsUnavailable(r.Err) {
 			errs = append(errs, r.Err)
-		} else if len((server{r.Server, w}).lastKnownLeftovers(wasReserved)) > 0 {
-			r.Server.WakeOnReturn(w.topic())
+		} else if len((server{r.Server, e}).lastKnownLeftovers(wasReserved)) > 0 {
+			r.Server.EnqueueOnReturn(e.topic())
 			waiting.Servers = append(waiting.Servers, r.Server.Name)
 		}
 	}
@@ -74,16 +74,16 @@ func Release(ctx context.Context, set *servers.Set, in reservation.Intent, wasRe
 // is known of them, that is one without content. There are none if the server is abandoned, and none in a database that
 // another server releases them from.
 func (s server) lastKnownLeftovers(wasReserved bool) []reservation.Copy {
-	if slices.Contains(s.in.Abandon, s.Name) {
+	if slices.Contains(s.desired.Abandon, s.Name) {
 		return nil
 	}
-	sub, found := s.mirror.Resolve(s.Name, s.in.SubnetOn(s.Name))
-	unconfirmed := found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.in.Device})
+	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
+	unconfirmed := found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.desired.Device})
 	// A database that is lost was read as an empty one.
-	if s.mirror.Scanned(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
+	if s.mirror.LastSnapshot(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
 		return []reservation.Copy{{}}
 	}
-	return reservation.Remains(s.copies(), s.owner, s.in.Grant, wasReserved)
+	return reservation.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
 }
 
 // isServedElsewhere reports whether another server that answers has the same hosts-database.
@@ -98,14 +98,14 @@ func (s server) isServedElsewhere() bool {
 // with its mark wherever they are.
 func (s server) copies() []reservation.Copy {
 	settings := s.mirror.Settings(s.Name)
-	sub, found := s.mirror.Resolve(s.Name, s.in.SubnetOn(s.Name))
+	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
 	var out []reservation.Copy
-	for _, c := range s.mirror.Copies(s.Name, s.in.Device) {
+	for _, c := range s.mirror.Copies(s.Name, s.desired.Device) {
 		o, marked := ownership.OwnerOf(&c.Host)
-		if found && c.Host.SubnetID == sub.ID || marked && s.in.Grant.IsOwn(o, s.owner) {
+		if found && c.Host.SubnetID == sub.ID || marked && s.desired.Grant.IsOwn(o, s.owner) {
 			out = append(out, reservation.Copy{
 				Store: c.Store, Primary: c.Store.Place == settings.Primary, Host: c.Host,
-				Spared: !marked && !s.in.Adopt && c.Store.Place == kea.TargetDatabase && settings.MayServeDHCPv6,
+				Spared: !marked && !s.desired.Adopt && c.Store.Place == kea.TargetDatabase && settings.MayServeDHCPv6,
 			})
 		}
 	}
@@ -122,8 +122,8 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 		return nil, errs[s.Name]
 	}
 	keys := map[mirror.Key]struct{}{}
-	if sub, ok := s.mirror.Resolve(s.Name, s.in.SubnetOn(s.Name)); ok {
-		keys[mirror.Key{SubnetID: sub.ID, ID: s.in.Device}] = struct{}{}
+	if sub, ok := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name)); ok {
+		keys[mirror.Key{SubnetID: sub.ID, ID: s.desired.Device}] = struct{}{}
 	}
 	for _, c := range s.copies() {
 		keys[keyOf(c.Host)] = struct{}{}
@@ -134,15 +134,15 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 		switch {
 		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == ownHost:
 			unreadable = append(unreadable, k)
-		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == unknownOwner && !slices.Contains(s.in.Abandon, s.Name):
+		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == unknownOwner && !slices.Contains(s.desired.Abandon, s.Name):
 			return nil, fmt.Errorf("cannot tell whose reservation server %[1]s holds for %[2]s: %[3]w; or leave it there with the annotation kea.crossplane.io/abandon: %[1]s",
-				s.Name, s.in.Device, err)
+				s.Name, s.desired.Device, err)
 		case kea.IsUnreadable(err):
 		case err != nil:
-			return nil, fmt.Errorf("cannot tell what server %s holds for %s: %w", s.Name, s.in.Device, err)
+			return nil, fmt.Errorf("cannot tell what server %s holds for %s: %w", s.Name, s.desired.Device, err)
 		}
 	}
-	left := reservation.Remains(s.copies(), s.owner, s.in.Grant, wasReserved)
+	left := reservation.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
 	for _, k := range unreadable {
 		at := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
 		if !slices.ContainsFunc(left, func(c reservation.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }) {

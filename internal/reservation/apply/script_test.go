@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "write what the scripts print into them"
 //	vm01 Reserved 10.64.0.50                                          how a resource stands
 //
 // The routine of reading (status-get, pages, …) is left out; the step `routine` counts it. The
-// steps are in world_test.go. A script runs in a bubble with a clock of its own: `tick 30s` takes
+// steps are in fixture_test.go. A script runs in a bubble with a clock of its own: `tick 30s` takes
 // no time. To write what is printed into the scripts, for a review of the diff, run
 //
 //	go test ./internal/reservation/apply -update
@@ -53,11 +53,11 @@ func runScript(t *testing.T, file string) {
 	}
 	got := txtar.Archive{Comment: script.Comment}
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
+		fx := newFixture(t)
 		for _, step := range script.Files {
-			got.Files = append(got.Files, txtar.File{Name: step.Name, Data: lines(w.step(step.Name))})
+			got.Files = append(got.Files, txtar.File{Name: step.Name, Data: lines(fx.step(step.Name))})
 		}
-		w.stop()
+		fx.stop()
 	})
 	if *update {
 		if err := os.WriteFile(file, txtar.Format(&got), 0o600); err != nil {

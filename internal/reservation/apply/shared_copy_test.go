@@ -39,25 +39,25 @@ func (g *guard) RoundTrip(r *http.Request) (*http.Response, error) {
 // server.
 func TestSharedCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		w.servers, w.config.Shared, w.options.Database = 2, true, keatest.NewDatabase()
-		w.startKeas()
-		second := &w.config.Servers[1].Kea
+		fx := newFixture(t)
+		fx.servers, fx.config.Shared, fx.options.Database = 2, true, keatest.NewDatabase()
+		fx.startKeas()
+		second := &fx.config.Servers[1].Kea
 		second.Transport = &guard{RoundTripper: second.Transport, before: func() {
-			if len(w.kea.Reservations(kea.TargetDatabase)) == 0 {
+			if len(fx.kea.Reservations(kea.TargetDatabase)) == 0 {
 				t.Error("the copy in memory is removed, and the database has no reservation")
 			}
 		}}
-		w.start()
-		defer w.stop()
-		w.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 hostname=old")
-		w.step("tick 31s")
-		w.step("kea fail reservation-add Refuse 2")
-		w.step("want vm01 02:00:00:01:00:01 10.64.0.50")
-		w.step("tick 31s")
-		w.step("tick 31s")
+		fx.start()
+		defer fx.stop()
+		fx.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 hostname=old")
+		fx.step("tick 31s")
+		fx.step("kea fail reservation-add Refuse 2")
+		fx.step("want vm01 02:00:00:01:00:01 10.64.0.50")
+		fx.step("tick 31s")
+		fx.step("tick 31s")
 		time.Sleep(time.Second)
-		if got := w.keas[1].Reservations(kea.TargetMemory); len(got) != 0 {
+		if got := fx.keas[1].Reservations(kea.TargetMemory); len(got) != 0 {
 			t.Errorf("memory still has %v", got)
 		}
 	})

@@ -68,24 +68,24 @@ func TestSlowKea(t *testing.T) {
 	for _, takes := range []time.Duration{800 * time.Millisecond, 2 * time.Second} {
 		t.Run(takes.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				w.startKeas()
-				k := &slow{RoundTripper: w.config.Servers[0].Kea.Transport, takes: takes, one: make(chan struct{}, 1)}
-				w.config.Servers[0].Kea.Transport, w.config.Servers[0].Kea.Timeout = k, timeout
-				w.start()
-				defer w.stop()
+				fx := newFixture(t)
+				fx.startKeas()
+				k := &slow{RoundTripper: fx.config.Servers[0].Kea.Transport, takes: takes, one: make(chan struct{}, 1)}
+				fx.config.Servers[0].Kea.Transport, fx.config.Servers[0].Kea.Timeout = k, timeout
+				fx.start()
+				defer fx.stop()
 				time.Sleep(time.Minute)
-				since := w.set.Servers()[0].Since
+				since := fx.set.Servers()[0].Since
 
 				var all sync.WaitGroup
 				for i := range workers {
-					all.Go(func() { applyOne(t, w.set, i) })
+					all.Go(func() { applyOne(t, fx.set, i) })
 				}
 				all.Wait()
-				if f := w.set.Servers()[0]; f.Err != nil || !f.Since.Equal(since) {
-					t.Errorf("the server is %s since %s: %v", f.State, f.Since, f.Err)
+				if st := fx.set.Servers()[0]; st.Err != nil || !st.Since.Equal(since) {
+					t.Errorf("the server is %s since %s: %v", st.State, st.Since, st.Err)
 				}
-				if got := len(w.kea.Reservations(kea.TargetMemory)); got != workers {
+				if got := len(fx.kea.Reservations(kea.TargetMemory)); got != workers {
 					t.Errorf("Kea has %d reservations, want %d", got, workers)
 				}
 				if k.most > 4 {
@@ -98,15 +98,15 @@ func TestSlowKea(t *testing.T) {
 
 func applyOne(t *testing.T, set *servers.Set, i int) {
 	t.Helper()
-	in := reservation.Intent{
+	desired := reservation.Desired{
 		Resource: fmt.Sprintf("ns/vm%d", i), Device: kea.HWAddress(fmt.Sprintf("02:00:00:01:00:%02x", i)),
 		Subnet:  kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
 		Address: netip.AddrFrom4([4]byte{10, 64, 0, byte(50 + i)}),
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	if _, err := apply.Reserve(ctx, set, in); err != nil {
-		t.Errorf("%s: %v", in.Resource, err)
+	if _, err := apply.Reserve(ctx, set, desired); err != nil {
+		t.Errorf("%s: %v", desired.Resource, err)
 	}
 }
 
@@ -131,16 +131,16 @@ func (l *late) RoundTrip(r *http.Request) (*http.Response, error) {
 // that uncertain, and are not taken for those of another process, nor for a restart.
 func TestLateAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		w.startKeas()
-		w.config.Servers[0].Kea.Transport = &late{RoundTripper: w.config.Servers[0].Kea.Transport, by: 5 * time.Second}
-		w.start()
-		defer w.stop()
+		fx := newFixture(t)
+		fx.startKeas()
+		fx.config.Servers[0].Kea.Transport = &late{RoundTripper: fx.config.Servers[0].Kea.Transport, by: 5 * time.Second}
+		fx.start()
+		defer fx.stop()
 		time.Sleep(time.Minute)
-		since := w.set.Servers()[0].Since
+		since := fx.set.Servers()[0].Since
 		time.Sleep(10 * time.Minute)
-		if f := w.set.Servers()[0]; f.State != servers.Up || !f.Since.Equal(since) {
-			t.Errorf("the server is %s since %s, and was Up since %s: %v", f.State, f.Since, since, f.Err)
+		if st := fx.set.Servers()[0]; st.State != servers.Up || !st.Since.Equal(since) {
+			t.Errorf("the server is %s since %s, and was Up since %s: %v", st.State, st.Since, since, st.Err)
 		}
 	})
 }
@@ -184,18 +184,18 @@ func TestUntilTried(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				w.startKeas()
-				w.config.Servers[0].Kea.Timeout = time.Minute
-				w.config.Servers[0].Kea.Transport = &slowPages{RoundTripper: w.config.Servers[0].Kea.Transport, takes: takes}
+				fx := newFixture(t)
+				fx.startKeas()
+				fx.config.Servers[0].Kea.Timeout = time.Minute
+				fx.config.Servers[0].Kea.Transport = &slowPages{RoundTripper: fx.config.Servers[0].Kea.Transport, takes: takes}
 				for i := range hosts {
 					hw, ip := machine(i)
-					w.keas[0].PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: hw, IPAddress: netip.MustParseAddr(ip)})
+					fx.keas[0].PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: hw, IPAddress: netip.MustParseAddr(ip)})
 				}
 				if tc.fault != "" {
-					w.step(tc.fault)
+					fx.step(tc.fault)
 				}
-				g, err := servers.New(w.config)
+				set, err := servers.New(fx.config)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -203,13 +203,13 @@ func TestUntilTried(t *testing.T) {
 				var done sync.WaitGroup
 				defer done.Wait()
 				defer cancel()
-				done.Go(func() { g.Run(ctx) })
+				done.Go(func() { set.Run(ctx) })
 				time.Sleep(tc.after) // in a bubble: it takes no time
 				hw, _ := machine(0)
-				if got := g.UntilTried(mirror.DeviceTopic(hw)); (got > 0) != tc.left {
+				if got := set.UntilTried(mirror.DeviceTopic(hw)); (got > 0) != tc.left {
 					t.Errorf("%s After %s UntilTried(...) is %s, want more than 0: %t", tc.reason, tc.after, got, tc.left)
 				}
-				for _, k := range w.keas {
+				for _, k := range fx.keas {
 					k.ClearFaults()
 				}
 			})
@@ -233,30 +233,30 @@ func TestLookAtOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				w.startKeas()
-				w.putMany(hosts)
+				fx := newFixture(t)
+				fx.startKeas()
+				fx.putMany(hosts)
 				var slow atomic.Bool
-				h := &hostile{RoundTripper: w.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
+				h := &hostile{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
 					if strings.HasSuffix(command, "get-page") && slow.Load() {
 						time.Sleep(takes) // in a bubble: it takes no time
 					}
 					return ""
 				}}
-				w.config.Servers[0].Kea.Transport = h
-				w.kea.AddLease(w.lease([]string{"02:00:00:03:00:01", "10.64.200.1"}))
-				w.start()
-				defer w.stop()
+				fx.config.Servers[0].Kea.Transport = h
+				fx.kea.AddLease(fx.lease([]string{"02:00:00:03:00:01", "10.64.200.1"}))
+				fx.start()
+				defer fx.stop()
 				for i := range tc.others {
 					hw, _ := machine(i)
-					w.step("want other" + strconv.Itoa(i) + " " + hw.Value)
+					fx.step("want other" + strconv.Itoa(i) + " " + hw.Value)
 				}
 				slow.Store(true)
 				time.Sleep(tc.after) // in a bubble: it takes no time
-				w.kea.AddLease(w.lease([]string{"02:00:00:03:00:02", "10.64.200.2"}))
-				in := reservation.Intent{Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:03:00:02"), Resource: "ns/vm"}
+				fx.kea.AddLease(fx.lease([]string{"02:00:00:03:00:02", "10.64.200.2"}))
+				desired := reservation.Desired{Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:03:00:02"), Resource: "ns/vm"}
 				for _, want := range []reservation.State{reservation.AwaitingLease, reservation.Pending} {
-					if o, err := apply.Observe(w.set, in); err != nil || o.State != want {
+					if o, err := apply.Observe(fx.set, desired); err != nil || o.State != want {
 						t.Fatalf("%s Observe(...): %s %q, %v, want %s", tc.reason, o.State, o.Message, err, want)
 					}
 					time.Sleep(tc.within) // in a bubble: it takes no time
@@ -270,22 +270,22 @@ func TestLookAtOnce(t *testing.T) {
 func TestWaitTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const devices = 100
-		w, h := startHostile(t, func(*servers.Config) {}, func(string, int) string { return "" })
-		defer w.stop()
+		fx, h := startHostile(t, func(*servers.Config) {}, func(string, int) string { return "" })
+		defer fx.stop()
 		for i := range devices {
 			hw, _ := machine(i)
-			w.step("want vm" + strconv.Itoa(i) + " " + hw.Value)
+			fx.step("want vm" + strconv.Itoa(i) + " " + hw.Value)
 		}
 		time.Sleep(time.Minute) // in a bubble: it takes no time
 		for i := range devices {
 			hw, ip := machine(i)
-			w.step("kea lease " + hw.Value + " " + ip)
+			fx.step("kea lease " + hw.Value + " " + ip)
 		}
 		lookups, pages := h.commands("lease4-get-by-hw-address"), h.commands("lease4-get-page")
-		w.step("tick 2s")
+		fx.step("tick 2s")
 		lookups, pages = h.commands("lease4-get-by-hw-address")-lookups, h.commands("lease4-get-page")-pages
-		if !strings.HasPrefix(w.resources["vm99"].state, string(reservation.Reserved)) {
-			t.Errorf("vm99 is %s", w.resources["vm99"].state)
+		if !strings.HasPrefix(fx.resources["vm99"].state, string(reservation.Reserved)) {
+			t.Errorf("vm99 is %s", fx.resources["vm99"].state)
 		}
 		if lookups+pages > devices/10 {
 			t.Errorf("%d devices got their leases: %d lookups and %d pages", devices, lookups, pages)
@@ -296,14 +296,14 @@ func TestWaitTogether(t *testing.T) {
 // TestLookupRefused: a Kea that refuses to look up a lease is not asked more often than one that finds none.
 func TestLookupRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, h := startHostile(t, func(*servers.Config) {}, func(command string, _ int) string {
+		fx, h := startHostile(t, func(*servers.Config) {}, func(command string, _ int) string {
 			if command == "lease4-get-by-hw-address" {
 				return `[{"result": 1, "text": "no"}]`
 			}
 			return ""
 		})
-		defer w.stop()
-		w.step("want vm 02:00:00:01:00:01")
+		defer fx.stop()
+		fx.step("want vm 02:00:00:01:00:01")
 		time.Sleep(time.Minute) // in a bubble: it takes no time
 		if n := h.commands("lease4-get-by-hw-address"); n == 0 || n > 61 {
 			t.Errorf("%d lookups in a minute", n)

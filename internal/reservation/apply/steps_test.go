@@ -21,49 +21,49 @@ import (
 )
 
 // step takes one step of a script and returns what it prints.
-func (w *world) step(line string) string {
+func (fx *fixture) step(line string) string {
 	words := strings.Fields(line)
 	verb, rest := words[0], words[1:]
-	if verb == "kea" && w.kea == nil {
-		w.startKeas() // It is something before the provider comes.
+	if verb == "kea" && fx.kea == nil {
+		fx.startKeas() // It is something before the provider comes.
 	}
 	steps := map[string]func([]string){
-		"config": w.stepConfig, "start": func([]string) { w.start() }, "provider": w.stepProvider, "kea": func(words []string) { w.stepKea(w.kea, words) }, "kea2": func(words []string) { w.stepKea(w.keas[1], words) },
-		"want": w.stepWant, "expect": w.stepExpect, "delete": w.stepDelete, "tick": w.stepTick, "look": w.stepLook, "facts": func([]string) { clear(w.facts) },
-		"routine": w.stepRoutine, "meanwhile": w.stepMeanwhile,
-		"configure": w.stepConfigure, "add": func([]string) { w.addServer() }, "remove": w.stepRemove, "set": w.stepSet,
+		"config": fx.stepConfig, "start": func([]string) { fx.start() }, "provider": fx.stepProvider, "kea": func(words []string) { fx.stepKea(fx.kea, words) }, "kea2": func(words []string) { fx.stepKea(fx.keas[1], words) },
+		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "look": fx.stepLook, "facts": func([]string) { clear(fx.serverStatus) },
+		"routine": fx.stepRoutine, "meanwhile": fx.stepMeanwhile,
+		"configure": fx.stepConfigure, "add": func([]string) { fx.addServer() }, "remove": fx.stepRemove, "set": fx.stepSet,
 	}
 	run, ok := steps[verb]
 	if !ok {
-		w.t.Fatalf("there is no step %q: %s", verb, line)
+		fx.t.Fatalf("there is no step %q: %s", verb, line)
 	}
 	run(rest)
-	return w.report()
+	return fx.report()
 }
 
 // report returns what was printed, and what has changed since the last report.
-func (w *world) report() string {
-	out := w.printed
-	w.printed = nil
-	if w.kea == nil {
+func (fx *fixture) report() string {
+	out := fx.printed
+	fx.printed = nil
+	if fx.kea == nil {
 		return strings.Join(out, "\n")
 	}
-	for i, server := range w.keas {
-		out = append(out, w.reportServer(i, server)...)
+	for i, server := range fx.keas {
+		out = append(out, fx.reportServer(i, server)...)
 	}
-	for _, name := range w.names() {
-		if state := w.resources[name].state; state != w.reported[name] {
+	for _, name := range fx.names() {
+		if state := fx.resources[name].state; state != fx.reported[name] {
 			out = append(out, name+" "+state)
-			w.reported[name] = state
+			fx.reported[name] = state
 		}
 	}
-	return strings.Join(append(out, w.changedFacts()...), "\n")
+	return strings.Join(append(out, fx.changedStatus()...), "\n")
 }
 
 // reportServer returns what was sent to a server, and what it holds otherwise than before.
-func (w *world) reportServer(i int, server *keatest.Server) []string {
+func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
 	sent, at := "> ", ""
-	if w.servers > 1 {
+	if fx.servers > 1 {
 		sent, at = fmt.Sprintf("kea%d> ", i+1), fmt.Sprintf("@kea%d", i+1)
 	}
 	var out []string
@@ -73,48 +73,48 @@ func (w *world) reportServer(i int, server *keatest.Server) []string {
 	server.ResetLog()
 	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
 		store := kea.Store{Server: fmt.Sprintf("kea%d", i+1), Place: place}
-		now := w.hosts(i, place)
-		for _, h := range w.held[store] {
+		now := fx.hosts(i, place)
+		for _, h := range fx.held[store] {
 			if !slices.Contains(now, h) {
 				out = append(out, fmt.Sprintf("%s%s - %s", place, at, h))
 			}
 		}
 		for _, h := range now {
-			if !slices.Contains(w.held[store], h) {
+			if !slices.Contains(fx.held[store], h) {
 				out = append(out, fmt.Sprintf("%s%s + %s", place, at, h))
 			}
 		}
-		w.held[store] = now
+		fx.held[store] = now
 	}
 	return out
 }
 
-// changedFacts returns what is known of the servers, if that has changed since it was printed.
-func (w *world) changedFacts() []string {
-	if w.set == nil {
+// changedStatus returns what is known of the servers, if that has changed since it was printed.
+func (fx *fixture) changedStatus() []string {
+	if fx.set == nil {
 		return nil
 	}
 	var out []string
-	for _, f := range w.set.Servers() {
-		now := describeFacts(f)
-		if strings.Join(now, "\n") != w.facts[f.Name] {
+	for _, st := range fx.set.Servers() {
+		now := describeStatus(st)
+		if strings.Join(now, "\n") != fx.serverStatus[st.Name] {
 			out = append(out, now...)
 		}
-		w.facts[f.Name] = strings.Join(now, "\n")
+		fx.serverStatus[st.Name] = strings.Join(now, "\n")
 	}
 	return out
 }
 
-func describeFacts(f servers.ServerFacts) []string {
-	out := []string{f.Name + " writes to " + string(f.Storage)}
-	if f.Err != nil {
-		out[0] = f.Name + " cannot be used: " + f.Err.Error()
+func describeStatus(st servers.ServerStatus) []string {
+	out := []string{st.Name + " writes to " + string(st.Storage)}
+	if st.Err != nil {
+		out[0] = st.Name + " cannot be used: " + st.Err.Error()
 	}
-	if f.SaveErr != nil {
-		out = append(out, f.Name+" not saved: "+f.SaveErr.Error())
+	if st.SaveErr != nil {
+		out = append(out, st.Name+" not saved: "+st.SaveErr.Error())
 	}
-	for _, warning := range f.Warnings {
-		out = append(out, f.Name+" warning: "+warning)
+	for _, warning := range st.Warnings {
+		out = append(out, st.Name+" warning: "+warning)
 	}
 	return out
 }
@@ -127,104 +127,104 @@ func isRoutine(line string) bool {
 }
 
 // stepRoutine: `routine` prints how often each command was sent to each server since the last time.
-func (w *world) stepRoutine([]string) {
-	for i, k := range w.keas {
+func (fx *fixture) stepRoutine([]string) {
+	for i, k := range fx.keas {
 		prefix := ""
-		if len(w.keas) > 1 {
+		if len(fx.keas) > 1 {
 			prefix = fmt.Sprintf("kea%d> ", i+1)
 		}
 		counts := k.Commands()
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			w.printf("%s%s: %d", prefix, name, counts[name])
+			fx.printf("%s%s: %d", prefix, name, counts[name])
 		}
 		k.ResetCommands()
 	}
 }
 
 // stepMeanwhile: `meanwhile COMMAND kea …` does that just before Kea gets the next such command.
-func (w *world) stepMeanwhile(words []string) { w.meanwhile[words[0]] = words[2:] }
+func (fx *fixture) stepMeanwhile(words []string) { fx.meanwhile[words[0]] = words[2:] }
 
 // stepConfig: `config database readonly second persist storage=Memory interval=10s host-cache
 // subnet=ID:PREFIX option-def=CODE in-subnet=false out-of-pool=true pool=FIRST-LAST global=true
 // identifiers=client-id without=HOOK`.
-func (w *world) stepConfig(words []string) {
+func (fx *fixture) stepConfig(words []string) {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")
 		set := map[string]func(){
-			"database":    func() { w.options.Database = keatest.NewDatabase() },
-			"backend":     func() { w.options.HostBackend = true },
-			"readonly":    func() { w.options.DatabaseReadOnly = true },
-			"second":      func() { w.options.ReadOnlyBehind = true },
-			"host-cache":  func() { w.options.HostCache = true },
-			"not-unique":  func() { w.options.AddressesNotUnique = true },
-			"without":     func() { w.options.MissingHooks = append(w.options.MissingHooks, value) },
-			"forbid":      func() { w.options.Forbidden = append(w.options.Forbidden, strings.Split(value, ",")...) },
-			"read-only":   func() { w.options.ReadOnly = true },
-			"identifiers": func() { w.options.Identifiers = strings.Split(value, ",") },
-			"in-subnet":   func() { w.options.Global.ReservationsInSubnet = new(value == "true") },
-			"out-of-pool": func() { w.options.Global.ReservationsOutOfPool = new(value == "true") },
-			"global":      func() { w.options.Global.ReservationsGlobal = new(value == "true") },
+			"database":    func() { fx.options.Database = keatest.NewDatabase() },
+			"backend":     func() { fx.options.HostBackend = true },
+			"readonly":    func() { fx.options.DatabaseReadOnly = true },
+			"second":      func() { fx.options.ReadOnlyBehind = true },
+			"host-cache":  func() { fx.options.HostCache = true },
+			"not-unique":  func() { fx.options.AddressesNotUnique = true },
+			"without":     func() { fx.options.MissingHooks = append(fx.options.MissingHooks, value) },
+			"forbid":      func() { fx.options.Forbidden = append(fx.options.Forbidden, strings.Split(value, ",")...) },
+			"read-only":   func() { fx.options.ReadOnly = true },
+			"identifiers": func() { fx.options.Identifiers = strings.Split(value, ",") },
+			"in-subnet":   func() { fx.options.Global.ReservationsInSubnet = new(value == "true") },
+			"out-of-pool": func() { fx.options.Global.ReservationsOutOfPool = new(value == "true") },
+			"global":      func() { fx.options.Global.ReservationsGlobal = new(value == "true") },
 			"pool": func() {
 				first, last, _ := strings.Cut(value, "-")
-				s := &w.options.Subnets[0]
+				s := &fx.options.Subnets[0]
 				s.Pools = append(s.Pools, kea.Pool{First: netip.MustParseAddr(first), Last: netip.MustParseAddr(last)})
 			},
 			"option-def": func() {
-				w.options.OptionDefs = append(w.options.OptionDefs, keatest.OptionDef{Name: "own", Code: uint16(number(value)), Type: "string"})
+				fx.options.OptionDefs = append(fx.options.OptionDefs, keatest.OptionDef{Name: "own", Code: uint16(number(value)), Type: "string"})
 			},
 			"subnet": func() {
 				id, prefix, _ := strings.Cut(value, ":")
-				w.options.Subnets = append(w.options.Subnets, keatest.Subnet(number(id), prefix))
+				fx.options.Subnets = append(fx.options.Subnets, keatest.Subnet(number(id), prefix))
 			},
 			"hidden": func() {
-				w.options.Global.OptionData = append(w.options.Global.OptionData, w.option(value))
+				fx.options.Global.OptionData = append(fx.options.Global.OptionData, fx.option(value))
 			},
-			"persist":    func() { w.config.Persist = true },
-			"servers":    func() { w.servers = int(number(value)) },
-			"ids":        func() { w.ids = true },
-			"databases":  func() { w.options.Database, w.databases = keatest.NewDatabase(), int(number(value)) },
-			"memory2":    func() { w.memory2 = true },
-			"balanced":   func() { w.servers, w.balanced = 2, true },
-			"shared":     func() { w.config.Shared = true },
-			"dhcp4-only": func() { w.config.DHCP4Only = true },
-			"storage":    func() { w.config.Storage = servers.Storage(value) },
-			"interval":   func() { w.config.Interval = w.duration(value) },
+			"persist":    func() { fx.config.Persist = true },
+			"servers":    func() { fx.servers = int(number(value)) },
+			"ids":        func() { fx.ids = true },
+			"databases":  func() { fx.options.Database, fx.databases = keatest.NewDatabase(), int(number(value)) },
+			"memory2":    func() { fx.memory2 = true },
+			"balanced":   func() { fx.servers, fx.balanced = 2, true },
+			"shared":     func() { fx.config.Shared = true },
+			"dhcp4-only": func() { fx.config.DHCP4Only = true },
+			"storage":    func() { fx.config.Storage = servers.Storage(value) },
+			"interval":   func() { fx.config.Interval = fx.duration(value) },
 		}[name]
 		if set == nil {
-			w.t.Fatalf("there is no config %q", word)
+			fx.t.Fatalf("there is no config %q", word)
 		}
 		set()
 	}
 }
 
 // addServer: `add kea2` starts another server, and adds it to the configuration.
-func (w *world) addServer() {
-	w.servers++
-	w.addKea(w.options)
-	w.reconfigure()
+func (fx *fixture) addServer() {
+	fx.servers++
+	fx.addKea(fx.options)
+	fx.reconfigure()
 }
 
 // stepRemove: `remove kea2` takes a server out of the configuration.
-func (w *world) stepRemove(words []string) {
-	w.config.Servers = slices.DeleteFunc(slices.Clone(w.config.Servers), func(s servers.ServerConfig) bool { return s.Name == words[0] })
-	w.reconfigure()
+func (fx *fixture) stepRemove(words []string) {
+	fx.config.Servers = slices.DeleteFunc(slices.Clone(fx.config.Servers), func(s servers.ServerConfig) bool { return s.Name == words[0] })
+	fx.reconfigure()
 }
 
 // stepSet: `set dhcp4-only` changes the provider configuration.
-func (w *world) stepSet(words []string) {
-	w.stepConfig(words)
-	w.reconfigure()
+func (fx *fixture) stepSet(words []string) {
+	fx.stepConfig(words)
+	fx.reconfigure()
 }
 
-func (w *world) reconfigure() {
-	departed, err := w.set.Reconfigure(w.config)
+func (fx *fixture) reconfigure() {
+	departed, err := fx.set.Reconfigure(fx.config)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	for _, d := range departed {
-		w.printf("%s is no longer used; %d reservations stay there", d.Server, d.Reservations)
+		fx.printf("%s is no longer used; %d reservations stay there", d.Server, d.Reservations)
 	}
-	w.settle()
+	fx.settle()
 }
 
 func number(s string) uint32 {
@@ -233,90 +233,90 @@ func number(s string) uint32 {
 	return n
 }
 
-func (w *world) duration(s string) time.Duration {
+func (fx *fixture) duration(s string) time.Duration {
 	d, err := time.ParseDuration(s)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return d
 }
 
 // stepConfigure: `configure no-hidden` changes Kea's configuration, for the next reload.
-func (w *world) stepConfigure([]string) {
-	w.kea.Configure(func(o *keatest.Options) { o.Global.OptionData = nil })
+func (fx *fixture) stepConfigure([]string) {
+	fx.kea.Configure(func(o *keatest.Options) { o.Global.OptionData = nil })
 }
 
 // stepProvider: `provider restart` makes a new set of servers, with the same resources.
-func (w *world) stepProvider([]string) {
-	w.stop()
-	w.start()
-	for _, name := range w.names() {
-		w.reconcile(name)
+func (fx *fixture) stepProvider([]string) {
+	fx.stop()
+	fx.start()
+	for _, name := range fx.names() {
+		fx.reconcile(name)
 	}
-	w.settle()
+	fx.settle()
 }
 
 // stepWant: `want NAME MAC [IP] [hostname=…] [class=…] [option=CODE:DATA[,always][,never][,hex]]
 // [subnet=PREFIX|subnet-id=ID] [adopt] [inherits=NAME] [may=PREFIX|all|none[:never|unmarked|any]]` creates a
 // resource, or edits it.
-func (w *world) stepWant(words []string) {
+func (fx *fixture) stepWant(words []string) {
 	name := words[0]
-	in := reservation.Intent{
+	desired := reservation.Desired{
 		Resource: "ns/" + name, Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
 		Texts: map[string]*string{},
 	}
 	for _, word := range words[2:] {
-		w.setIntent(&in, word)
+		fx.setDesired(&desired, word)
 	}
-	r := w.resources[name]
+	r := fx.resources[name]
 	if r == nil {
 		r = &resource{}
-		w.resources[name] = r
-		apply.Expect(w.set, in)
-	} else if !in.Address.IsValid() {
-		in.Address = r.intent.Address
+		fx.resources[name] = r
+		apply.Expect(fx.set, desired)
+	} else if !desired.Address.IsValid() {
+		desired.Address = r.desired.Address
 	}
-	r.spec, r.intent = in, in
-	w.reconcile(name)
-	w.settle()
+	r.spec, r.desired = desired, desired
+	fx.reconcile(name)
+	fx.settle()
 }
 
 // stepExpect: `expect NAME MAC` prints the address that a new resource would get.
-func (w *world) stepExpect(words []string) {
-	address := apply.ExpectedAddress(w.set, reservation.Intent{
+func (fx *fixture) stepExpect(words []string) {
+	address := apply.ExpectedAddress(fx.set, reservation.Desired{
 		Resource: "ns/" + words[0], Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
 	})
-	w.printed = append(w.printed, fmt.Sprintf("%s would get %s", words[0], address))
+	fx.printed = append(fx.printed, fmt.Sprintf("%s would get %s", words[0], address))
 }
 
-func (w *world) setIntent(in *reservation.Intent, word string) {
+func (fx *fixture) setDesired(desired *reservation.Desired, word string) {
 	name, value, _ := strings.Cut(word, "=")
 	switch name {
 	case "hostname":
-		in.Texts["hostname"] = &value
+		desired.Texts["hostname"] = &value
 	case "boot":
-		in.Texts["boot-file-name"] = &value
+		desired.Texts["boot-file-name"] = &value
 	case "class":
-		in.ClientClasses = append(in.ClientClasses, value)
+		desired.ClientClasses = append(desired.ClientClasses, value)
 	case "subnet":
-		in.Subnet = kea.SubnetRef{Prefix: netip.MustParsePrefix(value)}
+		desired.Subnet = kea.SubnetRef{Prefix: netip.MustParsePrefix(value)}
 	case "subnet-id":
-		in.Subnet = kea.SubnetRef{ID: number(value)}
+		desired.Subnet = kea.SubnetRef{ID: number(value)}
 	case "adopt":
-		in.Adopt = true
+		desired.Adopt = true
 	case "inherits":
-		in.Grant.Inherits = append(in.Grant.Inherits, "ns/"+value)
+		desired.Grant.Inherits = append(desired.Grant.Inherits, "ns/"+value)
 	case "may":
-		in.Grant = w.grant(value)
+		desired.Grant = fx.grant(value)
 	case "option":
-		in.OptionData = append(in.OptionData, w.option(value))
+		desired.OptionData = append(desired.OptionData, fx.option(value))
 	default:
-		in.Address = netip.MustParseAddr(word)
+		desired.Address = netip.MustParseAddr(word)
 	}
 }
 
 // grant reads PREFIX|all|none[:never|unmarked|any].
-func (w *world) grant(s string) ownership.Grant {
+func (fx *fixture) grant(s string) ownership.Grant {
 	prefix, take, _ := strings.Cut(s, ":")
 	g := ownership.Grant{Limited: true}
 	if prefix == "none" {
@@ -333,7 +333,7 @@ func (w *world) grant(s string) ownership.Grant {
 }
 
 // option reads CODE|NAME:DATA[,always][,never][,hex], with semicolons for the commas of the data.
-func (w *world) option(s string) kea.OptionData {
+func (fx *fixture) option(s string) kea.OptionData {
 	code, rest, _ := strings.Cut(s, ":")
 	parts := strings.Split(rest, ",")
 	o := kea.OptionData{Data: strings.ReplaceAll(parts[0], ";", ",")}
@@ -356,27 +356,27 @@ func (w *world) option(s string) kea.OptionData {
 }
 
 // stepDelete: `delete NAME` deletes a resource.
-func (w *world) stepDelete(words []string) {
-	w.resources[words[0]].deleted = true
-	w.reconcile(words[0])
-	w.settle()
+func (fx *fixture) stepDelete(words []string) {
+	fx.resources[words[0]].deleted = true
+	fx.reconcile(words[0])
+	fx.settle()
 }
 
 // stepTick: `tick 30s` lets time pass.
-func (w *world) stepTick(words []string) { w.tick(w.duration(words[0])) }
+func (fx *fixture) stepTick(words []string) { fx.tick(fx.duration(words[0])) }
 
 // stepLook: `look NAME` observes a resource and prints how Kea differs.
-func (w *world) stepLook(words []string) {
-	o, err := apply.Observe(w.set, w.resources[words[0]].intent)
+func (fx *fixture) stepLook(words []string) {
+	o, err := apply.Observe(fx.set, fx.resources[words[0]].desired)
 	if err != nil {
-		w.printf("error: %v", err)
+		fx.printf("error: %v", err)
 		return
 	}
-	w.printf("%s %s, Kea differs: %q", words[0], o.State, o.Difference())
+	fx.printf("%s %s, Kea differs: %q", words[0], o.State, o.Difference())
 }
 
 // stepKea: `kea …` is what others do to Kea.
-func (w *world) stepKea(k *keatest.Server, words []string) {
+func (fx *fixture) stepKea(k *keatest.Server, words []string) {
 	verb, rest := words[0], words[1:]
 	switch verb {
 	case "restart":
@@ -390,23 +390,23 @@ func (w *world) stepKea(k *keatest.Server, words []string) {
 		k.Configure(func(o *keatest.Options) { o.MissingHooks = nil })
 		k.Restart()
 	case "put":
-		k.PutReservation(kea.Target(rest[0]), w.host(rest[1:]))
+		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
 	case "refuse":
-		k.PutRefused(w.host(rest))
+		k.PutRefused(fx.host(rest))
 	case "garble":
-		k.PutUnreadable(kea.Target(rest[0]), w.host(rest[1:]))
+		k.PutUnreadable(kea.Target(rest[0]), fx.host(rest[1:]))
 	case "del":
-		k.DropReservation(kea.Target(rest[0]), w.host(rest[1:]))
+		k.DropReservation(kea.Target(rest[0]), fx.host(rest[1:]))
 	case "lease":
-		l := w.lease(rest)
+		l := fx.lease(rest)
 		l.CLTT = l.CLTT.Add(time.Until(k.Now()))
 		k.AddLease(l)
 	case "clock":
-		k.MoveClock(w.duration(rest[0]))
+		k.MoveClock(fx.duration(rest[0]))
 	case "release":
 		k.RemoveLease(netip.MustParseAddr(rest[0]))
 	case "subnets":
-		w.setSubnets(k, rest)
+		fx.setSubnets(k, rest)
 	case "fail":
 		times := 0
 		if len(rest) > 2 {
@@ -421,14 +421,14 @@ func (w *world) stepKea(k *keatest.Server, words []string) {
 	case "restore-database":
 		k.RestoreDatabase()
 	case "dhcpv6":
-		w.options.Database.AddDHCPv6Hosts(int(number(rest[0])))
+		fx.options.Database.AddDHCPv6Hosts(int(number(rest[0])))
 	default:
-		w.t.Fatalf("there is no step kea %q", verb)
+		fx.t.Fatalf("there is no step kea %q", verb)
 	}
 }
 
 // setSubnets: `kea subnets none`, or `kea subnets 1:10.64.0.0/16 …`.
-func (w *world) setSubnets(k *keatest.Server, words []string) {
+func (fx *fixture) setSubnets(k *keatest.Server, words []string) {
 	var subnets []keatest.SubnetConfig
 	for _, word := range words {
 		if id, prefix, ok := strings.Cut(word, ":"); ok {
@@ -440,7 +440,7 @@ func (w *world) setSubnets(k *keatest.Server, words []string) {
 
 // host reads MAC [IP] [hostname=…] [boot=…] [class=…] [option=…] [owner=[CLUSTER:][NAMESPACE/]NAME] [site=…]
 // [subnet=ID].
-func (w *world) host(words []string) kea.Reservation {
+func (fx *fixture) host(words []string) kea.Reservation {
 	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(words[0])}
 	for _, word := range words[1:] {
 		name, value, _ := strings.Cut(word, "=")
@@ -452,7 +452,7 @@ func (w *world) host(words []string) kea.Reservation {
 		case "class":
 			r.ClientClasses = append(r.ClientClasses, value)
 		case "option":
-			r.OptionData = append(r.OptionData, w.option(value))
+			r.OptionData = append(r.OptionData, fx.option(value))
 		case "subnet":
 			r.SubnetID = number(value)
 		case "owner":
@@ -463,9 +463,9 @@ func (w *world) host(words []string) kea.Reservation {
 			if !strings.Contains(name, "/") {
 				name = "ns/" + name
 			}
-			w.setContext(&r, "crossplane", map[string]any{"cluster": owner, "resource": name})
+			fx.setContext(&r, "crossplane", map[string]any{"cluster": owner, "resource": name})
 		case "site":
-			w.setContext(&r, "site", value)
+			fx.setContext(&r, "site", value)
 		default:
 			r.IPAddress = netip.MustParseAddr(word)
 		}
@@ -473,23 +473,23 @@ func (w *world) host(words []string) kea.Reservation {
 	return r
 }
 
-func (w *world) setContext(r *kea.Reservation, name string, v any) {
+func (fx *fixture) setContext(r *kea.Reservation, name string, v any) {
 	if r.UserContext == nil {
 		r.UserContext = map[string]any{}
 	}
 	raw, err := json.Marshal(v)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	var plain any
 	if err := json.Unmarshal(raw, &plain); err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	r.UserContext[name] = plain
 }
 
 // lease reads MAC IP [client-id=…] [declined] [valid=DURATION].
-func (w *world) lease(words []string) kea.Lease {
+func (fx *fixture) lease(words []string) kea.Lease {
 	ip := netip.MustParseAddr(words[1])
 	l := kea.Lease{HWAddress: kea.HWAddress(words[0]), IPAddress: ip, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour}
 	for _, word := range words[2:] {
@@ -500,7 +500,7 @@ func (w *world) lease(words []string) kea.Lease {
 		case "declined":
 			l.State, l.HWAddress = kea.LeaseStateDeclined, kea.Identifier{}
 		case "valid":
-			l.ValidLifetime = w.duration(value)
+			l.ValidLifetime = fx.duration(value)
 		}
 	}
 	return l

@@ -45,37 +45,37 @@ func TestSubnetOptions(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorld(t)
-				w.options.Forbidden, w.options.Subnets = tc.forbidden, subnets(router("10.64.0.1"))
-				w.options.Global.OptionData = []kea.OptionData{{Code: 6, Data: "10.0.0.2"}}
+				fx := newFixture(t)
+				fx.options.Forbidden, fx.options.Subnets = tc.forbidden, subnets(router("10.64.0.1"))
+				fx.options.Global.OptionData = []kea.OptionData{{Code: 6, Data: "10.0.0.2"}}
 				var changes mirror.Changes
-				w.config.Notify = func(c mirror.Changes) {
-					w.mu.Lock()
+				fx.config.Notify = func(c mirror.Changes) {
+					fx.mu.Lock()
 					changes.Merge(c)
-					w.mu.Unlock()
-					w.notify(c)
+					fx.mu.Unlock()
+					fx.notify(c)
 				}
 				taken := func() mirror.Changes {
-					w.mu.Lock()
-					defer w.mu.Unlock()
+					fx.mu.Lock()
+					defer fx.mu.Unlock()
 					c := changes
 					changes = mirror.Changes{}
 					return c
 				}
-				w.start()
-				defer w.stop()
-				w.step("want vm01 02:00:00:01:00:01 10.64.0.50")
-				w.step("want vm02 02:00:00:01:00:02 10.65.0.50 subnet=10.65.0.0/16")
+				fx.start()
+				defer fx.stop()
+				fx.step("want vm01 02:00:00:01:00:01 10.64.0.50")
+				fx.step("want vm02 02:00:00:01:00:02 10.65.0.50 subnet=10.65.0.0/16")
 				for _, step := range steps {
-					w.kea.ClearFaults()
+					fx.kea.ClearFaults()
 					if step.subnets != nil {
-						w.kea.SetSubnets(step.subnets...)
+						fx.kea.SetSubnets(step.subnets...)
 					} else {
-						w.kea.Fail(keatest.Fault{Command: "subnet4-get", Kind: keatest.Reject})
+						fx.kea.Fail(keatest.Fault{Command: "subnet4-get", Kind: keatest.Reject})
 					}
 					taken()
-					w.tick(30 * time.Second)
-					o, err := apply.Observe(w.set, w.resources["vm01"].intent)
+					fx.tick(30 * time.Second)
+					o, err := apply.Observe(fx.set, fx.resources["vm01"].desired)
 					if diff := cmp.Diff(kea.SubnetOptions{Routers: step.routers, DNSServers: tc.dnsServers}, o.Options); err != nil || diff != "" {
 						t.Errorf("%s\nObserve(...).Options: %v, -want, +got:\n%s", step.reason, err, diff)
 					}
@@ -90,7 +90,7 @@ func TestSubnetOptions(t *testing.T) {
 					}
 				}
 				for command, want := range tc.commands {
-					if got := w.kea.Commands()[command]; got != want {
+					if got := fx.kea.Commands()[command]; got != want {
 						t.Errorf("%s was sent %d times, want %d", command, got, want)
 					}
 				}

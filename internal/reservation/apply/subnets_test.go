@@ -17,29 +17,29 @@ import (
 // servers, once it has read them.
 func TestOwners(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		w.step("config servers=2")
-		w.start()
-		defer w.stop()
-		in := reservation.Intent{Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")}, Device: kea.HWAddress("02:00:00:01:00:01")}
+		fx := newFixture(t)
+		fx.step("config servers=2")
+		fx.start()
+		defer fx.stop()
+		desired := reservation.Desired{Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")}, Device: kea.HWAddress("02:00:00:01:00:01")}
 		check := func(reason string, want ...string) {
 			t.Helper()
-			if got := apply.Owners(w.set, in); !slices.Equal(got, want) {
+			if got := apply.Owners(fx.set, desired); !slices.Equal(got, want) {
 				t.Errorf("%s: Owners(...): %q, want %q", reason, got, want)
 			}
 		}
 		check("empty")
-		w.step("kea put memory 02:00:00:01:00:01 10.64.0.50")
-		w.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 owner=vm02")
-		w.step("tick 31s")
+		fx.step("kea put memory 02:00:00:01:00:01 10.64.0.50")
+		fx.step("kea2 put memory 02:00:00:01:00:01 10.64.0.50 owner=vm02")
+		fx.step("tick 31s")
 		check("marked on one server", "ns/vm02")
-		w.step("kea put memory 02:00:00:01:00:01 10.64.0.50 owner=vm01")
-		w.step("tick 31s")
+		fx.step("kea put memory 02:00:00:01:00:01 10.64.0.50 owner=vm01")
+		fx.step("tick 31s")
 		check("marked differently", "ns/vm01", "ns/vm02")
-		elsewhere := in
+		elsewhere := desired
 		elsewhere.Subnet.Prefix = netip.MustParsePrefix("10.65.0.0/16")
-		if here, there := apply.SubnetID(w.set, in), apply.SubnetID(w.set, elsewhere); here != 1 || there != 0 {
-			t.Errorf("SubnetID(...): %d, and %d of a subnet that is not there", here, there)
+		if available, there := apply.SubnetID(fx.set, desired), apply.SubnetID(fx.set, elsewhere); available != 1 || there != 0 {
+			t.Errorf("SubnetID(...): %d, and %d of a subnet that is not there", available, there)
 		}
 	})
 }

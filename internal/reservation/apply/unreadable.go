@@ -33,11 +33,11 @@ func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
 		return c.Store.Place != kea.TargetDatabase || keyOf(c.Host) != k
 	})
 	switch {
-	case len(reservation.Remains(copies, s.owner, s.in.Grant, wasReserved)) > 0:
+	case len(reservation.Remains(copies, s.owner, s.desired.Grant, wasReserved)) > 0:
 		return ownHost
 	case len(copies) > 0:
 		return anotherOwner
-	case s.in.Begun || wasReserved && !s.mirror.Settings(s.Name).MayServeDHCPv6:
+	case s.desired.Begun || wasReserved && !s.mirror.Settings(s.Name).MayServeDHCPv6:
 		return ownHost
 	default:
 		return unknownOwner
@@ -48,7 +48,7 @@ func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
 // replaces it without that.
 func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 	err := s.readHostEverywhere(ctx, k)
-	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.in.WasReserved) == ownHost {
+	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.desired.WasReserved) == ownHost {
 		return nil
 	}
 	return err
@@ -58,7 +58,7 @@ func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 // cannot read the new one either, that stays, so that its address is not given away.
 func (s server) replaceUnreadable(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
-	if s.ownerOfUnreadable(k, s.in.WasReserved) != ownHost {
+	if s.ownerOfUnreadable(k, s.desired.WasReserved) != ownHost {
 		return errors.New("another reservation of the device has come meanwhile, which Kea cannot read")
 	}
 	if err := s.Client().UpdateReservation(ctx, step.Store.Place, step.Want); err != nil {

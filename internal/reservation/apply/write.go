@@ -31,7 +31,7 @@ func (s server) take(ctx context.Context, step reservation.Step) error {
 
 // record puts the host of a step into the mirror as it was read, or removed, after the step.
 func (s server) record(step reservation.Step, got *kea.Reservation) {
-	s.Notify(s.mirror.PutHost(step.Store, keyOf(step.Want), got, s.in.Cause()))
+	s.Notify(s.mirror.PutHost(step.Store, keyOf(step.Want), got, s.desired.Cause()))
 }
 
 func keyOf(r kea.Reservation) mirror.Key { return mirror.Key{SubnetID: r.SubnetID, ID: r.Identifier} }
@@ -47,7 +47,7 @@ func (s server) add(ctx context.Context, step reservation.Step) error {
 		// may have to be put back.
 		return nil
 	}
-	ctx = servers.Settling(ctx, werr)
+	ctx = servers.WithReadBack(ctx, werr)
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if kea.IsUnreadable(err) && isRefusal(werr) {
 		return s.replaceUnreadable(ctx, step)
@@ -74,7 +74,7 @@ func (s server) update(ctx context.Context, step reservation.Step) error {
 	s.mirror.SetUnconfirmed(step.Store, k, step.Old)
 	werr := wrap("cannot update the reservation", s.Client().UpdateReservation(ctx, step.Store.Place, step.Want))
 	s.MarkUnsaved(step.Store.Place, k, nil)
-	ctx = servers.Settling(ctx, werr)
+	ctx = servers.WithReadBack(ctx, werr)
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if kea.IsUnreadable(err) && werr == nil {
 		return s.takeBack(ctx, step, err)
@@ -145,10 +145,10 @@ func (s server) judge(ctx context.Context, step reservation.Step, got *kea.Reser
 		// The nearest kind of error is a refusal: the plan is made again.
 		return &kea.RejectedError{Command: "the write", Text: "someone else has changed the reservation meanwhile"}
 	}
-	if field := reservation.NotKept(step.Want, *got, s.in); field != "" {
+	if field := reservation.NotKept(step.Want, *got, s.desired); field != "" {
 		return s.refuse(step, untilRestart, "Kea accepted the change, but did not keep "+field)
 	}
-	s.mirror.PutRewrite(step.Store, keyOf(step.Want), mirror.Rewrite{Want: step.Want, Got: *got})
+	s.mirror.PutNormalizedForm(step.Store, keyOf(step.Want), mirror.NormalizedForm{Want: step.Want, Got: *got})
 	return nil
 }
 
@@ -207,7 +207,7 @@ func (s server) remove(ctx context.Context, step reservation.Step) error {
 	}
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		s.mirror.SetUnconfirmed(step.Store, k, nil)
-		return errors.Join(wrap("cannot remove the reservation", err), s.readHost(servers.Settling(ctx, err), step.Store, k))
+		return errors.Join(wrap("cannot remove the reservation", err), s.readHost(servers.WithReadBack(ctx, err), step.Store, k))
 	}
 	s.record(step, nil)
 	return nil

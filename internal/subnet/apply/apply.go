@@ -24,34 +24,34 @@ type BlockedError struct {
 // Error returns the message.
 func (e *BlockedError) Error() string { return e.Message }
 
-// work is an intent on a set of servers.
-type work struct {
-	set *servers.Set
-	in  subnet.Intent
+// executor is an intent on a set of servers.
+type executor struct {
+	set     *servers.Set
+	desired subnet.Desired
 	// owner is the one that the subnet is marked with.
 	owner ownership.Owner
 	// changes are notified at the end, when all servers have the subnet.
 	changes mirror.Changes
 }
 
-func newWork(set *servers.Set, in subnet.Intent) *work {
-	return &work{set: set, in: in, owner: ownership.Owner{Cluster: set.Cluster, Resource: in.Resource}}
+func newExecutor(set *servers.Set, desired subnet.Desired) *executor {
+	return &executor{set: set, desired: desired, owner: ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource}}
 }
 
 // topic is notified when the subnet is to be looked at again.
-func (w *work) topic() mirror.Topic { return mirror.ConfigTopic(w.in.Prefix) }
+func (e *executor) topic() mirror.Topic { return mirror.ConfigTopic(e.desired.Prefix) }
 
 // Observe returns how an intent stands. An error if no server can be asked.
-func Observe(ctx context.Context, set *servers.Set, in subnet.Intent) (subnet.Plan, error) {
-	w := newWork(set, in)
-	views, err := w.views(ctx, false)
+func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (subnet.Plan, error) {
+	e := newExecutor(set, desired)
+	views, err := e.views(ctx, false)
 	if err != nil {
 		return subnet.Plan{}, err
 	}
-	p := subnet.Decide(views, in, w.owner)
+	p := subnet.Decide(views, desired, e.owner)
 	for _, on := range p.Servers {
 		// A server that is away gets it when it returns, before it is asked for anything else: its partner may serve by then.
-		if s := w.server(on.Name); s != nil && (on.State == subnet.ServerServed || on.State == subnet.ServerUnknown && p.State == subnet.Served) {
+		if s := e.server(on.Name); s != nil && (on.State == subnet.ServerServed || on.State == subnet.ServerUnknown && p.State == subnet.Served) {
 			s.KeepSubnet(servers.ManagedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
 		}
 	}
@@ -60,51 +60,51 @@ func Observe(ctx context.Context, set *servers.Set, in subnet.Intent) (subnet.Pl
 
 // Ensure makes the subnet as wanted on all servers that can be asked, one after the other. If one refuses, those before it are
 // put back. The error is a *BlockedError if something is in the way.
-func Ensure(ctx context.Context, set *servers.Set, in subnet.Intent) error {
-	w := newWork(set, in)
-	defer func() { w.notify() }()
+func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) error {
+	e := newExecutor(set, desired)
+	defer func() { e.notify() }()
 	return set.ChangeSubnets(func() error {
-		views, err := w.views(ctx, true)
+		views, err := e.views(ctx, true)
 		if err != nil {
 			return err
 		}
-		p := subnet.Decide(views, in, w.owner)
+		p := subnet.Decide(views, desired, e.owner)
 		if p.State != subnet.Served && p.State != subnet.Pending {
 			return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
 		}
-		return w.execute(ctx, p.Steps)
+		return e.execute(ctx, p.Steps)
 	})
 }
 
 // notify passes on what has changed. Reservations that wait for the subnet hear of it when all servers have it.
-func (w *work) notify() {
-	if all := w.set.All(); len(all) > 0 {
-		all[0].Notify(w.changes)
+func (e *executor) notify() {
+	if all := e.set.All(); len(all) > 0 {
+		all[0].Notify(e.changes)
 	}
 }
 
 // execute takes the steps, in order.
-func (w *work) execute(ctx context.Context, steps []subnet.Step) error {
+func (e *executor) execute(ctx context.Context, steps []subnet.Step) error {
 	for i, step := range steps {
-		s := w.server(step.Server)
+		s := e.server(step.Server)
 		if s == nil {
 			continue // It has just been taken out of the configuration.
 		}
 		if kept, ok := s.KeptSubnet(step.Want.ID); ok && step.Old != nil && subnet.Same(*step.Old, kept.Config) {
 			steps[i].Old = &kept.Config // To put it back, also the content of options that Kea does not return is needed.
 		}
-		err := w.take(ctx, s, step)
+		err := e.take(ctx, s, step)
 		if err == nil {
 			continue
 		}
 		err = fmt.Errorf("cannot write the subnet to server %s: %w", s.Name, err)
-		if servers.IsAway(err) {
-			s.WakeOnReturn(w.topic())
+		if servers.IsUnavailable(err) {
+			s.EnqueueOnReturn(e.topic())
 			return err
 		}
 		for _, done := range slices.Backward(steps[:i+1]) {
-			if s := w.server(done.Server); s != nil {
-				err = errors.Join(err, w.undo(context.WithoutCancel(ctx), s, done))
+			if s := e.server(done.Server); s != nil {
+				err = errors.Join(err, e.undo(context.WithoutCancel(ctx), s, done))
 			}
 		}
 		return err
@@ -112,8 +112,8 @@ func (w *work) execute(ctx context.Context, steps []subnet.Step) error {
 	return nil
 }
 
-func (w *work) server(name string) *servers.Server {
-	for _, s := range w.set.All() {
+func (e *executor) server(name string) *servers.Server {
+	for _, s := range e.set.All() {
 		if s.Name == name {
 			return s
 		}
@@ -122,8 +122,8 @@ func (w *work) server(name string) *servers.Server {
 }
 
 // take takes a step.
-func (w *work) take(ctx context.Context, s *servers.Server, step subnet.Step) error {
-	if err := w.write(ctx, s, step.Old != nil, step.Want); err != nil {
+func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step) error {
+	if err := e.write(ctx, s, step.Old != nil, step.Want); err != nil {
 		return err
 	}
 	if step.From != step.To && step.From != "" {
@@ -136,13 +136,13 @@ func (w *work) take(ctx context.Context, s *servers.Server, step subnet.Step) er
 			return fmt.Errorf("cannot put it into shared network %s: %w", step.To, err)
 		}
 	}
-	w.record(s, step.Want, step.To)
+	e.record(s, step.Want, step.To)
 	return nil
 }
 
 // write adds or replaces a subnet. While its lease database is away, Kea does what it is told and says that it has failed: it is
 // asked after an error.
-func (w *work) write(ctx context.Context, s *servers.Server, replaces bool, want kea.SubnetConfig) error {
+func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, want kea.SubnetConfig) error {
 	write := s.Client().AddSubnet
 	if replaces {
 		write = s.Client().UpdateSubnet
@@ -151,31 +151,31 @@ func (w *work) write(ctx context.Context, s *servers.Server, replaces bool, want
 	if err == nil {
 		return nil
 	}
-	has, rerr := s.Client().SubnetConfig(servers.Settling(ctx, err), want.ID)
+	has, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), want.ID)
 	switch {
 	case rerr == nil && subnet.Same(has, want):
 		return nil
-	case rerr == nil && !replaces && w.isOwn(has):
-		return w.write(ctx, s, true, want) // The server's loop has just restored it as it was.
+	case rerr == nil && !replaces && e.isOwn(has):
+		return e.write(ctx, s, true, want) // The server's loop has just restored it as it was.
 	}
 	return err //nolint:wrapcheck // The caller names the server.
 }
 
 // record remembers that a server has a subnet.
-func (w *work) record(s *servers.Server, has kea.SubnetConfig, network string) {
+func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
 	s.KeepSubnet(servers.ManagedSubnet{Config: has, SharedNetwork: network}, true)
-	w.changes.Merge(w.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, w.in.Cause()))
+	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, e.desired.Cause()))
 }
 
 // undo puts a server back to what it had before a step, which may not have been taken.
-func (w *work) undo(ctx context.Context, s *servers.Server, step subnet.Step) error {
+func (e *executor) undo(ctx context.Context, s *servers.Server, step subnet.Step) error {
 	var err error
 	if step.Old == nil {
-		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !w.isOwn(has) {
+		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !e.isOwn(has) {
 			return nil // Somebody else has just added it, which is why the resource's was refused.
 		}
-		err = w.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix})
-	} else if err = w.write(ctx, s, true, *step.Old); err == nil {
+		err = e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix})
+	} else if err = e.write(ctx, s, true, *step.Old); err == nil {
 		if step.From != step.To {
 			if step.To != "" {
 				_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // It may not be there yet.
@@ -184,7 +184,7 @@ func (w *work) undo(ctx context.Context, s *servers.Server, step subnet.Step) er
 				_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // It may still be there.
 			}
 		}
-		w.record(s, *step.Old, step.From)
+		e.record(s, *step.Old, step.From)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot put server %s back to what it had: %w", s.Name, err)
@@ -193,14 +193,14 @@ func (w *work) undo(ctx context.Context, s *servers.Server, step subnet.Step) er
 }
 
 // remove deletes a subnet from a server.
-func (w *work) remove(ctx context.Context, s *servers.Server, sub kea.Subnet) error {
+func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet) error {
 	s.ForgetSubnet(sub.ID, true)
 	err := s.Client().DeleteSubnet(ctx, sub.ID)
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
-		if _, rerr := s.Client().SubnetConfig(servers.Settling(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {
+		if _, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {
 			return err //nolint:wrapcheck // The caller names the server.
 		}
 	}
-	w.changes.Merge(w.set.Mirror.PutSubnet(s.Name, sub, true, w.in.Cause()))
+	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, sub, true, e.desired.Cause()))
 	return nil
 }

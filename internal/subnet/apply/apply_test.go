@@ -49,10 +49,10 @@ var (
 type pair struct {
 	t *testing.T
 	// mode of high availability.
-	mode string
-	keas [2]*keatest.Server
-	set  *servers.Set
-	in   subnet.Intent
+	mode    string
+	keas    [2]*keatest.Server
+	set     *servers.Set
+	desired subnet.Desired
 	// plan and err are of the last reconcile.
 	plan subnet.Plan
 	err  error
@@ -106,7 +106,7 @@ func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 // newPair starts two servers in a mode of high availability, and the provider. The function that it returns ends that.
 func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pair, stop func()) {
 	t.Helper()
-	p = &pair{t: t, mode: mode, in: subnet.Intent{Prefix: prefix, Resource: "web/web"}}
+	p = &pair{t: t, mode: mode, desired: subnet.Desired{Prefix: prefix, Resource: "web/web"}}
 	config := servers.Config{Storage: servers.StorageAuto, Interval: interval, Cluster: "c1", Notify: func(c mirror.Changes) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -152,7 +152,7 @@ func (p *pair) pass(d time.Duration) {
 		p.mu.Unlock()
 		concerned := slices.ContainsFunc([]mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}, func(t mirror.Topic) bool {
 			cause, changed := c.Topics[t]
-			return changed && cause != p.in.Cause()
+			return changed && cause != p.desired.Cause()
 		})
 		if !concerned || p.plan.State == "" {
 			return
@@ -164,12 +164,12 @@ func (p *pair) pass(d time.Duration) {
 
 // reconcile does what the controller does.
 func (p *pair) reconcile() {
-	p.plan, p.err = apply.Observe(p.t.Context(), p.set, p.in)
+	p.plan, p.err = apply.Observe(p.t.Context(), p.set, p.desired)
 	if p.err != nil || p.plan.State != subnet.Pending && !subnet.InfoOf(p.plan.State).Retried {
 		return
 	}
-	p.err = apply.Ensure(p.t.Context(), p.set, p.in)
-	if after, err := apply.Observe(p.t.Context(), p.set, p.in); err == nil {
+	p.err = apply.Ensure(p.t.Context(), p.set, p.desired)
+	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
 		p.plan = after
 	}
 }
@@ -202,8 +202,8 @@ func (p *pair) has() string {
 
 // boots changes the intent to a boot file, and to a vendor option that Kea does not return.
 func (p *pair) boots(file string) {
-	p.in.Want = kea.SubnetConfig{BootFileName: file, OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}}}
-	p.in.Manages = []string{"boot-file-name"}
+	p.desired.Want = kea.SubnetConfig{BootFileName: file, OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}}}
+	p.desired.Manages = []string{"boot-file-name"}
 }
 
 // TestServerFails: a server fails while the subnet is written to it. That is the primary, which comes last. Either both servers
@@ -254,7 +254,7 @@ func TestEveryFault(t *testing.T) {
 	}{
 		add:    {func(p *pair) { p.reconcile() }, "a a"},
 		update: {func(p *pair) { p.boots("b"); p.reconcile() }, "b b"},
-		remove: {func(p *pair) { _, p.err = apply.Release(p.t.Context(), p.set, p.in, false) }, "none none"},
+		remove: {func(p *pair) { _, p.err = apply.Release(p.t.Context(), p.set, p.desired, false) }, "none none"},
 	}
 	for mode, bad := range bad {
 		for name, step := range steps {
@@ -310,7 +310,7 @@ func TestAddedWhileListed(t *testing.T) {
 		defer stop()
 		p.mu.Lock()
 		p.listed = func() {
-			if err := apply.Ensure(t.Context(), p.set, p.in); err != nil {
+			if err := apply.Ensure(t.Context(), p.set, p.desired); err != nil {
 				t.Errorf("Ensure(...): %v", err)
 			}
 		}
@@ -322,8 +322,8 @@ func TestAddedWhileListed(t *testing.T) {
 	})
 }
 
-// TestServerAway: one server cannot be reached, and returns. The subnet gets there by itself: the provider need not look again.
-func TestServerAway(t *testing.T) {
+// TestServerUnavailable: one server cannot be reached, and returns. The subnet gets there by itself: the provider need not look again.
+func TestServerUnavailable(t *testing.T) {
 	cases := map[string]struct {
 		reason, state string
 		want          subnet.State
@@ -396,7 +396,7 @@ func TestSaved(t *testing.T) {
 				p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
 				p.boots("a")
 				if saved {
-					p.in.Want.OptionData = nil
+					p.desired.Want.OptionData = nil
 				}
 				p.reconcile()
 				early := apply.IsSaved(p.set, id)
@@ -420,7 +420,7 @@ func TestSavedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
 		p.boots("a")
-		p.in.Want.OptionData = nil
+		p.desired.Want.OptionData = nil
 		p.reconcile()
 		p.pass(2 * interval)
 		at := p.set.All()[0].Client()
@@ -447,7 +447,7 @@ func TestForget(t *testing.T) {
 				defer stop()
 				p.boots("a")
 				p.reconcile()
-				gone := p.in
+				gone := p.desired
 				gone.Resource, gone.Last.ID = of, id
 				apply.Forget(p.set, gone)
 				p.plan = subnet.Plan{} // Nobody reconciles it any more.
@@ -505,7 +505,7 @@ func TestRelease(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				tc.leave(p)
-				removed, err := apply.Release(t.Context(), p.set, p.in, tc.confirmed)
+				removed, err := apply.Release(t.Context(), p.set, p.desired, tc.confirmed)
 				left := "none none"
 				if len(tc.want) > 0 {
 					left = "a a"

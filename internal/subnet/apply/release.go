@@ -29,16 +29,16 @@ func (e *InUseError) Error() string { return e.message }
 
 // Release deletes the subnet of an intent from all servers, if it is marked as the resource's, and reports whether there was one.
 // It waits for reservations and active leases. With confirmed, leases and reservations without a mark are lost.
-func Release(ctx context.Context, set *servers.Set, in subnet.Intent, confirmed bool) (removed bool, err error) {
-	w := newWork(set, in)
-	defer func() { w.notify() }()
+func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) (removed bool, err error) {
+	e := newExecutor(set, desired)
+	defer func() { e.notify() }()
 	err = set.ChangeSubnets(func() error {
-		own, lost, sharing, err := w.owned(ctx)
+		own, lost, sharing, err := e.owned(ctx)
 		if err != nil || len(own)+len(lost) == 0 {
 			return err
 		}
-		if err := w.checkEmpty(ctx, own, lost, confirmed); err != nil {
-			w.keep(own)
+		if err := e.checkEmpty(ctx, own, lost, confirmed); err != nil {
+			e.keep(own)
 			return err
 		}
 		for _, o := range lost {
@@ -47,14 +47,14 @@ func Release(ctx context.Context, set *servers.Set, in subnet.Intent, confirmed 
 		if sharing && len(own) > 0 {
 			// Each serves, and a server that has lost the subnet refuses the leases of the other one.
 			for _, o := range own[:len(own)-1] {
-				if err := w.write(ctx, o.server, true, subnet.Closed(o.config, w.owner)); err != nil {
+				if err := e.write(ctx, o.server, true, subnet.Closed(o.config, e.owner)); err != nil {
 					return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 				}
 			}
 		}
 		// The server that serves comes first: it must not give an address that its partner refuses.
 		for _, o := range slices.Backward(own) {
-			if err := w.remove(ctx, o.server, o.subnet); err != nil {
+			if err := e.remove(ctx, o.server, o.subnet); err != nil {
 				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 			}
 			removed = true
@@ -74,46 +74,46 @@ type ownedSubnet struct {
 // owned returns the subnet on each server where it is marked as the resource's, in the order in which servers get one, and
 // whether they share its load. lost has the servers that were restarted, and are about to restore it. An error if a server
 // cannot be asked: a subnet is deleted from all servers together.
-func (w *work) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool, err error) {
-	views, err := w.views(ctx, true)
+func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool, err error) {
+	views, err := e.views(ctx, true)
 	if err != nil {
 		return nil, nil, false, err
 	}
-	id := subnet.ID(views, w.in)
-	for _, v := range subnet.InOrder(views, w.in) {
-		s := w.server(v.Server)
+	id := subnet.ID(views, e.desired)
+	for _, v := range subnet.InOrder(views, e.desired) {
+		s := e.server(v.Server)
 		if s == nil {
 			continue // It has just been taken out of the configuration.
 		}
-		own, found := subnet.Find(v.Subnets, w.in)
-		if v.Away != nil {
-			return nil, nil, false, fmt.Errorf("cannot delete the subnet while server %s cannot be used: %w", v.Server, v.Away)
+		own, found := subnet.Find(v.Subnets, e.desired)
+		if v.Unavailable != nil {
+			return nil, nil, false, fmt.Errorf("cannot delete the subnet while server %s cannot be used: %w", v.Server, v.Unavailable)
 		}
 		if !found || v.Config == nil {
-			if kept, ok := s.KeptSubnet(id); ok && w.isOwn(kept.Config) {
+			if kept, ok := s.KeptSubnet(id); ok && e.isOwn(kept.Config) {
 				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix, SharedNetwork: kept.SharedNetwork}, kept.Config})
 			}
 			continue
 		}
-		if w.isOwn(*v.Config) {
+		if e.isOwn(*v.Config) {
 			out = append(out, ownedSubnet{s, own, *v.Config})
 		}
 	}
-	return out, lost, subnet.ShareLoad(views, w.in), nil
+	return out, lost, subnet.ShareLoad(views, e.desired), nil
 }
 
 // isOwn reports whether a subnet is marked as the resource's.
-func (w *work) isOwn(s kea.SubnetConfig) bool {
+func (e *executor) isOwn(s kea.SubnetConfig) bool {
 	has, marked := ownership.MarkOf(s.UserContext)
-	return marked && w.in.Grant.IsOwn(has, w.owner)
+	return marked && e.desired.Grant.IsOwn(has, e.owner)
 }
 
 // keep has a subnet restored that cannot be deleted yet, also if the provider was restarted since it was observed.
-func (w *work) keep(own []ownedSubnet) {
+func (e *executor) keep(own []ownedSubnet) {
 	for _, o := range own {
 		if _, kept := o.server.KeptSubnet(o.subnet.ID); !kept {
 			config := o.config.Clone()
-			config.OptionData = option.Merge(config.OptionData, w.in.Want.OptionData, nil) // Kea does not return the content of some.
+			config.OptionData = option.Merge(config.OptionData, e.desired.Want.OptionData, nil) // Kea does not return the content of some.
 			o.server.KeepSubnet(servers.ManagedSubnet{Config: config, SharedNetwork: o.subnet.SharedNetwork}, false)
 		}
 	}
@@ -121,12 +121,12 @@ func (w *work) keep(own []ownedSubnet) {
 
 // checkEmpty returns an error if there is something left in the subnet that must not be lost. Of a server that has lost the
 // subnet, what it had counts.
-func (w *work) checkEmpty(ctx context.Context, own, lost []ownedSubnet, confirmed bool) error {
+func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, confirmed bool) error {
 	var left leftovers
 	for _, o := range slices.Concat(own, lost) {
-		left.add(w.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
+		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
 	}
-	if err := left.check(w.in.Prefix, w.owner.Cluster, confirmed); err != nil {
+	if err := left.check(e.desired.Prefix, e.owner.Cluster, confirmed); err != nil {
 		return err
 	}
 	// What is known may be a minute old.
@@ -143,7 +143,7 @@ func (w *work) checkEmpty(ctx context.Context, own, lost []ownedSubnet, confirme
 		}
 		left.add(contentOf(hosts, leases))
 	}
-	return left.check(w.in.Prefix, w.owner.Cluster, confirmed)
+	return left.check(e.desired.Prefix, e.owner.Cluster, confirmed)
 }
 
 // leftovers are what the servers have in a subnet.
@@ -234,11 +234,11 @@ func few(all map[string]bool) string {
 }
 
 // Forget has the subnet of an intent no longer restored by the servers, unless it is another resource's by now.
-func Forget(set *servers.Set, in subnet.Intent) {
+func Forget(set *servers.Set, desired subnet.Desired) {
 	for _, s := range set.All() {
-		kept, _ := s.KeptSubnet(in.Last.ID)
-		if of, _ := ownership.MarkOf(kept.Config.UserContext); of.Resource == in.Resource {
-			s.ForgetSubnet(in.Last.ID, false)
+		kept, _ := s.KeptSubnet(desired.Last.ID)
+		if of, _ := ownership.MarkOf(kept.Config.UserContext); of.Resource == desired.Resource {
+			s.ForgetSubnet(desired.Last.ID, false)
 		}
 	}
 }

@@ -37,10 +37,10 @@ func TestReleaseAfterRestart(t *testing.T) {
 				if tc.leased {
 					p.keas[0].AddLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
 					if tc.provider {
-						p.in.Last.ID = id
-						apply.Forget(p.set, p.in) // A new provider knows nothing.
+						p.desired.Last.ID = id
+						apply.Forget(p.set, p.desired) // A new provider knows nothing.
 					}
-					if _, err := apply.Release(t.Context(), p.set, p.in, false); err == nil {
+					if _, err := apply.Release(t.Context(), p.set, p.desired, false); err == nil {
 						t.Error("Release(...): no error for a subnet with a lease")
 					}
 					p.plan.State = ""
@@ -49,7 +49,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 				for _, i := range tc.restarted {
 					p.keas[i].Restart()
 				}
-				if _, err := apply.Release(t.Context(), p.set, p.in, false); (err != nil) != tc.leased {
+				if _, err := apply.Release(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
 					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
 				}
 				p.plan.State = "" // Nobody reconciles it any more.
@@ -75,7 +75,7 @@ func TestReleaseWhileRestored(t *testing.T) {
 				p.before = nil
 				p.mu.Unlock()
 				defer p.mu.Lock()
-				if _, err := apply.Release(t.Context(), p.set, p.in, false); err != nil {
+				if _, err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
 					t.Errorf("Release(...): %v", err)
 				}
 			}
@@ -108,11 +108,11 @@ func TestReleaseLeasesUnknown(t *testing.T) {
 				p.reconcile()
 				unknown(p.keas[0])
 				p.pass(2 * interval)
-				_, err := apply.Release(t.Context(), p.set, p.in, false)
+				_, err := apply.Release(t.Context(), p.set, p.desired, false)
 				if got := p.has(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
 					t.Errorf("the servers have %q, want a a and an error that names the annotation: %v", got, err)
 				}
-				_, err = apply.Release(t.Context(), p.set, p.in, true)
+				_, err = apply.Release(t.Context(), p.set, p.desired, true)
 				if got := p.has(); got != "none none" || err != nil {
 					t.Errorf("confirmed, the servers have %q, want none none: %v", got, err)
 				}

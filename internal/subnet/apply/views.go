@@ -18,39 +18,39 @@ import (
 
 // views returns an intent's views of all servers. With fresh, they are asked which subnets they have. An error if none can be
 // asked: the subnet is looked at again when one can.
-func (w *work) views(ctx context.Context, fresh bool) ([]subnet.View, error) {
-	all := w.set.All()
+func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error) {
+	all := e.set.All()
 	views := make([]subnet.View, len(all))
 	at := map[*servers.Server]*subnet.View{}
 	for i, s := range all {
 		at[s] = &views[i]
 	}
-	results := servers.Each(all, func(s *servers.Server) error { return w.look(ctx, s, at[s], fresh) })
-	network := subnet.SharedNetwork(views, w.in)
+	results := servers.Each(all, func(s *servers.Server) error { return e.look(ctx, s, at[s], fresh) })
+	network := subnet.SharedNetwork(views, e.desired)
 	for i, r := range results {
 		if r.Err == nil {
-			results[i].Err = w.addNetworks(ctx, r.Server, &views[i], network)
+			results[i].Err = e.addNetworks(ctx, r.Server, &views[i], network)
 		}
 	}
-	if err := servers.Outcome(results, w.topic()); err != nil {
+	if err := servers.Outcome(results, e.topic()); err != nil {
 		return nil, err
 	}
-	id := subnet.ID(views, w.in)
+	id := subnet.ID(views, e.desired)
 	for i := range views {
 		v := &views[i]
-		if servers.IsAway(results[i].Err) {
-			v.Away = results[i].Err
+		if servers.IsUnavailable(results[i].Err) {
+			v.Unavailable = results[i].Err
 		}
 		if v.Config == nil {
-			v.Left = describe(w.set.Mirror.Content(v.Server, id, time.Now()), w.owner, w.in)
+			v.Left = describe(e.set.Mirror.Content(v.Server, id, time.Now()), e.owner, e.desired)
 		}
 	}
 	return views, nil
 }
 
 // look fills the view of a server.
-func (w *work) look(ctx context.Context, s *servers.Server, v *subnet.View, fresh bool) error {
-	v.Server, v.HA, v.HookMissing, v.Subnets = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds), w.set.Mirror.Subnets(s.Name)
+func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, fresh bool) error {
+	v.Server, v.HA, v.HookMissing, v.Subnets = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds), e.set.Mirror.Subnets(s.Name)
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
 		return err //nolint:wrapcheck // It names the server.
 	}
@@ -61,7 +61,7 @@ func (w *work) look(ctx context.Context, s *servers.Server, v *subnet.View, fres
 		}
 		v.Subnets = listed
 	}
-	own, found := subnet.Find(v.Subnets, w.in)
+	own, found := subnet.Find(v.Subnets, e.desired)
 	if found {
 		c, err := s.Client().SubnetConfig(ctx, own.ID)
 		switch {
@@ -77,8 +77,8 @@ func (w *work) look(ctx context.Context, s *servers.Server, v *subnet.View, fres
 }
 
 // addNetworks adds the shared networks of a server to its view, if the subnet is to join one there.
-func (w *work) addNetworks(ctx context.Context, s *servers.Server, v *subnet.View, network string) (err error) {
-	if v.HookMissing || !v.Joins(network, w.in) {
+func (e *executor) addNetworks(ctx context.Context, s *servers.Server, v *subnet.View, network string) (err error) {
+	if v.HookMissing || !v.Joins(network, e.desired) {
 		return nil
 	}
 	if v.Networks, err = s.Client().SharedNetworks(ctx); err != nil {
@@ -89,15 +89,15 @@ func (w *work) addNetworks(ctx context.Context, s *servers.Server, v *subnet.Vie
 
 // describe names what a former subnet has left that would harm a new one under its id; "" if there is nothing. Reservations of
 // this cluster's resources inside of the prefix wait for the subnet, and so do leases.
-func describe(c mirror.Content, me ownership.Owner, in subnet.Intent) string {
+func describe(c mirror.Content, me ownership.Owner, desired subnet.Desired) string {
 	hosts, leases := 0, 0
 	for _, h := range c.Hosts {
-		if !h.Marked || h.Owner.Cluster != me.Cluster || h.Address.IsValid() && !in.Prefix.Contains(h.Address) {
+		if !h.Marked || h.Owner.Cluster != me.Cluster || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
 			hosts++
 		}
 	}
 	for _, l := range c.Leases {
-		if !in.Prefix.Contains(l.IPAddress) {
+		if !desired.Prefix.Contains(l.IPAddress) {
 			leases++
 		}
 	}

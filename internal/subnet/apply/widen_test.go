@@ -23,16 +23,16 @@ func TestRestartAfterWidening(t *testing.T) {
 			k.SetSubnets(keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(id, narrow.String()))
 		}
 		p.pass(2 * interval)
-		p.in.Last = kea.Subnet{ID: id, Prefix: narrow}
+		p.desired.Last = kea.Subnet{ID: id, Prefix: narrow}
 		p.boots("a")
 		p.reconcile()
-		p.in.Last.Prefix = prefix // The status has it now.
+		p.desired.Last.Prefix = prefix // The status has it now.
 		before := p.plan.State
 		for _, k := range p.keas {
 			k.Restart()
 		}
 		p.pass(2 * interval)
-		if got := p.has(); got != "a a" || before != subnet.Served || p.plan.State != subnet.Served || p.plan.Have.Prefix != prefix {
+		if got := p.has(); got != "a a" || before != subnet.Served || p.plan.State != subnet.Served || p.plan.Observed.Prefix != prefix {
 			t.Errorf("it was %s, and is %s %q; the servers have %q, want a a", before, p.plan.State, p.plan.Message, got)
 		}
 	})

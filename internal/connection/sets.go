@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package connection
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// Sets has the group of Kea servers of each provider configuration. Its methods may be called by several goroutines
+// at once, except Resolve, Open, Fail, Close and Release of the same provider configuration.
+type Sets struct {
+	mu      sync.Mutex // guards all fields except running
+	entries map[Ref]entry
+	secrets map[Ref]usedSecrets
+	// changed is closed, and replaced, when an entry is added, replaced or removed.
+	changed   chan struct{}
+	listeners []func(Ref, mirror.Changes)
+	// conditions counts KeaReservations by condition, for the metrics.
+	conditions map[ReservationCondition]int
+	running    sync.WaitGroup
+}
+
+// entry is a running group, or the reason why there is none.
+type entry struct {
+	set  *servers.Set // nil if there is none
+	stop context.CancelFunc
+	// fingerprint and servers are those of the group's present configuration.
+	fingerprint string
+	servers     []servers.ServerConfig
+	// err is why there is no group, or why the running group reserves nothing new; nil as a rule. refused has the
+	// topics for which CheckNew has returned it.
+	err     error
+	refused mirror.Changes
+}
+
+// usedSecrets are the Secrets in use for a provider configuration.
+type usedSecrets struct {
+	// uid of the provider configuration. Another one with the same name must not get its Secrets.
+	uid types.UID
+	// parts is resolver.used.
+	parts map[string]Secrets
+}
+
+// NewSets returns an empty Sets.
+func NewSets() *Sets {
+	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{})}
+}
+
+// Wait blocks until all groups have ended. A group ends some time after its context, since it may have reservations to
+// save.
+func (sets *Sets) Wait() { sets.running.Wait() }
+
+// Listen registers a function that is called with each change in Kea and its provider configuration. It must not
+// block.
+func (sets *Sets) Listen(fn func(Ref, mirror.Changes)) {
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	sets.listeners = append(sets.listeners, fn)
+}
+
+func (sets *Sets) notify(ref Ref, c mirror.Changes) {
+	sets.mu.Lock()
+	listeners := slices.Clone(sets.listeners)
+	sets.mu.Unlock()
+	for _, fn := range listeners {
+		fn(ref, c)
+	}
+}
+
+// Get returns the group of a provider configuration, or the reason why there is none. It blocks until the
+// configuration has been reconciled, or ctx ends. Call CheckNew, too, before something new is reserved.
+func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
+	for {
+		sets.mu.Lock()
+		e, ok := sets.entries[ref]
+		changed := sets.changed
+		sets.mu.Unlock()
+		switch {
+		case e.set != nil:
+			return e.set, nil
+		case ok:
+			return nil, fmt.Errorf("cannot use %s: %w", ref, e.err)
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil, fmt.Errorf("cannot wait for %s to be read: %w", ref, ctx.Err())
+		}
+	}
+}
+
+// CheckNew returns an error while a running group must not reserve anything new. Existing reservations are kept and can
+// be removed. Listeners are called with the topic when the error changes. It does not block.
+func (sets *Sets) CheckNew(ref Ref, topic mirror.Topic) error {
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	e := sets.entries[ref]
+	if e.set == nil || e.err == nil {
+		return nil
+	}
+	e.refused.Merge(mirror.TopicsChanged(topic))
+	sets.entries[ref] = e
+	return fmt.Errorf("cannot use %s for anything new: %w", ref, e.err)
+}
+
+// Running returns the group of a provider configuration, and whether there is one. It does not block.
+func (sets *Sets) Running(ref Ref) (*servers.Set, bool) {
+	e, _ := sets.entry(ref)
+	return e.set, e.set != nil
+}
+
+// Sharing returns a provider configuration and all others that lead to one of its servers. Two resources of a device may
+// then concern the same reservation. It does not block.
+func (sets *Sets) Sharing(ref Ref) []Ref {
+	out := []Ref{ref}
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	own := sets.entries[ref].set
+	for other, e := range sets.entries {
+		if other != ref && own != nil && e.set != nil && own.Shares(e.set) {
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
+// Usable reports whether a server of a provider configuration can be used. Listeners are called when that changes.
+func (sets *Sets) Usable(ref Ref) bool {
+	running, ok := sets.Running(ref)
+	return ok && slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.Err == nil && st.State != "" })
+}
+
+// entry returns the entry of a provider configuration, and whether there is one.
+func (sets *Sets) entry(ref Ref) (entry, bool) {
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	e, ok := sets.entries[ref]
+	return e, ok
+}
+
+// Resolve is like the function Resolve, but keeps the former credentials or TLS settings of a server if their Secrets
+// cannot be used now. The Secrets may be back in a moment, or may have been deleted together with reservations that
+// cannot be removed without them. A part is kept only while the group runs and the provider configuration has the same
+// settings for it. The server's Err is then a SecretError with Kept, and Open uses the server nevertheless.
+func (sets *Sets) Resolve(ref Ref, uid types.UID, spec *v1alpha1.ProviderConfigSpec, s Secrets) (servers.Config, string) {
+	r := resolver{namespace: ref.Namespace, secrets: s}
+	sets.mu.Lock()
+	if before := sets.secrets[ref]; sets.entries[ref].set != nil && before.uid == uid {
+		r.former = before.parts
+	}
+	sets.mu.Unlock()
+	cfg, fingerprint := r.resolve(spec)
+	sets.mu.Lock()
+	sets.secrets[ref] = usedSecrets{uid: uid, parts: r.used}
+	sets.mu.Unlock()
+	return cfg, fingerprint
+}
+
+// Open returns the running group of a provider configuration, and the servers that it no longer uses. It starts the group
+// if there is none. If the fingerprint is another one, it reconfigures the group, which keeps its knowledge of the
+// remaining servers. The group runs until Close, or until ctx ends.
+//
+// The error is a *SecretError if no server has usable Secrets, even if the group goes on with former ones. Users of the
+// configuration get the error as after Fail.
+func (sets *Sets) Open(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, []servers.Departure, error) {
+	sets.countCommands(&cfg, ref) // cfg.Servers is a copy from here on.
+	cfg.Notify = func(c mirror.Changes) { sets.notify(ref, c) }
+	err := checkSecrets(cfg.Servers)
+	for i := range cfg.Servers {
+		if isKept(cfg.Servers[i].Err) {
+			cfg.Servers[i].Err = nil
+		}
+	}
+	e, _ := sets.entry(ref)
+	if e.set == nil {
+		if err == nil {
+			e.set, err = sets.start(ctx, ref, cfg, fingerprint)
+		}
+		if err != nil {
+			sets.Fail(ref, err)
+		}
+		return e.set, nil, err
+	}
+	var departed []servers.Departure
+	if fingerprint != e.fingerprint {
+		var invalid error
+		departed, invalid = sets.reconfigure(ref, e, cfg, fingerprint)
+		err = cmp.Or(invalid, err)
+	}
+	sets.refuseNew(ref, err)
+	return e.set, departed, err
+}
+
+// checkSecrets returns an error if the Secrets of every server are unusable.
+func checkSecrets(servers []servers.ServerConfig) error {
+	var first error
+	for _, s := range slices.Backward(servers) {
+		if !isSecretError(s.Err) {
+			return nil
+		}
+		first = s.Err
+	}
+	return first
+}
+
+// start creates a group and runs it.
+func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
+	made, err := servers.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithCancel(ctx)
+	sets.replace(ref, &entry{fingerprint: fingerprint, servers: cfg.Servers, set: made, stop: stop})
+	sets.running.Go(func() { made.Run(ctx) })
+	return made, nil
+}
+
+// reconfigure changes the configuration of a running group. After an error the group goes on as before.
+func (sets *Sets) reconfigure(ref Ref, before entry, cfg servers.Config, fingerprint string) ([]servers.Departure, error) {
+	// The entry comes first, since commands to a new server count at once.
+	sets.update(ref, func(e *entry) { e.fingerprint, e.servers = fingerprint, cfg.Servers })
+	departed, err := before.set.Reconfigure(cfg) // Servers that are added run as long as the group.
+	if err != nil {
+		sets.update(ref, func(e *entry) { e.fingerprint, e.servers = before.fingerprint, before.servers })
+		return nil, err
+	}
+	forgetServers(ref, before.servers, cfg.Servers)
+	return departed, nil
+}
+
+// update changes an entry.
+func (sets *Sets) update(ref Ref, change func(*entry)) {
+	sets.mu.Lock()
+	defer sets.mu.Unlock()
+	e := sets.entries[ref]
+	change(&e)
+	sets.entries[ref] = e
+}
+
+// Fail records why a provider configuration cannot be used. A running group goes on, and CheckNew returns the reason.
+// Without a group, Group returns it, and listeners are called if it has changed.
+func (sets *Sets) Fail(ref Ref, err error) {
+	e, ok := sets.entry(ref)
+	switch {
+	case e.set != nil:
+		sets.refuseNew(ref, err)
+	case !ok || e.err.Error() != err.Error():
+		sets.replace(ref, &entry{err: err})
+	}
+}
+
+// refuseNew sets the error that CheckNew returns for a running group.
+func (sets *Sets) refuseNew(ref Ref, err error) {
+	var refused mirror.Changes
+	sets.update(ref, func(e *entry) {
+		if fmt.Sprint(e.err) != fmt.Sprint(err) {
+			refused, e.refused = e.refused, mirror.Changes{}
+		}
+		e.err = err
+	})
+	if !refused.Empty() {
+		sets.notify(ref, refused)
+	}
+}
+
+// Close ends the group of a provider configuration that is gone, and removes its metrics.
+func (sets *Sets) Close(ref Ref) {
+	sets.replace(ref, nil)
+	forgetCommands(ref)
+}
+
+// Release ends the group of a provider configuration that another process serves from now on.
+func (sets *Sets) Release(ref Ref) {
+	if _, ok := sets.entry(ref); ok {
+		sets.Close(ref)
+	}
+}
+
+// replace replaces an entry, or removes it if e is nil, and ends the old group. Listeners are called for all users of the
+// provider configuration.
+func (sets *Sets) replace(ref Ref, e *entry) {
+	sets.mu.Lock()
+	old := sets.entries[ref]
+	if e == nil {
+		delete(sets.entries, ref)
+		delete(sets.secrets, ref)
+	} else {
+		sets.entries[ref] = *e
+	}
+	close(sets.changed)
+	sets.changed = make(chan struct{})
+	sets.mu.Unlock()
+	if old.stop != nil {
+		old.stop()
+	}
+	sets.notify(ref, mirror.Changes{Everything: true})
+}

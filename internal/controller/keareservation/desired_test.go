@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// TestDesiredClasses: the names of client classes in an intent are as Kea keeps them, so that nothing differs from it.
+func TestDesiredClasses(t *testing.T) {
+	t.Parallel()
+	cases := map[string]struct {
+		reason     string
+		spec, want []string
+	}{
+		"NotManaged": {reason: "What Kea has stays."},
+		"None":       {reason: "An empty list is one.", spec: []string{}, want: []string{}},
+		"Twice":      {reason: "Kea keeps one of each, in their order.", spec: []string{"b", "a", "b"}, want: []string{"b", "a"}},
+		"Blanks":     {reason: "Kea removes those around a name.", spec: []string{"gold ", "\tgold\n", "a b"}, want: []string{"gold", "a b"}},
+		"OnlyBlanks": {reason: "Kea keeps no class without a name.", spec: []string{" "}, want: []string{}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			desired, err := desiredOf(wanted(func(mg *v1alpha1.KeaReservation) {
+				mg.Spec.ForProvider.ClientClasses = tc.spec
+				mg.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", ClientClasses: tc.spec}}
+			}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff([][]string{tc.want, tc.want}, [][]string{desired.ClientClasses, desired.OptionData[0].ClientClasses}); diff != "" {
+				t.Errorf("%s\nintentOf(...): classes of the device and of an option: -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// TestDesiredOf: an intent has each field of the spec, a next-server as Kea has it, and all of a text with a comma.
+func TestDesiredOf(t *testing.T) {
+	mg := wanted(func(mg *v1alpha1.KeaReservation) {
+		p := &mg.Spec.ForProvider
+		p.HWAddress, p.Hostname, p.NextServer, p.ServerHostname, p.BootFileName = "00-02-12-34-56-78", new("a"), new("0.0.0.0"), new("boot"), new("a.pxe")
+		p.ClientClasses = []string{"b", "a"}
+		p.OptionData = []v1alpha1.OptionData{{
+			Name: "routers", Code: new(int32(3)), Space: "dhcp4", Data: "10.123.0.1",
+			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+		}, {Name: "root-path", Data: "10.0.0.5:/srv,ro"}}
+	})
+	desired, err := desiredOf(mg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := []string{desired.Device.Value, *desired.Texts["hostname"], *desired.Texts["next-server"], *desired.Texts["server-hostname"], *desired.Texts["boot-file-name"], strings.Join(desired.ClientClasses, " ")}
+	if diff := cmp.Diff([]string{apiMAC, "a", "", "boot", "a.pxe", "b a"}, got); diff != "" {
+		t.Errorf("desiredOf(...): -want, +got:\n%s", diff)
+	}
+	want := []kea.OptionData{{
+		Name: "routers", Code: 3, Space: "dhcp4", Data: "10.123.0.1",
+		AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
+	}, {Name: "root-path", Data: "'10.0.0.5:/srv,ro'", CSVFormat: new(false)}}
+	if diff := cmp.Diff(want, desired.OptionData); diff != "" {
+		t.Errorf("desiredOf(...): options: -want, +got:\n%s", diff)
+	}
+}

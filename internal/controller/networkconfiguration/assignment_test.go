@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+func TestAssignmentOf(t *testing.T) {
+	type args struct {
+		policy   policy
+		nc       *vitistack.NetworkConfiguration
+		networks []vitistack.NetworkNamespace
+	}
+	byDefault := policy{config: clusterConfig("default")}
+	strict := policy{strict: true, strictNetworks: true, config: clusterConfig("default")}
+	one := []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}
+	dhcp := []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0, allocation("dhcp", ""))}
+	placed := func(p *target) assignment { return assignment{ours: true, target: p} }
+
+	cases := map[string]struct {
+		reason string
+		args   args
+		want   assignment
+	}{
+		"ProviderUnset": {
+			reason: "A NetworkConfiguration without a provider is ours by default",
+			args:   args{policy: byDefault, nc: nc("vm", nil), networks: one},
+			want:   placed(at("10.0.0.0/24")),
+		},
+		"ProviderUnsetStrict": {
+			reason: "A strict policy refuses a NetworkConfiguration without a provider",
+			args:   args{policy: strict, nc: nc("vm", nil), networks: dhcp},
+			want:   assignment{ours: true, wrong: "spec.provider is not set, and --strict-provider refuses to default to kea: set spec.provider to kea"},
+		},
+		"ProviderUnsetStrictStatic": {
+			reason: "What is another component's is not refused",
+			args: args{policy: strict, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("static", "")),
+			}},
+		},
+		"ProviderUnsetStrictNoNetwork": {
+			reason: "Whose it is depends on the network",
+			args:   args{policy: strict, nc: nc("vm", nil)},
+			want:   assignment{ours: true, waiting: "waiting for a NetworkNamespace in namespace ns"},
+		},
+		"AllocationUnsetStrict": {
+			reason: "A strict policy refuses a NetworkNamespace without an allocation",
+			args:   args{policy: strict, nc: nc("vm", nil, provider("kea")), networks: one},
+			want: assignment{ours: true, wrong: "NetworkNamespace net has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: " +
+				"set its spec.ipAllocation.type to dhcp"},
+		},
+		"AllocationUnknownStrict": {
+			reason: "An old CRD has no allocation",
+			args:   args{policy: policy{strict: true, config: clusterConfig("default")}, nc: nc("vm", nil, provider("kea")), networks: one},
+			want:   placed(at("10.0.0.0/24")),
+		},
+		"ProviderKea": {
+			reason: "The provider's case and the space around it do not matter",
+			args:   args{policy: strict, nc: nc("vm", nil, provider(" KEA ")), networks: dhcp},
+			want:   placed(at("10.0.0.0/24")),
+		},
+		"Pending": {
+			reason: "Nothing starts in a network that is not ready",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, provisioning("Pending")),
+			}},
+			want: assignment{ours: true, waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending"},
+		},
+		"ProvisioningError": {
+			reason: "An error of the network may pass: it is none of the machine's",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "", 0, provisioning("Error")),
+			}},
+			want: assignment{ours: true, waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Error"},
+		},
+		"Provisioned": {
+			reason: "A network that is ready is used",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, provisioning("Ready")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"ProviderOther": {
+			reason: "A NetworkConfiguration of another provider is not ours",
+			args:   args{policy: byDefault, nc: nc("vm", nil, provider("static-ip-operator")), networks: one},
+		},
+		"Static": {
+			reason: "A network with static addresses is not ours",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("static", "")),
+			}},
+		},
+		"StaticForKea": {
+			reason: "A network with static addresses is not ours, even if the NetworkConfiguration says so",
+			args: args{policy: byDefault, nc: nc("vm", nil, provider("kea")), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("static", "kea")),
+			}},
+		},
+		"OtherDHCP": {
+			reason: "A network that another DHCP server serves is not ours, but that may be a typing error",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("dhcp", "kae")),
+			}},
+			want: assignment{unserved: "no reservation is made: NetworkNamespace net has the DHCP server kae in spec.ipAllocation.provider; " +
+				"if Kea serves it, write kea there, or into spec.provider here"},
+		},
+		"OtherDHCPForKea": {
+			reason: "The NetworkConfiguration decides which DHCP server it is",
+			args: args{policy: byDefault, nc: nc("vm", nil, provider("kea")), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("dhcp", "nam")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"UntypedForKea": {
+			reason: "A network without a type has DHCP",
+			args: args{policy: byDefault, nc: nc("vm", nil, provider("kea")), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("", "nam")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"Manual": {
+			reason: "Who writes a prefix by hand hands out the addresses, unless he says DHCP",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, provisionedBy("manual")),
+			}},
+		},
+		"ManualWithDHCP": {
+			reason: "He says DHCP",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, provisionedBy("manual"), allocation("dhcp", "")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"NAM": {
+			reason: "VitiStack's own provisioning leaves the addresses to DHCP",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, provisionedBy("nam")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"DHCP": {
+			reason: "A network that Kea serves is ours",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, allocation("DHCP", "Kea ")),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"NoNetwork": {
+			reason: "The NetworkNamespace may come later",
+			args:   args{policy: byDefault, nc: nc("vm", nil)},
+			want:   assignment{ours: true, waiting: "waiting for a NetworkNamespace in namespace ns"},
+		},
+		"NamedMissing": {
+			reason: "A name is not replaced by whatever else is there",
+			args:   args{policy: byDefault, nc: nc("vm", nil, inNetwork("other")), networks: one},
+			want:   assignment{ours: true, waiting: "waiting for NetworkNamespace other, which spec.networkNamespaceName names"},
+		},
+		"Named": {
+			reason: "The name decides among several",
+			args: args{policy: byDefault, nc: nc("vm", nil, inNetwork("net")), networks: []vitistack.NetworkNamespace{
+				nn("older", "10.9.0.0/24", 0), nn("net", "10.0.0.0/24", 5),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"NamedAsTyped": {
+			reason: "Nothing else can be meant",
+			args:   args{policy: byDefault, nc: nc("vm", nil, inNetwork(" Net\n")), networks: one},
+			want:   placed(at("10.0.0.0/24")),
+		},
+		"Several": {
+			reason: "Without a name the oldest is taken, and that is reported",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("a", "10.9.0.0/24", 5), nn("net", "10.0.0.0/24", 0),
+			}},
+			want: assignment{
+				ours: true, target: at("10.0.0.0/24"),
+				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the oldest, net",
+			},
+		},
+		"VLAN": {
+			reason: "kubevirt-operator calls the interface after the network that the machine is attached to",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, onVLAN("vlan2200")), networks: []vitistack.NetworkNamespace{
+				nn("a", "10.9.0.0/24", 0, vlan(2100)), nn("net", "10.0.0.0/24", 5, vlan(2200)),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"SeveralVLANs": {
+			reason: "Of several that are meant the oldest is taken, and that is reported",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, onVLAN("vlan2200")), networks: []vitistack.NetworkNamespace{
+				nn("a", "10.9.0.0/24", 0), nn("b", "10.8.0.0/24", 7, vlan(2200)), nn("net", "10.0.0.0/24", 5, vlan(2200)),
+			}},
+			want: assignment{
+				ours: true, target: at("10.0.0.0/24"),
+				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the oldest, net",
+			},
+		},
+		"UnknownVLAN": {
+			reason: "An interface may be called so for another reason",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, onVLAN("vlan0")), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"VLANNamed": {
+			reason: "A network that is named is meant",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, onVLAN("vlan2200"), inNetwork("net")), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0), nn("b", "10.8.0.0/24", 0, vlan(2200)),
+			}},
+			want: placed(at("10.0.0.0/24")),
+		},
+		"VLANAndAddress": {
+			reason: "A machine that has its address in another network stays there",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, onVLAN("vlan2200"), saying(reported1(addressed("10.0.0.5"), confirmed))), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.9/23", 0), nn("b", "10.8.0.0/24", 0, vlan(2200)),
+			}},
+			want: assignment{
+				ours: true, target: &target{network: "net", prefix: "10.0.0.9/23", subnet: "10.0.0.0/23", config: clusterConfig("default")},
+				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the one that it has an address of, net",
+			},
+		},
+		"OldestAndAddress": {
+			reason: "Nor does it leave when its network is made again, and is the youngest then",
+			args: args{policy: byDefault, nc: nc("vm", []string{mac1}, saying(reported1(addressed("10.0.0.5")))), networks: []vitistack.NetworkNamespace{
+				nn("a", "10.9.0.0/24", 0), nn("net", "10.0.0.0/24", 5),
+			}},
+			want: assignment{
+				ours: true, target: at("10.0.0.0/24"),
+				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the one that it has an address of, net",
+			},
+		},
+		"NoPrefix": {
+			reason: "The prefix may come later",
+			args:   args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{nn("net", " ", 0)}},
+			want:   assignment{ours: true, waiting: "waiting for NetworkNamespace net to get its status.ipv4Prefix"},
+		},
+		"HostBits": {
+			reason: "The subnet is the prefix without host bits",
+			args:   args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.9/24", 0)}},
+			want:   placed(&target{network: "net", prefix: "10.0.0.9/24", subnet: "10.0.0.0/24", config: clusterConfig("default")}),
+		},
+		"PrefixNotIPv4": {
+			reason: "A prefix that is none does not pass by itself",
+			args:   args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{nn("net", "fd00::/64", 0)}},
+			want: assignment{ours: true, wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": ` +
+				"it must be an IPv4 prefix, for example 10.123.0.0/24"},
+		},
+		"Annotation": {
+			reason: "A NetworkNamespace can name the provider configuration",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, annotated("ProviderConfig/kea")),
+			}},
+			want: placed(&target{
+				network: "net", prefix: "10.0.0.0/24", subnet: "10.0.0.0/24",
+				config: connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "kea"},
+			}),
+		},
+		"AnnotationMalformed": {
+			reason: "A malformed annotation is reported, with what to write instead",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, annotated("Secret/kea")),
+			}},
+			want: assignment{ours: true, wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "Secret/kea": ` +
+				"write <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+		},
+		"AnnotationEmpty": {
+			reason: "An empty annotation is malformed, and does not mean the default",
+			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
+				nn("net", "10.0.0.0/24", 0, annotated("")),
+			}},
+			want: assignment{ours: true, wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "": ` +
+				"write <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := tc.args.policy.assignmentOf(tc.args.nc, tc.args.networks)
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(assignment{}, target{})); diff != "" {
+				t.Errorf("\n%s\nclaimOf(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}

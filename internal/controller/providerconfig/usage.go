@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	usage "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// InUseFinalizer keeps a provider configuration while it has users. It is crossplane-runtime's finalizer. That counts
+// ProviderConfigUsages, one object for each managed resource, which would be a fourth of all writes.
+const InUseFinalizer = "in-use.crossplane.io"
+
+const (
+	// usageDelay lets many changes cause one report.
+	usageDelay = time.Second
+	// recountInterval is the interval of reconciles while the number of users is not known.
+	recountInterval = 10 * time.Second
+	// recheckInterval is the interval of reconciles while a deleted configuration has users. It is reconciled at once when
+	// the last user goes.
+	recheckInterval = time.Minute
+)
+
+// usageReconciler reports the number of users of a provider configuration, and removes the finalizer of a deleted one
+// without users. It may run for several provider configurations at the same time.
+type usageReconciler struct {
+	configs configs
+	// reader reads from the API server.
+	reader   client.Reader
+	usage    *lifecycle.UsageTracker
+	shard    connection.Shard
+	recorder event.Recorder
+}
+
+// Reconcile a provider configuration.
+func (r *usageReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	ref, pc, err := r.configs.read(ctx, req)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if pc == nil || !r.shard.Has(pc.GetLabels()) {
+		r.usage.Forget(ref)
+		return ctrl.Result{}, nil
+	}
+	if meta.WasDeleted(pc) {
+		return r.release(ctx, ref, pc)
+	}
+	n, known := r.usage.Count(ref)
+	if !known {
+		return ctrl.Result{RequeueAfter: recountInterval}, nil
+	}
+	if n > 0 {
+		// The finalizer is missing only if someone has removed it.
+		if err := r.configs.protect(ctx, pc); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
+	return ctrl.Result{}, r.report(ctx, pc, n)
+}
+
+// release removes the finalizer of a deleted provider configuration, or reports why it stays.
+func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc config) (ctrl.Result, error) {
+	if !meta.FinalizerExists(pc, InUseFinalizer) {
+		return ctrl.Result{}, nil
+	}
+	if r.usage.Close(ref, pc.GetUID()) {
+		return ctrl.Result{RequeueAfter: usageDelay}, nil
+	}
+	by, err := r.usage.InUse(ctx, r.reader, ref, pc)
+	n, known := r.usage.Count(ref)
+	switch {
+	case kerrors.IsForbidden(err):
+		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, pc, pc.GetUsers(), terminating(pc, "cannot list KeaReservations and KeaSubnets or get namespaces, to find out whether it is used: "+gate.ApplyClusterRole))
+	case err != nil:
+		return ctrl.Result{}, err
+	case len(by) > 0 && !known:
+		return ctrl.Result{RequeueAfter: recountInterval}, r.report(ctx, pc, pc.GetUsers(), r.inUse(ctx, ref, pc, by))
+	case len(by) > 0:
+		return ctrl.Result{RequeueAfter: recheckInterval}, r.report(ctx, pc, n, r.inUse(ctx, ref, pc, by))
+	}
+	if err := r.configs.release(ctx, pc); err != nil {
+		return ctrl.Result{}, fmt.Errorf("cannot remove the finalizer of %s: %w", ref, err)
+	}
+	return ctrl.Result{}, nil
+}
+
+// terminating returns the condition of a provider configuration that is being deleted.
+func terminating(pc config, message string) xpv2.Condition {
+	return usage.Terminating().WithMessage(message).WithObservedGeneration(pc.GetGeneration())
+}
+
+// inUse returns the condition of a deleted provider configuration with users.
+func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []lifecycle.KindCount) xpv2.Condition {
+	message := inUseMessage(ref, by)
+	if !namespaceTerminating(ctx, r.reader, pc) { // Nothing can be created there.
+		message += "; if it was deleted by mistake, this keeps everything: " + undoCommand(ref)
+	}
+	return terminating(pc, message)
+}
+
+// undoCommand returns the shell command that creates a deleted provider configuration again. Its group goes on if that
+// takes less than closeDelay.
+func undoCommand(ref connection.Ref) string {
+	object, file := gate.ClusterProviderConfigs.GroupResource().String()+" "+ref.Name, ref.Name+".yaml"
+	if ref.Namespace != "" {
+		object = fmt.Sprintf("%s %s --namespace=%s", gate.ProviderConfigs.GroupResource(), ref.Name, ref.Namespace)
+	}
+	return fmt.Sprintf(`kubectl get %s --output=yaml > %s && kubectl patch %s --type=merge --patch='{"metadata":{"finalizers":null}}' && kubectl create --filename=%s`,
+		object, file, object, file)
+}
+
+// inUseMessage returns the number of users, as far as it is known, and the command that lists them.
+func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
+	who, kinds, verb, where := make([]string, len(by)), make([]string, len(by)), "use", "--all-namespaces"
+	for i, k := range by {
+		who[i], kinds[i] = k.Kind+"s", strings.ToLower(k.Kind)+"s"
+		switch {
+		case k.N == 1:
+			who[i] = "1 " + k.Kind
+		case k.N > 1:
+			who[i] = fmt.Sprintf("%d %ss", k.N, k.Kind)
+		}
+	}
+	if len(by) == 1 && by[0].N == 1 {
+		verb = "uses"
+	}
+	if ref.Namespace != "" {
+		where = "--namespace=" + ref.Namespace
+	}
+	return fmt.Sprintf("%s %s it: delete them first, kubectl get %s %s --field-selector=%s=%s,%s=%s lists them",
+		strings.Join(who, " and "), verb, strings.Join(kinds, ","), where, lifecycle.FieldConfigKind, ref.Kind, lifecycle.FieldConfigName, ref.Name)
+}
+
+// report writes the number of users and conditions, if they have changed.
+func (r *usageReconciler) report(ctx context.Context, pc config, n int64, conditions ...xpv2.Condition) error {
+	before := pc.DeepCopyObject().(config)
+	pc.SetUsers(n)
+	pc.SetConditions(conditions...)
+	for _, c := range conditions {
+		if before.GetCondition(c.Type).Status != corev1.ConditionTrue {
+			r.recorder.Event(pc, event.Warning(reasonInUse, errors.New(c.Message)))
+		}
+	}
+	return r.configs.patchStatus(ctx, pc, before)
+}

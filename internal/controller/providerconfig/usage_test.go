@@ -1,0 +1,375 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// reservation is a KeaReservation that waits for a lease, unless it is changed.
+func reservation(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "vm01", Finalizers: []string{"finalizer.managedresource.crossplane.io"}}}
+	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
+	for _, change := range changes {
+		change(r)
+	}
+	return r
+}
+
+func withAddress(r *v1alpha1.KeaReservation) { r.Status.AtProvider.IPAddress = "10.123.0.50" }
+func pending(r *v1alpha1.KeaReservation)     { meta.SetExternalCreatePending(r, time.Now()) }
+
+func named(config string) func(*v1alpha1.KeaReservation) {
+	return func(r *v1alpha1.KeaReservation) { r.Spec.ProviderConfigReference.Name = config }
+}
+
+func refOf(name string) connection.Ref {
+	return connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}
+}
+
+var deletedAt = metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
+
+// usersOf is a usageReconciler for a ClusterProviderConfig "a" with the finalizer, and its client.
+func usersOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, faults interceptor.Funcs, objects ...client.Object) (*usageReconciler, client.Client) {
+	t.Helper()
+	s := runtime.NewScheme()
+	if err := errors.Join(v1alpha1.AddToScheme(s), extv1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
+		t.Fatal(err)
+	}
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "1", Finalizers: []string{"in-use.crossplane.io"}}}
+	if deleted {
+		pc.DeletionTimestamp = &deletedAt
+	}
+	b := fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(pc).WithObjects(pc).WithObjects(objects...).WithInterceptorFuncs(faults)
+	for field, value := range map[string]func(xpv2.ProviderConfigReference) string{
+		"spec.providerConfigRef.kind": func(r xpv2.ProviderConfigReference) string { return r.Kind },
+		"spec.providerConfigRef.name": func(r xpv2.ProviderConfigReference) string { return r.Name },
+	} {
+		b = b.WithIndex(&v1alpha1.KeaReservation{}, field, func(o client.Object) []string {
+			return []string{value(*o.(*v1alpha1.KeaReservation).Spec.ProviderConfigReference)}
+		})
+	}
+	b = b.WithIndex(&extv1.CustomResourceDefinition{}, metav1.ObjectNameField, func(o client.Object) []string { return []string{o.GetName()} })
+	c := b.Build()
+	return &usageReconciler{
+		configs: newConfigs(c, clusterWide), reader: c, usage: u, recorder: event.NewNopRecorder(),
+	}, c
+}
+
+// users is what counts KeaReservations, before it has begun to.
+func users() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) error) {
+	u := lifecycle.NewUsageTracker()
+	count := lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaReservation]{
+		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
+		New:     func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
+		NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		CreationState: func(r *v1alpha1.KeaReservation) lifecycle.CreationState {
+			switch {
+			case r.Status.AtProvider.IPAddress != "":
+				return lifecycle.Created
+			case !meta.GetExternalCreatePending(r).IsZero():
+				return lifecycle.CreationStarted
+			default:
+				return lifecycle.NotCreated
+			}
+		},
+	})
+	return u, count
+}
+
+// unwatched knows of no users yet.
+func unwatched() *lifecycle.UsageTracker {
+	u, _ := users()
+	return u
+}
+
+// watched has a number of users.
+func watched(n int) *lifecycle.UsageTracker {
+	u, count := users()
+	all := make([]client.Object, n)
+	for i := range all {
+		all[i] = reservation(func(r *v1alpha1.KeaReservation) { r.Name = strconv.Itoa(i) })
+	}
+	if err := count(context.Background(), testenv.Informers(all...)); err != nil {
+		panic(err) // The informers return none.
+	}
+	return u
+}
+
+// watchedAlone has counted KeaReservations, and KeaSubnets not yet.
+func watchedAlone() *lifecycle.UsageTracker {
+	u, count := users()
+	lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaSubnet]{CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind})
+	if err := count(context.Background(), testenv.Informers()); err != nil {
+		panic(err) // The informers return none.
+	}
+	return u
+}
+
+// answers is what the API server answers to a list of KeaReservations.
+func answers(when func(client.ListOptions) bool, err error) interceptor.Funcs {
+	return interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
+		o := client.ListOptions{}
+		o.ApplyOptions(opts)
+		if _, ok := l.(*v1alpha1.KeaReservationList); ok && when(o) {
+			return err
+		}
+		return c.List(ctx, l, opts...)
+	}}
+}
+
+func always(client.ListOptions) bool { return true }
+
+// TestRelease: a deleted configuration goes when the API server has no user of it, whatever is cached.
+func TestRelease(t *testing.T) {
+	t.Parallel()
+	keaReservations := schema.GroupResource{Group: v1alpha1.Group, Resource: "keareservations"}
+	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "keareservations.kea.crossplane.io"}}
+	created := func(at time.Time) func(*v1alpha1.KeaReservation) {
+		return func(r *v1alpha1.KeaReservation) { r.CreationTimestamp = metav1.NewTime(at) }
+	}
+	later := created(deletedAt.Add(time.Second))
+	const list = "kubectl get keareservations --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a lists them; if it was deleted by mistake, this keeps everything: " +
+		"kubectl get clusterproviderconfigs.kea.crossplane.io a --output=yaml > a.yaml && " +
+		`kubectl patch clusterproviderconfigs.kea.crossplane.io a --type=merge --patch='{"metadata":{"finalizers":null}}' && kubectl create --filename=a.yaml`
+	cases := map[string]struct {
+		reason string
+		usage  *lifecycle.UsageTracker
+		faults interceptor.Funcs
+		there  []client.Object
+		// stays is the message; "" means that it goes.
+		stays string
+		after time.Duration
+		err   string
+	}{
+		"Unused":    {reason: "One without users goes.", usage: watched(0)},
+		"Used":      {reason: "One with a user stays.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute},
+		"UsedLots":  {reason: "The number is in the message.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use it: delete them first, " + list, after: time.Minute},
+		"CacheLags": {reason: "A user that the cache does not have yet counts.", usage: watched(0), there: []client.Object{reservation()}, stays: "KeaReservations use it: delete them first, " + list, after: time.Minute},
+		"CacheLost": {reason: "One that is gone does not, although the cache has it still.", usage: watched(1)},
+		"Unwatched": {reason: "Users count before they can be watched.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use it: delete them first, " + list, after: 10 * time.Second},
+		"Starting":  {reason: "Without users it goes also then.", usage: unwatched()},
+		"Deleting": {
+			reason: "A user that is being deleted is one.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.DeletionTimestamp = &deletedAt })},
+		},
+		"OtherConfig": {reason: "A user of another one does not count.", usage: watched(0), there: []client.Object{reservation(named("b"))}},
+		"OtherKind": {
+			reason: "Nor does one of a ProviderConfig of the name.", usage: watched(0),
+			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind })},
+		},
+		"Refused": {reason: "One that came after the deletion was refused.", usage: watched(1), there: []client.Object{reservation(later)}},
+		"CameBefore": {
+			reason: "One of the same second may have come before.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			there: []client.Object{reservation(created(deletedAt.Time))},
+		},
+		"NotRefused": {
+			reason: "One that came later, and may have something in Kea, is a user.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			there: []client.Object{reservation(later, pending)},
+		},
+		"Forbidden": {
+			reason: "Without the permission it stays.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
+			stays: "cannot list KeaReservations and KeaSubnets or get namespaces, to find out whether it is used: " + gate.ApplyClusterRole,
+		},
+		"NoCRD":     {reason: "Without the kind there are no users.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
+		"NotServed": {reason: "A kind that is not served now says nothing.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},
+		"NoAnswer":  {reason: "No answer says nothing.", usage: watched(0), faults: answers(always, errors.New("no answer")), err: "no answer"},
+		"OldCRD":    {reason: "What cannot be selected is looked through.", usage: watched(0), faults: answers(selects, kerrors.NewBadRequest("field label not supported")), there: []client.Object{reservation(named("b"))}},
+		"OldCRDAndUsed": {
+			reason: "A user is found there, too.", usage: watched(1), faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			there: []client.Object{reservation()}, stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, c := usersOf(t, tc.usage, true, tc.faults, tc.there...)
+			res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}})
+			if !hasText(err, tc.err) || res.RequeueAfter != tc.after {
+				t.Fatalf("%s\nReconcile(...): %s, %v", tc.reason, res.RequeueAfter, err)
+			}
+			pc := &v1alpha1.ClusterProviderConfig{}
+			err = c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc)
+			if gone := kerrors.IsNotFound(err); gone != (tc.stays == "" && tc.err == "") {
+				t.Fatalf("%s\nit is gone: %t", tc.reason, gone)
+			}
+			if got := pc.GetCondition("Terminating"); got.Message != tc.stays || tc.stays != "" && got.Reason != "InUse" {
+				t.Errorf("%s\nTerminating is %s %s %q", tc.reason, got.Status, got.Reason, got.Message)
+			}
+		})
+	}
+}
+
+// TestInUseMessage: the message names the kinds of the users, and the command lists all of them. It would fail for a kind that is not
+// served.
+func TestInUseMessage(t *testing.T) {
+	t.Parallel()
+	const tail = " --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a lists them"
+	cases := map[string]struct {
+		by   []lifecycle.KindCount
+		want string
+	}{
+		"Subnet":  {by: []lifecycle.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses it: delete them first, kubectl get keasubnets"},
+		"Unknown": {by: []lifecycle.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use it: delete them first, kubectl get keasubnets"},
+		"Both": {
+			by:   []lifecycle.KindCount{{Kind: "KeaReservation", N: 3}, {Kind: "KeaSubnet", N: 1}},
+			want: "3 KeaReservations and 1 KeaSubnet use it: delete them first, kubectl get keareservations,keasubnets",
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if got := inUseMessage(refOf("a"), tc.by); got != tc.want+tail {
+				t.Errorf("inUseMessage(...): %q", got)
+			}
+		})
+	}
+}
+
+// TestUndo: how the deletion of a ProviderConfig is undone, unless its namespace goes, too: nothing can be created
+// there, and KeaReservations could not be removed without it.
+func TestUndo(t *testing.T) {
+	t.Parallel()
+	const undo = `kubectl patch providerconfigs.kea.crossplane.io a --namespace=ns --type=merge --patch='{"metadata":{"finalizers":null}}'`
+	pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}}
+	own := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "a"}
+	for deleted, want := range map[bool]bool{false: true, true: false} {
+		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", Finalizers: []string{"kubernetes"}}}
+		if deleted {
+			ns.DeletionTimestamp = &deletedAt
+		}
+		r, _ := usersOf(t, watched(1), true, interceptor.Funcs{}, ns)
+		if message := r.inUse(t.Context(), own, pc, []lifecycle.KindCount{{Kind: v1alpha1.KeaReservationKind, N: 1}}).Message; strings.Contains(message, undo) != want {
+			t.Errorf("the namespace is deleted: %t; the message is %q", deleted, message)
+		}
+	}
+}
+
+// selects reports whether a list selects by fields.
+func selects(o client.ListOptions) bool { return o.FieldSelector != nil && !o.FieldSelector.Empty() }
+
+// TestReleaseBarred: a namespace that may use nothing of a configuration cannot keep it with what
+// looks like a user. What its status says that Kea has is not the namespace's to say.
+func TestReleaseBarred(t *testing.T) {
+	t.Parallel()
+	paused := func(r *v1alpha1.KeaReservation) {
+		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
+	}
+	web := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", Labels: map[string]string{"team": "web"}}}
+	db := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", Labels: map[string]string{"team": "db"}}}
+	cases := map[string]struct {
+		reason string
+		ns     *corev1.Namespace
+		mg     *v1alpha1.KeaReservation
+		gone   bool
+	}{
+		"Forged":  {reason: "It cannot be used there.", ns: db, mg: reservation(paused, pending), gone: true},
+		"Revoked": {reason: "It was used there.", ns: db, mg: reservation(paused, withAddress)},
+		"Allowed": {reason: "It can be used there.", ns: web, mg: reservation(paused)},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, c := usersOf(t, watched(1), false, interceptor.Funcs{}, tc.ns.DeepCopy(), tc.mg)
+			pc := &v1alpha1.ClusterProviderConfig{}
+			if err := c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc); err != nil {
+				t.Fatal(err)
+			}
+			pc.Spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: web.Labels}}}
+			if err := errors.Join(c.Update(t.Context(), pc), c.Delete(t.Context(), pc)); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}}); err != nil {
+				t.Fatal(err)
+			}
+			if err := c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc); kerrors.IsNotFound(err) != tc.gone {
+				t.Errorf("%s\nit is gone: %t", tc.reason, !tc.gone)
+			}
+		})
+	}
+}
+
+// TestReleaseWaits: a configuration stays while a reconcile may be making a user of it.
+func TestReleaseWaits(t *testing.T) {
+	t.Parallel()
+	u := watched(0)
+	end, err := u.Begin(refOf("a"), &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "1"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, c := usersOf(t, u, true, interceptor.Funcs{})
+	req := ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}}
+	if res, err := r.Reconcile(t.Context(), req); err != nil || res.RequeueAfter != time.Second {
+		t.Errorf("Reconcile(...): %s, %v", res.RequeueAfter, err)
+	}
+	if err := c.Create(t.Context(), reservation()); err != nil {
+		t.Fatal(err)
+	}
+	end()
+	if res, err := r.Reconcile(t.Context(), req); err != nil || res.RequeueAfter != time.Minute {
+		t.Errorf("Reconcile(...) with a new user: %s, %v", res.RequeueAfter, err)
+	}
+}
+
+// TestCount: the number of users is written if it is known and has changed, and only then.
+func TestCount(t *testing.T) {
+	t.Parallel()
+	writes := 0
+	faults := interceptor.Funcs{SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+		writes++
+		return c.SubResource(sub).Patch(ctx, o, p, opts...)
+	}}
+	r, c := usersOf(t, unwatched(), false, faults)
+	check := func(reason string, users int64, wantWrites int, after time.Duration) {
+		t.Helper()
+		res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}})
+		pc := &v1alpha1.ClusterProviderConfig{}
+		if err := errors.Join(err, c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc)); err != nil {
+			t.Fatal(err)
+		}
+		if pc.Status.Users != users || writes != wantWrites || res.RequeueAfter != after || len(pc.Finalizers) != 1 {
+			t.Errorf("%s\nit has %d users after %d writes, again after %s: want %d, %d, %s", reason, pc.Status.Users, writes, res.RequeueAfter, users, wantWrites, after)
+		}
+	}
+	check("What is not known is not reported.", 0, 0, recountInterval)
+	r.usage = watched(1)
+	check("What is known is.", 1, 1, 0)
+	check("It is not written again.", 1, 1, 0)
+	pc := &v1alpha1.ClusterProviderConfig{}
+	if err := c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc); err != nil {
+		t.Fatal(err)
+	}
+	pc.Finalizers = nil
+	if err := c.Update(t.Context(), pc); err != nil {
+		t.Fatal(err)
+	}
+	check("A finalizer that was taken away is put back while there are users.", 1, 1, 0)
+	r.usage = watched(0)
+	check("The last user goes.", 0, 2, 0)
+}

@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// subnet is the subnet that every site's Kea has, with subnet-id 1.
+const subnet = "10.123.0.0/24"
+
+// fixture is what a test has to itself: a Kea, a namespace, and a
+// ClusterProviderConfig of the namespace's name that leads to the Kea.
+type fixture struct {
+	*environment
+
+	t         testing.TB
+	kea       *testenv.Kea
+	namespace string
+	// at talks to the Kea behind the provider's back.
+	at *kea.Client
+}
+
+// newFixture makes a site with a Kea as wanted, and with a configuration that is
+// changed as wanted.
+func newFixture(t testing.TB, o testenv.KeaOptions, change ...func(*v1alpha1.ClusterProviderConfig)) *fixture {
+	t.Helper()
+	fx := shared.newFixture(t, testenv.StartKea(t, o))
+	fx.look(fx.kea, o.Username, o.Password)
+	config := fx.config()
+	for _, c := range change {
+		c(config)
+	}
+	fx.create(config)
+	return fx
+}
+
+// bareFixture is a site without a Kea and a configuration: its config() leads to the URL.
+func bareFixture(t testing.TB, url string) *fixture {
+	t.Helper()
+	return shared.newFixture(t, &testenv.Kea{URL: url})
+}
+
+// newFixture makes a site with a namespace, and without a configuration.
+func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
+	t.Helper()
+	fx := &fixture{environment: env, t: t, kea: k}
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
+	fx.create(ns)
+	fx.namespace = ns.Name
+	t.Cleanup(func() { fx.abandon(fx.clusterConfig()) })
+	return fx
+}
+
+// look lets the test talk to a Kea itself.
+func (fx *fixture) look(k *testenv.Kea, username, password string) {
+	fx.t.Helper()
+	at, err := kea.NewClient(kea.Config{URL: k.URL, Username: username, Password: password})
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	fx.at = at
+	fx.t.Cleanup(at.Close)
+}
+
+// abandon lets the provider forget the site while its Kea is there: another Kea
+// may get its port.
+func (fx *fixture) abandon(config client.Object) {
+	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
+	defer cancel()
+	all := &v1alpha1.KeaReservationList{}
+	_ = fx.client.DeleteAllOf(ctx, &v1alpha1.KeaReservation{}, client.InNamespace(fx.namespace))
+	_ = fx.client.Delete(ctx, config)
+	_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))
+	for i := range all.Items {
+		r := &all.Items[i]
+		_ = fx.client.Patch(ctx, r, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+	}
+}
+
+// config is the site's ClusterProviderConfig as it is made. The snapshots are as
+// frequent as the API allows.
+func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
+	return &v1alpha1.ClusterProviderConfig{
+		ObjectMeta: metav1.ObjectMeta{Name: fx.namespace},
+		Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: v1alpha1.ProviderConfigSpec{
+			Servers:          []v1alpha1.Server{{Name: "kea1", URL: fx.kea.URL}},
+			SnapshotInterval: metav1.Duration{Duration: time.Second},
+			Timeout:          metav1.Duration{Duration: 5 * time.Second},
+			Credentials:      v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone},
+			Hosts:            v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Persist: v1alpha1.HostPersistenceNever},
+		}},
+	}
+}
+
+// reservation is a KeaReservation on the site's Kea, not created yet.
+func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters) *v1alpha1.KeaReservation {
+	if p.Subnet == "" && p.SubnetID == nil {
+		p.Subnet = subnet
+	}
+	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
+	r.Spec.ForProvider = p
+	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.namespace}
+	return r
+}
+
+// numbered is a reservation that is told its address; n tells those of a Kea apart.
+func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
+	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{HWAddress: macOf(n), IPAddress: fmt.Sprintf("10.123.0.%d", n)})
+}
+
+func macOf(n int) string { return fmt.Sprintf("00:02:12:34:57:%02x", n) }
+
+// clusterConfig names the site's ClusterProviderConfig.
+func (fx *fixture) clusterConfig() *v1alpha1.ClusterProviderConfig {
+	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
+}
+
+func (fx *fixture) create(o client.Object) {
+	fx.t.Helper()
+	if err := fx.client.Create(fx.t.Context(), o); err != nil {
+		fx.t.Fatalf("cannot create %T %s: %v", o, o.GetName(), err)
+	}
+}
+
+// edit changes an object as a user does who tries again on a conflict.
+func edit[T client.Object](fx *fixture, o T, change func(T)) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "edit "+o.GetName(), func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return err
+		}
+		change(o)
+		return fx.client.Update(ctx, o)
+	})
+}
+
+func (fx *fixture) delete(o client.Object, opts ...client.DeleteOption) {
+	fx.t.Helper()
+	if err := fx.client.Delete(fx.t.Context(), o, opts...); err != nil && !kerrors.IsNotFound(err) {
+		fx.t.Fatalf("cannot delete %T %s: %v", o, o.GetName(), err)
+	}
+}
+
+// awaitGone waits until an object is no longer there.
+func (fx *fixture) awaitGone(o client.Object) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, o.GetName()+" to be gone", func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o)
+		if kerrors.IsNotFound(err) {
+			return nil
+		}
+		return errors.Join(err, errors.New("it is still there"))
+	})
+}
+
+// is is what a test expects of a condition; an empty Reason is any.
+type is struct {
+	Type    xpv2.ConditionType
+	Status  corev1.ConditionStatus
+	Reason  xpv2.ConditionReason
+	Message string // a part of it
+}
+
+// conditioned is a resource with Crossplane's conditions.
+type conditioned interface {
+	client.Object
+	GetCondition(ct xpv2.ConditionType) xpv2.Condition
+}
+
+// await reads the object until all conditions are as expected, of its present
+// generation.
+func (fx *fixture) await(o conditioned, want ...is) {
+	fx.t.Helper()
+	var last error
+	testenv.Eventually(fx.t, fmt.Sprintf("%s to have %+v", o.GetName(), want), func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return errors.Join(last, err)
+		}
+		last = differs(o, want)
+		return last
+	})
+}
+
+// differs names the conditions that are not as expected, or not of the object's
+// present generation.
+func differs(o conditioned, want []is) error {
+	var errs []error
+	for _, w := range want {
+		c := o.GetCondition(w.Type)
+		if c.Status != w.Status || (w.Reason != "" && c.Reason != w.Reason) || !strings.Contains(c.Message, w.Message) || c.ObservedGeneration != o.GetGeneration() {
+			errs = append(errs, fmt.Errorf("%s is %s %s %q, observed at %d of %d", w.Type, c.Status, c.Reason, c.Message, c.ObservedGeneration, o.GetGeneration()))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+var (
+	isReady  = is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue}
+	isSynced = is{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
+)
+
+// words are the conditions, without when and of which generation they are.
+func words(o conditioned) string {
+	var b strings.Builder
+	for _, ct := range []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced} {
+		if c := o.GetCondition(ct); c.Reason != "" {
+			fmt.Fprintf(&b, "  %T %s=%s %s: %s\n", o, ct, c.Status, c.Reason, c.Message)
+		}
+	}
+	return b.String()
+}
+
+// observed reads what the Kea has of a device in memory; nil if nothing.
+func (fx *fixture) observed(hw string) *kea.Reservation {
+	fx.t.Helper()
+	return fx.observedIn(kea.TargetMemory, hw)
+}
+
+func (fx *fixture) observedIn(place kea.Target, hw string) *kea.Reservation {
+	fx.t.Helper()
+	r, err := fx.at.Reservation(fx.t.Context(), place, 1, kea.HWAddress(hw))
+	if errors.Is(err, kea.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		fx.t.Fatalf("cannot read the reservation of %s: %v", hw, err)
+	}
+	return &r
+}
+
+// awaitInKea waits until Kea's memory has the device's reservation with an address.
+func (fx *fixture) awaitInKea(hw, ip string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("Kea to hold %s for %s", ip, hw), func(ctx context.Context) error {
+		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
+		if err == nil && r.IPAddress.String() != ip {
+			err = fmt.Errorf("it holds %s", r.IPAddress)
+		}
+		return err
+	})
+}
+
+// put makes a reservation behind the provider's back.
+func (fx *fixture) put(r kea.Reservation) {
+	fx.t.Helper()
+	r.SubnetID = 1
+	if err := fx.at.AddReservation(fx.t.Context(), kea.TargetMemory, r); err != nil {
+		fx.t.Fatal(err)
+	}
+}
+
+// lease gives a device a lease that it obtained just now.
+func (fx *fixture) lease(hw, ip string) {
+	fx.t.Helper()
+	fx.command("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
+}
+
+// command sends Kea a command that the client does not have, and that succeeds.
+func (fx *fixture) command(name string, arguments map[string]any) {
+	fx.t.Helper()
+	fx.mustAsk(name, arguments)
+}
+
+// addr is an address of a test.
+func addr(s string) netip.Addr { return netip.MustParseAddr(s) }
+
+// key names an object of the site's namespace.
+func (fx *fixture) key(name string) types.NamespacedName {
+	return types.NamespacedName{Namespace: fx.namespace, Name: name}
+}

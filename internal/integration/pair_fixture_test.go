@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// pair is a site with two Kea servers in high availability, which keep reservations in memory. Both are in
+// the site's configuration, and each has a subnet-id of its own for the site's subnet.
+type pair struct {
+	*fixture
+
+	kea1, kea2 *member
+}
+
+// member is one server of a pair.
+type member struct {
+	*testenv.Kea
+
+	t    testing.TB
+	name string
+	// at talks to the server outside the provider.
+	at *kea.Client
+	// subnetID is what the server calls the site's subnet.
+	subnetID uint32
+	// target is where the server keeps reservations.
+	target kea.Target
+}
+
+// newPair makes a hot-standby pair, and waits until both servers can be used.
+func newPair(t *testing.T, env *environment) *pair {
+	t.Helper()
+	return pairOf(t, env, testenv.HotStandby, subnetWithID(1), subnetWithID(7))
+}
+
+// pairOf makes a pair in a mode, and waits until both servers can be used.
+func pairOf(t *testing.T, env *environment, mode string, first, second testenv.KeaOptions) *pair {
+	t.Helper()
+	keas := testenv.StartKeaPair(t, mode, first, second)
+	p := &pair{fixture: &fixture{environment: env, t: t, kea: keas[0]}}
+	p.kea1, p.kea2 = newMember(t, "kea1", keas[0], first), newMember(t, "kea2", keas[1], second)
+	p.at = p.kea1.at
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "pair-"}}
+	p.create(ns)
+	p.namespace = ns.Name
+	c := p.config()
+	p.create(c)
+	t.Cleanup(func() { p.abandon(c) })
+	p.await(c, someServe, allServe)
+	return p
+}
+
+// subnetWithID returns the options of a Kea that has the site's subnet under an id.
+func subnetWithID(id int) testenv.KeaOptions {
+	s := testenv.DefaultSubnet()
+	s.ID = id
+	return testenv.KeaOptions{Subnets: []testenv.Subnet{s}}
+}
+
+func newMember(t *testing.T, name string, k *testenv.Kea, o testenv.KeaOptions) *member {
+	t.Helper()
+	at, err := kea.NewClient(kea.Config{URL: k.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(at.Close)
+	return &member{Kea: k, t: t, name: name, at: at, subnetID: uint32(o.Subnets[0].ID), target: kea.TargetMemory}
+}
+
+// config is the pair's ClusterProviderConfig as it is made. A server that hangs costs a command two
+// seconds.
+func (p *pair) config() *v1alpha1.ClusterProviderConfig {
+	c := p.fixture.config()
+	c.Spec.Servers = []v1alpha1.Server{{Name: p.kea1.name, URL: p.kea1.URL}, {Name: p.kea2.name, URL: p.kea2.URL}}
+	c.Spec.Timeout = metav1.Duration{Duration: 2 * time.Second}
+	return c
+}
+
+func (p *pair) members() []*member { return []*member{p.kea1, p.kea2} }
+
+// fleet creates KeaReservations, numbered(1) and those that follow, and waits until both servers have them.
+func (p *pair) fleet(n int) []*v1alpha1.KeaReservation {
+	p.t.Helper()
+	var out []*v1alpha1.KeaReservation
+	for i := range n {
+		out = append(out, p.numbered(i+1))
+		p.create(out[i])
+	}
+	p.awaitOnBoth(out)
+	return out
+}
+
+// awaitOnBoth waits until both servers have the addresses of KeaReservations, and the status says so.
+func (p *pair) awaitOnBoth(rs []*v1alpha1.KeaReservation) {
+	p.t.Helper()
+	p.awaitEach("Replicated", rs, has(replicated...))
+	for _, m := range p.members() {
+		m.awaitAll(rs)
+	}
+}
+
+// observed reads what the server has of a device; nil if nothing.
+func (m *member) observed(hw string) *kea.Reservation {
+	m.t.Helper()
+	r, err := m.at.Reservation(m.t.Context(), m.target, m.subnetID, kea.HWAddress(hw))
+	if errors.Is(err, kea.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		m.t.Fatalf("cannot read what %s has of %s: %v", m.name, hw, err)
+	}
+	return &r
+}
+
+// address is the address that the server has for a device; the zero Addr if none.
+func (m *member) address(hw string) netip.Addr {
+	m.t.Helper()
+	if r := m.observed(hw); r != nil {
+		return r.IPAddress
+	}
+	return netip.Addr{}
+}
+
+// awaitAll waits until the server has the addresses of all these KeaReservations.
+func (m *member) awaitAll(rs []*v1alpha1.KeaReservation) {
+	m.t.Helper()
+	for _, r := range rs {
+		hw, ip := r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress
+		testenv.Eventually(m.t, fmt.Sprintf("%s to have %s for %s", m.name, ip, hw), func(ctx context.Context) error {
+			r, err := m.at.Reservation(ctx, m.target, m.subnetID, kea.HWAddress(hw))
+			if err == nil && r.IPAddress.String() != ip {
+				err = fmt.Errorf("it has %s", r.IPAddress)
+			}
+			return err
+		})
+	}
+}
+
+// replicated is a KeaReservation that every server has.
+var replicated = []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue}}
+
+// readyWithout is a KeaReservation that one server is not known to have.
+func readyWithout(m *member) []is {
+	return []is{isReady, isSynced, {Type: v1alpha1.TypeReplicated, Status: corev1.ConditionFalse, Message: m.name}}
+}
+
+// The conditions of a provider configuration: all of its servers serve, or some.
+var (
+	allServe  = is{Type: "Healthy", Status: corev1.ConditionTrue}
+	someServe = is{Type: "Ready", Status: corev1.ConditionTrue}
+)

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Namespaces knows the labels of namespaces, from a cache of their metadata. Without spec.access no one asks for them, so that
+// the provider also runs without the permission. Its methods may be called by several goroutines at once.
+type Namespaces struct {
+	cache cache.Cache
+	// reader reads from the API server.
+	reader client.Reader
+
+	filling sync.Mutex // is held while the cache is filled
+	filled  atomic.Bool
+
+	mu sync.Mutex // guards listeners
+	// listeners are called with each namespace whose labels change. They must not block.
+	listeners []func(namespace string)
+}
+
+// NewNamespaces returns a Namespaces, which is filled once the provider may list namespaces.
+func NewNamespaces(mgr ctrl.Manager, g *gate.Gate) *Namespaces {
+	n := &Namespaces{cache: mgr.GetCache(), reader: mgr.GetAPIReader()}
+	g.AddOnce(gate.Part{
+		Name: "labels of namespaces",
+		Need: gate.Need{Permissions: gate.MayWatch(schema.GroupResource{Resource: "namespaces"})},
+		Run:  func(ctx context.Context, _ gate.CRDs) error { return n.fill(ctx) },
+	})
+	return n
+}
+
+// fillIfAllowed fills the cache if the provider may list namespaces, so that it is filled before
+// the first resource asks. Otherwise the gate's part does when the permission comes.
+func (n *Namespaces) fillIfAllowed(ctx context.Context) error {
+	l := &metav1.PartialObjectMetadataList{}
+	l.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("NamespaceList"))
+	err := n.reader.List(ctx, l, client.Limit(1))
+	if kerrors.IsForbidden(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("cannot list namespaces: %w", err)
+	}
+	return n.fill(ctx)
+}
+
+// fill fills the cache, unless that was done before. It blocks until that is done, two minutes at
+// most, and may be called again after an error.
+func (n *Namespaces) fill(ctx context.Context) error {
+	n.filling.Lock()
+	defer n.filling.Unlock()
+	if n.filled.Load() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	defer cancel()
+	informer, err := n.cache.GetInformer(ctx, namespaceMetadata())
+	if err != nil {
+		return fmt.Errorf("cannot fill the cache of namespaces: %w", err)
+	}
+	n.filled.Store(true)
+	// All are announced at first: resources may have been reconciled before the labels were known.
+	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
+		AddFunc: n.announce,
+		UpdateFunc: func(before, now any) {
+			b, ok := before.(client.Object)
+			if a, isObject := now.(client.Object); ok && isObject && !maps.Equal(a.GetLabels(), b.GetLabels()) {
+				n.announce(now)
+			}
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("cannot watch namespaces: %w", err)
+	}
+	return nil
+}
+
+func namespaceMetadata() *metav1.PartialObjectMetadata {
+	o := &metav1.PartialObjectMetadata{}
+	o.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Namespace"))
+	return o
+}
+
+func (n *Namespaces) listen(changed func(namespace string)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.listeners = append(n.listeners, changed)
+}
+
+func (n *Namespaces) announce(o any) {
+	n.mu.Lock()
+	listeners := slices.Clone(n.listeners)
+	n.mu.Unlock()
+	if ns, ok := o.(client.Object); ok {
+		for _, changed := range listeners {
+			changed(ns.GetName())
+		}
+	}
+}
+
+// labelsOf returns the labels of a namespace. An error if they are not known yet, which is not the same
+// as none: the namespace is announced when they are.
+func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]string, error) {
+	if !n.filled.Load() {
+		return nil, fmt.Errorf("cannot list and watch namespaces, whose labels spec.access of the provider configuration names: %s", gate.ApplyClusterRole)
+	}
+	o := namespaceMetadata()
+	err := n.cache.Get(ctx, types.NamespacedName{Name: name}, o)
+	if kerrors.IsNotFound(err) {
+		return nil, fmt.Errorf("cannot tell what namespace %s may use: its labels are not known yet", name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot get the labels of namespace %s: %w", name, err)
+	}
+	return o.GetLabels(), nil
+}
+
+// labeler returns the labels of a namespace.
+type labeler func(ctx context.Context, namespace string) (map[string]string, error)
+
+// grantOf returns a namespace's rights in a provider configuration. A ProviderConfig is its own
+// namespace's, which may use all of it.
+func (c *kindController) grantOf(ctx context.Context, pc resource.ProviderConfig, namespace string) (ownership.Grant, error) {
+	access := accessOf(pc)
+	if len(access) == 0 {
+		return ownership.Grant{FormerClusters: formerClusters(pc)}, nil
+	}
+	has, err := c.labels(ctx, namespace)
+	if err != nil {
+		return ownership.Grant{}, err
+	}
+	g := connection.GrantOf(access, has, c.kind.allows)
+	g.FormerClusters = formerClusters(pc)
+	return g, nil
+}
+
+func accessOf(o client.Object) []v1alpha1.Access {
+	if pc, ok := o.(*v1alpha1.ClusterProviderConfig); ok {
+		return pc.Spec.Access
+	}
+	return nil
+}
+
+// formerClusters returns the UIDs whose marks count as this cluster's.
+func formerClusters(o client.Object) []string {
+	if pc, ok := o.(*v1alpha1.ClusterProviderConfig); ok {
+		return pc.Spec.FormerClusterUIDs
+	}
+	return nil
+}
+
+// isDenied reports whether a resource was not allowed to use its subnet when it was last observed.
+func isDenied(r Resource) bool {
+	return r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
+}
+
+// namespaceChanged wakes the resources of a namespace whose provider configuration has spec.access: their rights may have
+// changed.
+func (c *kindController) namespaceChanged(namespace string) {
+	ctx := context.Background() // It reads from caches.
+	externalKeys := map[connection.Ref][]mirror.Topic{}
+	for _, r := range c.lister.in(namespace) {
+		if externalKey := c.kind.externalKey(r); externalKey != "" {
+			externalKeys[connection.RefOf(r)] = append(externalKeys[connection.RefOf(r)], externalKey)
+		}
+	}
+	for ref, all := range externalKeys {
+		if pc, err := configOf(ctx, c.reader, ref); err == nil && len(accessOf(pc)) > 0 {
+			c.enqueuer.notify(ref, mirror.TopicsChanged(all...))
+		}
+	}
+}
+
+// enqueueOnAccess wakes all that use a ClusterProviderConfig when its spec.access or spec.formerClusterUIDs
+// changes.
+func enqueueOnAccess(en *enqueuer) handler.EventHandler {
+	return handler.Funcs{UpdateFunc: func(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+		changed := !equality.Semantic.DeepEqual(accessOf(e.ObjectOld), accessOf(e.ObjectNew)) || !slices.Equal(formerClusters(e.ObjectOld), formerClusters(e.ObjectNew))
+		if changed {
+			en.notify(connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: e.ObjectNew.GetName()}, mirror.Changes{Everything: true})
+		}
+	}}
+}

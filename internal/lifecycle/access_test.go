@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// limited is a provider configuration that namespaces of team web may use for some subnets.
+func limited(subnets ...string) *v1alpha1.ClusterProviderConfig {
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	pc.Spec.Access = []v1alpha1.Access{{Namespaces: &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "web"}}, Subnets: subnets}}
+	return pc
+}
+
+// TestNoLabels: while the labels of namespaces cannot be read, nothing is taken for forbidden or
+// allowed.
+func TestNoLabels(t *testing.T) {
+	want := errors.New("no permission")
+	labels := func(context.Context, string) (map[string]string, error) { return nil, want }
+	if _, err := (&kindController{labels: labels}).grantOf(t.Context(), limited(), "ns"); !errors.Is(err, want) {
+		t.Errorf("grantOf(...): %v, want %v", err, want)
+	}
+	for _, pc := range []interface {
+		client.Object
+		GetSpec() *v1alpha1.ProviderConfigSpec
+	}{&v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}} {
+		if len(accessOf(pc)) > 0 {
+			t.Errorf("%T has access without any", pc)
+		}
+	}
+	if g, err := (&kindController{labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
+		t.Errorf("grantOf(...) of a ProviderConfig: %+v, %v, want no limits", g, err)
+	}
+	if _, err := (&Namespaces{}).labelsOf(t.Context(), "ns"); err == nil {
+		t.Error("labels(...) of a cache that is not filled: want an error")
+	}
+}
+
+// TestFormerClusters: the UIDs that the cluster had before hold with and without limits, and a change of them
+// wakes the resources.
+func TestFormerClusters(t *testing.T) {
+	labels := func(context.Context, string) (map[string]string, error) { return map[string]string{}, nil }
+	open, closed := &v1alpha1.ClusterProviderConfig{}, limited()
+	for _, pc := range []*v1alpha1.ClusterProviderConfig{open, closed} {
+		pc.Spec.FormerClusterUIDs = []string{"c0"}
+		if g, err := (&kindController{labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {
+			t.Errorf("grantOf(...): %+v, %v, want the former cluster c0", g, err)
+		}
+	}
+	en := newEnqueuer("KeaReservation", listerOf(t).lister, 1)
+	update := enqueueOnAccess(en).(handler.Funcs).Update
+	update(t.Context(), event.UpdateEvent{ObjectOld: open, ObjectNew: open.DeepCopy()}, nil)
+	if len(en.pending) > 0 {
+		t.Errorf("without a change, %v are woken", en.pending)
+	}
+	update(t.Context(), event.UpdateEvent{ObjectOld: &v1alpha1.ClusterProviderConfig{}, ObjectNew: open}, nil)
+	if len(en.pending) != 1 {
+		t.Errorf("after a change, %v are woken", en.pending)
+	}
+}
+
+// TestServes: a process reconciles the resources of its shard, counts them, and no others, deleted ones neither.
+func TestServes(t *testing.T) {
+	of := func(config string) *thing { return userOf(config, func(r *thing) { r.Name = "of-" + config }) }
+	all := []*thing{of("a"), of("b"), of("missing")}
+	all[1].DeletionTimestamp = new(metav1.Now())
+	s := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(s); err != nil {
+		t.Fatal(err)
+	}
+	labeled := func(name string) client.Object {
+		return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"shard": name}}}
+	}
+	kube := fake.NewClientBuilder().WithScheme(s).WithObjects(labeled("a"), labeled("b")).Build()
+	cases := map[string]struct {
+		reason string
+		want   []string
+	}{
+		"":                {reason: "One process serves all.", want: []string{"of-a", "of-b", "of-missing"}},
+		"shard=a":         {reason: "A shard serves its own.", want: []string{"of-a"}},
+		"shard notin (a)": {reason: "What is missing is without labels.", want: []string{"of-b", "of-missing"}},
+	}
+	for selector, tc := range cases {
+		t.Run(selector, func(t *testing.T) {
+			shard, err := connection.ParseShard(selector)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var counted []string
+			k := things(&labor{})
+			k.Count = func(served []*thing) {
+				for _, r := range served {
+					counted = append(counted, r.Name)
+				}
+			}
+			o := Options{Sets: connection.NewSets(), Metrics: NewMetrics(), Shard: shard}
+			c := newKindController(kube, o, listerOf(t, all...).lister, k.untyped())
+			(&stateRecorder{kindController: c, metrics: o.Metrics}).record(t.Context())
+			slices.Sort(counted)
+			var enqueued []string
+			for _, r := range all {
+				q := queueOf(t)
+				(&eventHandler{kindController: c}).Create(t.Context(), event.CreateEvent{Object: r, IsInInitialList: true}, q)
+				if q.Len() > 0 {
+					enqueued = append(enqueued, r.Name)
+				}
+			}
+			if diff := cmp.Diff([][]string{tc.want, tc.want}, [][]string{counted, enqueued}); diff != "" {
+				t.Errorf("%s\ncounted, enqueued: -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// TestStateMetrics: the metrics are those of crossplane-runtime's recorder, whose dashboards people have.
+func TestStateMetrics(t *testing.T) {
+	named := func(name string, conditions ...xpv2.Condition) *thing {
+		return newThing(func(r *thing) { r.Name = name; r.SetConditions(conditions...) })
+	}
+	o := Options{Sets: connection.NewSets(), Metrics: NewMetrics()}
+	all := listerOf(t, named("new"), named("waits", xpv2.Unavailable(), xpv2.ReconcileSuccess()), named("fine", xpv2.Available(), xpv2.ReconcileSuccess()))
+	(&stateRecorder{kindController: newKindController(nil, o, all.lister, things(&labor{}).untyped()), metrics: o.Metrics}).record(t.Context())
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(o.Metrics)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]float64{}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			for _, l := range m.GetLabel() {
+				got[f.GetName()+" "+l.GetName()+" "+l.GetValue()] = m.GetGauge().GetValue()
+			}
+		}
+	}
+	want := map[string]float64{
+		"crossplane_managed_resource_exists gvk kea.crossplane.io/v1alpha1, Kind=KeaReservation": 3,
+		"crossplane_managed_resource_ready gvk kea.crossplane.io/v1alpha1, Kind=KeaReservation":  1,
+		"crossplane_managed_resource_synced gvk kea.crossplane.io/v1alpha1, Kind=KeaReservation": 2,
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("record(): -want, +got:\n%s", diff)
+	}
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/mirror"
+)
+
+// counter is a queue that counts what is added, by priority.
+type counter struct {
+	priorityqueue.PriorityQueue[reconcile.Request]
+
+	added map[int]int
+}
+
+func (c *counter) Forget(reconcile.Request) {}
+
+// AddWithOpts implements priorityqueue.PriorityQueue.
+func (c *counter) AddWithOpts(o priorityqueue.AddOpts, reqs ...reconcile.Request) {
+	c.added[*o.Priority] += len(reqs)
+}
+
+// TestEnqueuerIsPaced: a server of which everything changes all the time has all resources enqueued
+// once in the time that it takes to reconcile them, and one time ahead of that; and a change of one
+// device does not wait for that.
+func TestEnqueuerIsPaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const resources, perSecond = 200, 20
+		ref := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}
+		var mgs []*thing
+		var everyone mirror.Changes
+		for i := range resources {
+			hw := fmt.Sprintf("00:02:12:00:%02x:%02x", i/256, i%256)
+			r := &thing{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: strconv.Itoa(i)}}
+			r.Spec.ForProvider.HWAddress = hw
+			r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: ref.Kind, Name: ref.Name}
+			mgs = append(mgs, r)
+			everyone.Merge(mirror.TopicsChanged(mirror.DeviceTopic(kea.HWAddress(hw))))
+		}
+		en := newEnqueuer("KeaReservation", listerOf(t, mgs...).lister, perSecond)
+		q := &counter{added: map[int]int{}}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var queue workqueue.TypedRateLimitingInterface[reconcile.Request] = q
+		if err := en.start(ctx, queue); err != nil {
+			t.Fatal(err)
+		}
+		for i := range 100 { // for 20 s
+			c := mirror.Changes{Everything: true}
+			if i%2 == 0 {
+				c = everyone
+			}
+			en.notify(ref, c)
+			time.Sleep(200 * time.Millisecond)
+		}
+		synctest.Wait()
+		if got := q.added[priorityMany]; got < 3*resources || got > 4*resources {
+			t.Errorf("in 20 s %d were enqueued, want all of them every 10 s, and once more", got)
+		}
+		en.notify(ref, mirror.TopicsChanged("id/hw-address/00:02:12:00:00:07"))
+		synctest.Wait()
+		if got := q.added[prioritySingle]; got != 1 {
+			t.Errorf("the change of one device has enqueued %d, want 1 at once", got)
+		}
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		before := q.added[priorityMany]
+		en.notify(ref, mirror.Changes{Everything: true})
+		synctest.Wait()
+		if got := q.added[priorityMany] - before; got != resources {
+			t.Errorf("after a pause, a change of everything has enqueued %d at once, want %d", got, resources)
+		}
+		time.Sleep(time.Second)
+		en.notify(ref, everyone)
+		synctest.Wait()
+		if got := q.added[priorityMany] - before; got != 2*resources {
+			t.Errorf("a second one soon after it has enqueued %d at once, want %d", got-resources, resources)
+		}
+	})
+}
+
+// TestConcerned: a change wakes the resources that depend on it, but not the one whose own write it was.
+func TestConcerned(t *testing.T) {
+	const device = "id/hw-address/00:02:12:34:56:78"
+	other := newThing(func(r *thing) { r.Name, r.Spec.ForProvider.HWAddress = "b", "00:02:12:34:56:79" })
+	elsewhere := newThing(func(r *thing) {
+		r.Name, r.Spec.ProviderConfigReference = "c", &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
+	})
+	all := listerOf(t, newThing(), other, elsewhere).lister
+	changed := func(topic mirror.Topic, cause string) mirror.Changes {
+		return mirror.Changes{Topics: map[mirror.Topic]string{topic: cause}}
+	}
+	cases := map[string]struct {
+		reason  string
+		changes mirror.Changes
+		want    int
+	}{
+		"Topic":      {"Someone has changed its reservation.", changed(device, ""), 1},
+		"OwnWrite":   {"It knows of that.", changed(device, "KeaReservation ns/a"), 0},
+		"OtherKind":  {"A resource of another kind and the same name is another.", changed(device, "KeaSubnet ns/a"), 1},
+		"OtherTopic": {"None depends on it.", changed("ip/10.123.0.51", ""), 0},
+		"Twice":      {"Each is enqueued once.", mirror.TopicsChanged(device, device+"0", "id/hw-address/00:02:12:34:56:79"), 2},
+		"Everything": {"All of the provider configuration.", mirror.Changes{Everything: true}, 2},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := len(newEnqueuer("KeaReservation", all, 1).concerned(connection.DefaultRef, tc.changes))
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\nconcerned(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// queueOf returns a queue that ends with the test.
+func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+	t.Helper()
+	q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
+	t.Cleanup(q.ShutDown)
+	return q
+}
+
+// TestHeadStart: a new resource is held back for a moment if the servers are asked for what it needs, so that no status says
+// that it waits for that.
+func TestHeadStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPlace(t, &labor{}, config())
+		asked := true
+		p.r.kind.expect = func(Resource, Scope) bool { return asked }
+		h := &eventHandler{kindController: p.r.kindController}
+		for _, tc := range []struct {
+			reason           string
+			asked, isInitial bool
+			want             int
+		}{
+			{reason: "What Kea answers enqueues it before.", asked: true},
+			{reason: "If Kea is not asked, nothing is waited for.", want: 1},
+			{reason: "Nor is it at the start.", asked: true, isInitial: true, want: 1},
+		} {
+			q := queueOf(t)
+			asked = tc.asked
+			h.Create(t.Context(), event.CreateEvent{Object: newThing(), IsInInitialList: tc.isInitial}, q)
+			if q.Len() != tc.want {
+				t.Errorf("%s\nafter Create(...) %d are enqueued, want %d", tc.reason, q.Len(), tc.want)
+			}
+			time.Sleep(headStart)
+			synctest.Wait()
+			if q.Len() != 1 {
+				t.Errorf("%s\na moment later %d are enqueued", tc.reason, q.Len())
+			}
+		}
+	})
+}
+
+// TestRivals: who waits for what another resource has hears when that goes, or leaves it.
+func TestRivals(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPlace(t, &labor{}, config())
+		p.r.kind.yields = func(before, now Resource) bool { return before.GetName() != now.GetName() }
+		h := &eventHandler{kindController: p.r.kindController}
+		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing()}, queueOf(t))
+		if len(p.r.enqueuer.pending) > 0 {
+			t.Errorf("without a reason %v are woken", p.r.enqueuer.pending)
+		}
+		for name, do := range map[string]func(){
+			"Yields": func() {
+				h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing(func(r *thing) { r.Name = "b" })}, queueOf(t))
+			},
+			"Gone": func() { h.Delete(t.Context(), event.DeleteEvent{Object: newThing()}, queueOf(t)) },
+		} {
+			do()
+			if due, _ := p.r.enqueuer.take(); len(due) != 1 {
+				t.Errorf("%s: %v are woken", name, due)
+			}
+		}
+	})
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/mirror"
+)
+
+// headStart is how long a new resource is held back while Kea is asked for what it needs, such as the lease of its device: most
+// are done at once then, without a status that says that they wait. Resources that come together share one question.
+const headStart = 500 * time.Millisecond
+
+// eventHandler enqueues the resources of a kind when they change, and others that have waited for that.
+type eventHandler struct {
+	handler.EnqueueRequestForObject
+	*kindController
+}
+
+// enqueues lets updates pass that concern the resource itself: changes of the status are our own doing, and would defeat the
+// backoff.
+var enqueues = resource.DesiredStateChanged()
+
+// concerns lets updates pass that concern the resource itself, or others with the same subject.
+func (h *eventHandler) concerns() predicate.Predicate {
+	return predicate.Or(enqueues, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		before, ok := e.ObjectOld.(Resource)
+		now, isNow := e.ObjectNew.(Resource)
+		return ok && isNow && h.kind.yields(before, now)
+	}})
+}
+
+// Create implements handler.EventHandler.
+func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	r, ok := e.Object.(Resource)
+	if ok && !h.mayServe(ctx, r) {
+		return // At the start, the queue would let many of them through one after the other.
+	}
+	if ok && !e.IsInInitialList {
+		if s, ok := h.scopeNow(ctx, r); ok && h.kind.expect(r, s) {
+			// What the servers answer enqueues the resource, see enqueuer; this is for one that gets no answer.
+			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, headStart)
+			return
+		}
+	}
+	h.EnqueueRequestForObject.Create(ctx, e, q)
+}
+
+// Delete implements handler.EventHandler. A resource may be gone without having been observed as
+// deleted: with a management policy that leaves Kea alone.
+func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	if r, ok := e.Object.(Resource); ok {
+		h.forget(r)
+		h.enqueueRivals(r)
+	}
+	h.EnqueueRequestForObject.Delete(ctx, e, q)
+}
+
+// Update implements handler.EventHandler.
+func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	before, ok := e.ObjectOld.(Resource)
+	if now, isNow := e.ObjectNew.(Resource); ok && isNow {
+		if connection.RefOf(before) != connection.RefOf(now) {
+			h.forget(before)
+		}
+		if h.kind.yields(before, now) {
+			h.enqueueRivals(before)
+		}
+	}
+	if enqueues.Update(e) {
+		h.EnqueueRequestForObject.Update(ctx, e, q)
+	}
+}
+
+// enqueueRivals enqueues all resources with the subject of one, whatever configuration they reach its servers by.
+func (h *eventHandler) enqueueRivals(r Resource) {
+	externalKey := h.kind.externalKey(r)
+	if externalKey == "" {
+		return
+	}
+	for _, ref := range h.sets.Sharing(connection.RefOf(r)) {
+		h.enqueuer.notify(ref, mirror.TopicsChanged(externalKey))
+	}
+}
+
+// forget has the servers drop what they remember for a resource. They remember nothing for one that may not use its subnet,
+// but may do so for another one with its subject.
+func (h *eventHandler) forget(r Resource) {
+	if set, ok := h.sets.Running(connection.RefOf(r)); ok && !isDenied(r) {
+		h.kind.forget(r, set)
+	}
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/mirror"
+)
+
+// syncLimit is how long a cache may take to fill. After that the wait starts over.
+const syncLimit = 2 * time.Minute
+
+// A Lister is all resources of a kind in the manager's cache. What it returns is the cache's, and must not be changed. It finds
+// nothing before Fill has returned. It may be used by several goroutines at once.
+type Lister[T Resource] struct{ *lister }
+
+// lister is a Lister without its type.
+type lister struct {
+	informers cache.Informers
+	empty     Resource
+
+	byConfig, byController cached.Index[Resource, string]
+	byTopic                cached.Index[Resource, mirror.Topic]
+
+	filling sync.Mutex // is held while the cache is filled
+	store   atomic.Pointer[toolscache.Indexer]
+}
+
+// NewLister returns the fleet of a kind. topics returns what a resource depends on in Kea, beginning with its subject: it is
+// reconciled when one of them changes.
+func NewLister[T Resource](informers cache.Informers, empty T, topics func(T) []mirror.Topic) *Lister[T] {
+	return &Lister[T]{&lister{
+		informers: informers, empty: empty,
+		byConfig: cached.NewIndex("config", func(r Resource) []string { return []string{connection.RefOf(r).Key()} }),
+		byTopic:  cached.NewIndex("topic", func(r Resource) []mirror.Topic { return topics(r.(T)) }),
+		byController: cached.NewIndex("controller", func(r Resource) []string {
+			if c := metav1.GetControllerOfNoCopy(r); c != nil {
+				return []string{string(c.UID)}
+			}
+			return nil
+		}),
+	}}
+}
+
+// Fill waits until the cache is filled, two minutes at most. It may be called again.
+func (l *lister) Fill(ctx context.Context) error {
+	l.filling.Lock()
+	defer l.filling.Unlock()
+	if l.store.Load() != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	defer cancel()
+	store, err := cached.AddIndexers(ctx, l.informers, l.empty, l.indexers()...)
+	if err != nil {
+		return fmt.Errorf("cannot index %T: %w", l.empty, err)
+	}
+	l.store.Store(&store)
+	return nil
+}
+
+func (l *lister) indexers() []toolscache.Indexers {
+	return []toolscache.Indexers{l.byConfig.Indexers(), l.byTopic.Indexers(), l.byController.Indexers()}
+}
+
+// find returns the resources that an index has for a key.
+func find[K ~string](l *lister, by cached.Index[Resource, K], key K) []Resource {
+	if store := l.store.Load(); store != nil {
+		return by.Find(*store, key)
+	}
+	return nil
+}
+
+func (l *lister) of(ref connection.Ref) []Resource   { return find(l, l.byConfig, ref.Key()) }
+func (l *lister) with(topic mirror.Topic) []Resource { return find(l, l.byTopic, topic) }
+
+// in returns the resources in a namespace; all where that is "".
+func (l *lister) in(namespace string) []Resource {
+	store := l.store.Load()
+	if store == nil {
+		return nil
+	}
+	objects := []any(nil)
+	if namespace == "" {
+		objects = (*store).List()
+	} else {
+		objects, _ = (*store).ByIndex(toolscache.NamespaceIndex, namespace) // It fails only without the index.
+	}
+	out := make([]Resource, 0, len(objects))
+	for _, o := range objects {
+		if r, ok := o.(Resource); ok {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// All returns all resources, as the cache had them at one moment.
+func (l *Lister[T]) All() []T { return typed[T](l.in("")) }
+
+// Of returns the resources that have a provider configuration.
+func (l *Lister[T]) Of(ref connection.Ref) []T { return typed[T](l.of(ref)) }
+
+// With returns the resources that depend on a topic.
+func (l *Lister[T]) With(topic mirror.Topic) []T { return typed[T](l.with(topic)) }
+
+// ControlledBy returns the resources in a namespace that an owner with a UID controls. A reference from another namespace is
+// forged.
+func (l *Lister[T]) ControlledBy(namespace string, uid types.UID) []T {
+	return slices.DeleteFunc(typed[T](find(l.lister, l.byController, string(uid))), func(r T) bool { return r.GetNamespace() != namespace })
+}
+
+// Older reports whether a was created before b. If both were in the same second, the namespace and the name decide.
+func Older(a, b client.Object) bool {
+	if at, bt := a.GetCreationTimestamp(), b.GetCreationTimestamp(); !at.Equal(&bt) {
+		return at.Before(&bt)
+	}
+	return client.ObjectKeyFromObject(a).String() < client.ObjectKeyFromObject(b).String()
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"golang.org/x/time/rate"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+)
+
+// Options of the controllers of all kinds.
+type Options struct {
+	Logger logging.Logger
+	// Poll is the time between two reconciles without a change.
+	Poll time.Duration
+	// Workers is how many resources of a kind are reconciled at the same time, and PerSecond how many in a second at most.
+	Workers, PerSecond int
+	// ManagementPolicies has spec.managementPolicies honored.
+	ManagementPolicies bool
+	// ChangeLogger is told about each change in Kea; nil for none.
+	ChangeLogger managed.ChangeLogger
+	Metrics      *Metrics
+	// CountInterval is how often the resources are counted for the metrics.
+	CountInterval time.Duration
+
+	Sets       *connection.Sets
+	Usage      *UsageTracker
+	Namespaces *Namespaces
+	// Shard has the provider configurations whose resources are reconciled.
+	Shard connection.Shard
+}
+
+// A Controller is that of a kind.
+type Controller[T Resource] struct {
+	running atomic.Pointer[kindController]
+}
+
+// ScopeNow returns what a new resource could work with now, without waiting. Not ok if it may not use its subnet, or if its
+// servers, or the controller, do not run.
+func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
+	if running := c.running.Load(); running != nil {
+		return running.scopeNow(ctx, r)
+	}
+	return Scope{}, false
+}
+
+// Setup has the gate add the controller of a kind to the manager, once the kind is served. It stays there: should the CRD go, the
+// controller has nothing to do until it is back. Call it before the manager starts.
+func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister[T], of Kind[T]) *Controller[T] {
+	out, k, trackUsage := &Controller[T]{}, of.untyped(), Register(o.Usage, of)
+	o.Usage.lacks = g.Lacks
+	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
+	g.AddOnce(gate.Part{
+		Name: k.gvk.Kind + "s",
+		Need: gate.Need{
+			CRDs:        append([]gate.CRD{k.crd}, uses.CRDs...),
+			Permissions: append(gate.MayWatch(k.crd.GroupResource()), uses.Permissions...),
+		},
+		Run: func(ctx context.Context, _ gate.CRDs) error {
+			// The steps that can fail come first, and are tried again: a cluster takes a moment to know a
+			// new kind.
+			if err := o.Namespaces.fillIfAllowed(ctx); err != nil {
+				return err
+			}
+			if err := trackUsage(ctx, mgr.GetCache()); err != nil {
+				return err
+			}
+			if err := lister.Fill(ctx); err != nil {
+				return err
+			}
+			c := newKindController(mgr.GetClient(), o, lister.lister, k)
+			out.running.Store(c)
+			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
+		},
+	})
+	return out
+}
+
+func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
+	return &kindController{
+		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
+		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)),
+	}
+}
+
+// add adds a controller to the manager, which runs already.
+func add(mgr ctrl.Manager, o Options, c *kindController) error {
+	o.Sets.Listen(c.enqueuer.notify)
+	o.Namespaces.listen(c.namespaceChanged)
+	if err := mgr.Add(&stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}); err != nil {
+		return fmt.Errorf("cannot count %ss: %w", c.kind.gvk.Kind, err)
+	}
+	name := managed.ControllerName(c.kind.gvk.Kind)
+	events := &eventHandler{kindController: c}
+	err := ctrl.NewControllerManagedBy(mgr).
+		Named(name).
+		WithOptions(controller.Options{
+			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, o.PerSecond, c.refOf),
+		}).
+		Watches(c.kind.empty(), events, builder.WithPredicates(events.concerns())).
+		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
+		WatchesRawSource(source.Func(c.enqueuer.start)).
+		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+	if err != nil {
+		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.gvk.Kind, err)
+	}
+	return nil
+}
+
+// NewReconciler returns the reconciler of a kind without what has resources reconciled, for tests of the kind.
+func NewReconciler[T Resource](kube client.Client, o Options, lister *Lister[T], of Kind[T], events event.Recorder) reconcile.Reconciler {
+	return newReconciler(kube, o, newKindController(kube, o, lister.lister, of.untyped()), events)
+}
+
+const (
+	// updatesAtOnce is how many updates get an event at once, and updatePeriod how often there is another one then.
+	updatesAtOnce = 20
+	updatePeriod  = 10 * time.Second
+)
+
+func newReconciler(kube client.Client, o Options, c *kindController, events event.Recorder) *reconciler {
+	return &reconciler{
+		kindController: c, client: kube, written: cached.NewWrites(), events: events, updates: rate.NewLimiter(rate.Every(updatePeriod), updatesAtOnce),
+		log: o.Logger.WithValues("controller", managed.ControllerName(c.kind.gvk.Kind)), metrics: o.Metrics, changes: o.ChangeLogger,
+		policies: o.ManagementPolicies, poll: o.Poll,
+	}
+}
+
+// refOf returns the provider configuration of a resource, and whether the cache has the resource.
+func (c *kindController) refOf(req reconcile.Request) (connection.Ref, bool) {
+	r := c.kind.empty()
+	if err := c.reader.Get(context.Background(), req.NamespacedName, r, client.UnsafeDisableDeepCopy); err != nil {
+		return connection.Ref{}, false
+	}
+	return connection.RefOf(r), true
+}

@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+	"unique"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+)
+
+// isUser reports whether a resource uses its provider configuration: it cannot be removed from Kea without it. One that is
+// not allowed does not keep the configuration, unless Kea had something of it.
+func (k kind) isUser(r Resource) bool {
+	return meta.FinalizerExists(r, managed.FinalizerName) && (k.creationState(r) == Created || !isDenied(r))
+}
+
+// isNew reports whether a resource does not use its provider configuration yet. One that is being deleted gets no new users.
+func (k kind) isNew(r Resource) bool { return !k.isUser(r) || k.creationState(r) < CreationStarted }
+
+// UsageTracker counts the resources that use each provider configuration, by the events of the shared cache. Its methods
+// may be called by several goroutines at once.
+type UsageTracker struct {
+	// kinds are those of the resources. They do not change after the manager has started.
+	kinds []kind
+	// lacks reports whether a kind is known not to be served, or may not be watched; nil if there is no such kind. It is not waited
+	// for: the permission may never come.
+	lacks func(gate.CRD) bool
+
+	mu sync.Mutex // guards the fields below
+	// counted has the kinds of which all resources in the cache are counted, and known is set once it has all that are served.
+	counted map[string]bool
+	known   bool
+	// configs has the provider configuration of each user, and counts the number of users of each configuration.
+	configs map[user]unique.Handle[connection.Ref]
+	counts  map[connection.Ref]int64
+	// beginning counts the reconciles between Begin and end.
+	beginning map[connection.Ref]int
+	// closed has the UIDs of configurations that get no new users. listed is when the API server was last asked for
+	// their users.
+	closed    map[connection.Ref]types.UID
+	listed    map[connection.Ref]time.Time
+	listeners []func(connection.Ref)
+}
+
+// user is a resource of a kind.
+type user struct {
+	kind string
+	types.NamespacedName
+}
+
+// NewUsageTracker returns an empty Users.
+func NewUsageTracker() *UsageTracker {
+	return &UsageTracker{
+		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]int64{},
+		beginning: map[connection.Ref]int{}, closed: map[connection.Ref]types.UID{}, listed: map[connection.Ref]time.Time{},
+	}
+}
+
+// Register adds a kind whose resources use provider configurations. Call it before the manager starts. The function that it returns
+// starts to count them. It blocks until the cache has all of them, for two minutes at most, and may be called again after an error.
+func Register[T Resource](u *UsageTracker, of Kind[T]) (count func(context.Context, cache.Informers) error) {
+	k := of.untyped()
+	u.kinds = append(u.kinds, k)
+	return func(ctx context.Context, c cache.Informers) error { return u.watch(ctx, c, k) }
+}
+
+func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k kind) error {
+	if u.IsCounted(k.gvk.Kind) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, syncLimit)
+	defer cancel()
+	informer, err := c.GetInformer(ctx, k.empty())
+	if err != nil {
+		return fmt.Errorf("cannot fill the cache of %ss: %w", k.gvk.Kind, err)
+	}
+	u.reset(k)
+	handler, err := informer.AddEventHandler(u.handler(k))
+	if err != nil {
+		return fmt.Errorf("cannot watch %ss to count the users of provider configurations: %w", k.gvk.Kind, err)
+	}
+	if !toolscache.WaitForCacheSync(ctx.Done(), handler.HasSynced) {
+		_ = informer.RemoveEventHandler(handler)
+		return fmt.Errorf("cannot count the users of provider configurations: %w", context.Cause(ctx))
+	}
+	u.setCounted(k)
+	return nil
+}
+
+// reset drops the counts of a watch that failed. The next watch would not notice that their resources are gone.
+func (u *UsageTracker) reset(k kind) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for who, ref := range u.configs {
+		if who.kind == k.gvk.Kind {
+			u.add(ref.Value(), -1)
+			delete(u.configs, who)
+		}
+	}
+}
+
+// handler returns a handler that counts the resources of a kind.
+func (u *UsageTracker) handler(k kind) toolscache.ResourceEventHandler {
+	set := func(o any) {
+		r, ok := o.(Resource)
+		if !ok {
+			return
+		}
+		ref := connection.Ref{}
+		if k.isUser(r) {
+			ref = connection.RefOf(r)
+		}
+		u.set(user{k.gvk.Kind, types.NamespacedName{Namespace: r.GetNamespace(), Name: r.GetName()}}, ref)
+	}
+	return toolscache.ResourceEventHandlerFuncs{
+		AddFunc:    set,
+		UpdateFunc: func(_, now any) { set(now) },
+		DeleteFunc: func(o any) {
+			if name, err := toolscache.DeletionHandlingObjectToName(o); err == nil {
+				u.set(user{k.gvk.Kind, types.NamespacedName{Namespace: name.Namespace, Name: name.Name}}, connection.Ref{})
+			}
+		},
+	}
+}
+
+// set records the provider configuration of a user; the zero Ref if the resource is no user any more.
+func (u *UsageTracker) set(who user, now connection.Ref) {
+	u.mu.Lock()
+	before := connection.Ref{}
+	if ref, ok := u.configs[who]; ok {
+		before = ref.Value()
+	}
+	if before == now {
+		u.mu.Unlock()
+		return
+	}
+	u.add(before, -1)
+	u.add(now, 1)
+	if u.configs[who] = unique.Make(now); now == (connection.Ref{}) {
+		delete(u.configs, who)
+	}
+	known := u.known
+	u.mu.Unlock()
+	if known {
+		u.announce(before, now)
+	}
+}
+
+// add adds to the count of a provider configuration. The caller has locked mu.
+func (u *UsageTracker) add(ref connection.Ref, n int64) {
+	if ref == (connection.Ref{}) {
+		return
+	}
+	if u.counts[ref] += n; u.counts[ref] == 0 {
+		delete(u.counts, ref)
+	}
+}
+
+// setCounted records that all resources of a kind are counted. Until that is so of every kind, a provider configuration may have
+// more users than are known.
+func (u *UsageTracker) setCounted(k kind) {
+	u.mu.Lock()
+	u.counted[k.gvk.Kind] = true
+	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k kind) bool { return !u.counted[k.gvk.Kind] && (u.lacks == nil || !u.lacks(k.crd)) })
+	known, all := u.known, slices.Collect(maps.Keys(u.counts))
+	u.mu.Unlock()
+	if known {
+		u.announce(all...)
+	}
+}
+
+// IsCounted reports whether the cache has all resources of a kind.
+func (u *UsageTracker) IsCounted(kind string) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.counted[kind]
+}
+
+// Listen registers a function that is called with each provider configuration whose users change. It must not block.
+func (u *UsageTracker) Listen(changed func(connection.Ref)) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.listeners = append(u.listeners, changed)
+}
+
+func (u *UsageTracker) announce(refs ...connection.Ref) {
+	u.mu.Lock()
+	listeners := slices.Clone(u.listeners)
+	u.mu.Unlock()
+	for _, changed := range listeners {
+		for _, ref := range refs {
+			changed(ref)
+		}
+	}
+}
+
+// Count returns the number of users of a provider configuration, and whether it is known yet.
+func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.counts[ref], u.known
+}
+
+// A KindCount is how many resources of a kind use a provider configuration; 0 if that is not known.
+type KindCount struct {
+	Kind string
+	N    int64
+}
+
+// countKinds returns the known users of a provider configuration by their kinds; none before all are known.
+func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if !u.known || u.counts[ref] == 0 {
+		return nil
+	}
+	counts := map[string]int64{}
+	for who, its := range u.configs {
+		if its.Value() == ref {
+			counts[who.kind]++
+		}
+	}
+	out := make([]KindCount, 0, len(counts))
+	for _, kind := range slices.Sorted(maps.Keys(counts)) {
+		out = append(out, KindCount{Kind: kind, N: counts[kind]})
+	}
+	return out
+}
+
+// Begin keeps the configuration from being deleted until end is called, once. A reconcile calls Begin before it creates
+// a user, and end when the API server has the user. It is an error if the configuration is being deleted already.
+func (u *UsageTracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (end func(), err error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if pc.GetDeletionTimestamp() != nil || u.closed[ref] == pc.GetUID() {
+		return nil, fmt.Errorf("cannot begin to use %s, which is being deleted: create it again once it is gone, or name another in spec.providerConfigRef", ref)
+	}
+	u.beginning[ref]++
+	return func() { u.end(ref) }, nil
+}
+
+func (u *UsageTracker) end(ref connection.Ref) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.beginning[ref]--; u.beginning[ref] == 0 {
+		delete(u.beginning, ref)
+	}
+}
+
+// Close keeps a provider configuration from getting new users, even if a cache lacks its deletion. It reports whether a
+// reconcile has begun to create one.
+func (u *UsageTracker) Close(ref connection.Ref, uid types.UID) (beginning bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.closed[ref] = uid
+	return u.beginning[ref] > 0
+}
+
+// listInterval is how often the API server is asked for users of a provider configuration while some are known.
+const listInterval = time.Minute
+
+// listDue reports whether to ask the API server for users of a provider configuration. That is costly, since it walks over
+// all resources.
+func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.known && u.counts[ref] > 0 && now.Sub(u.listed[ref]) < listInterval {
+		return false
+	}
+	u.listed[ref] = now
+	return true
+}
+
+// Forget drops a provider configuration that is gone.
+func (u *UsageTracker) Forget(ref connection.Ref) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.closed, ref)
+	delete(u.listed, ref)
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// Fields that resources of all kinds can be selected by.
+const (
+	FieldConfigKind = "spec.providerConfigRef.kind"
+	FieldConfigName = "spec.providerConfigRef.name"
+)
+
+// usagePageSize is the number of resources in one page of a list.
+const usagePageSize = 100
+
+// usageList finds users of a provider configuration that is being deleted in the API server. A cache may lag behind, and the
+// provider may lack the permission to fill it.
+type usageList struct {
+	reader client.Reader
+	ref    connection.Ref
+	config resource.ProviderConfig
+	// barred has the namespaces that were looked at, and whether spec.access allows them nothing.
+	barred map[string]bool
+}
+
+// InUse returns the kinds of the users that a provider configuration which is being deleted has: those that are known, or one that
+// the API server has. While users are known, the API server is asked once in a minute. An error is for a kind that cannot be listed,
+// if no other one has users.
+func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref connection.Ref, pc resource.ProviderConfig) ([]KindCount, error) {
+	if !u.listDue(ref, time.Now()) {
+		if known := u.countKinds(ref); len(known) > 0 { // The last one may have gone just now.
+			return known, nil
+		}
+	}
+	s := usageList{reader: reader, ref: ref, config: pc, barred: map[string]bool{}}
+	var failed error
+	for _, k := range u.kinds {
+		used, err := s.kind(ctx, k)
+		if used {
+			if known := u.countKinds(ref); len(known) > 0 {
+				return known, nil
+			}
+			return []KindCount{{Kind: k.gvk.Kind}}, nil
+		}
+		failed = cmp.Or(failed, err)
+	}
+	return nil, failed
+}
+
+// kind reports whether a resource of a kind is a user. Without its CRD there is none.
+func (s usageList) kind(ctx context.Context, k kind) (bool, error) {
+	all := []client.ListOption{client.InNamespace(s.ref.Namespace), client.Limit(usagePageSize)}
+	its := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
+	used, err := s.anyOf(ctx, k, its)
+	if kerrors.IsBadRequest(err) {
+		// Kubernetes before 1.31, or a CRD of an older version, cannot select by these fields.
+		used, err = s.anyOf(ctx, k, all)
+	}
+	if !kerrors.IsNotFound(err) && !apimeta.IsNoMatchError(err) {
+		return used, err
+	}
+	exists, crdErr := s.crdExists(ctx, k)
+	if crdErr != nil || !exists {
+		return false, crdErr
+	}
+	return false, err
+}
+
+// anyOf reports whether a list of resources contains a user.
+func (s usageList) anyOf(ctx context.Context, k kind, opts []client.ListOption) (bool, error) {
+	for token := ""; ; {
+		l := k.emptyList()
+		if err := s.reader.List(ctx, l, append(opts, client.Continue(token))...); err != nil {
+			return false, fmt.Errorf("cannot list %ss to find users of the provider configuration: %w", k.gvk.Kind, err)
+		}
+		found := false
+		err := apimeta.EachListItem(l, func(o runtime.Object) error {
+			r, ok := o.(Resource)
+			if !ok || found || connection.RefOf(r) != s.ref || !k.isUser(r) || s.refused(k, r) {
+				return nil
+			}
+			if k.creationState(r) != Created {
+				if barred, err := s.isBarred(ctx, r.GetNamespace()); barred || err != nil {
+					return err
+				}
+			}
+			found = true
+			return nil
+		})
+		if found || err != nil {
+			return found, err
+		}
+		if token = l.GetContinue(); token == "" {
+			return false, nil
+		}
+	}
+}
+
+// refused reports whether a resource was created after the deletion of the configuration, and refused for that.
+func (s usageList) refused(k kind, r Resource) bool {
+	return k.isNew(r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
+}
+
+// isBarred reports whether spec.access allows a namespace nothing. A tenant there could otherwise keep the configuration with a
+// paused resource that has the finalizer.
+func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error) {
+	cluster, ok := s.config.(*v1alpha1.ClusterProviderConfig)
+	if barred, known := s.barred[namespace]; known || !ok || len(cluster.Spec.Access) == 0 {
+		return barred, nil
+	}
+	ns := &corev1.Namespace{}
+	if err := s.reader.Get(ctx, client.ObjectKey{Name: namespace}, ns); err != nil {
+		return false, fmt.Errorf("cannot get namespace %s, whose labels spec.access names: %w", namespace, err)
+	}
+	s.barred[namespace] = len(connection.GrantOf(cluster.Spec.Access, ns.GetLabels(), nil).Rules) == 0
+	return s.barred[namespace], nil
+}
+
+// crdExists reports whether the CRD of a kind exists. The kind may exist and not be served for a moment. Without
+// Crossplane the provider may list CRDs, but not get one.
+func (s usageList) crdExists(ctx context.Context, k kind) (bool, error) {
+	l := &metav1.PartialObjectMetadataList{}
+	l.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
+	err := s.reader.List(ctx, l, client.MatchingFields{metav1.ObjectNameField: k.crd.GroupResource().String()})
+	if err != nil {
+		return false, fmt.Errorf("cannot list CustomResourceDefinitions to find that of %ss: %w", k.gvk.Kind, err)
+	}
+	return len(l.Items) > 0, nil
+}

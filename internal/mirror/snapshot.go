@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Snapshot is one reading of all that a server holds. It belongs to one goroutine until it is
+// committed, and is not visible before.
+type Snapshot struct {
+	mirror *Mirror
+	server string
+	began  time.Time
+
+	subnets []kea.Subnet
+	// ids are those of the subnets.
+	ids    map[uint32]struct{}
+	hosts  map[kea.Target]*hosts
+	leases *leases
+	// listed counts the hosts that were added, repeated ones included.
+	listed int
+	// memoryLost is set if Kea has been started or reloaded since the last scan.
+	memoryLost bool
+	// stores are those that remember single reads for the scan, with their commits when it began.
+	stores map[*store]int
+	// elsewhere is how many hosts are known of a shared database that is read through another server.
+	elsewhere int
+}
+
+// BeginSnapshot begins a reading of a server. From now on single reads of its hosts are remembered,
+// until Commit or Abandon.
+func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	snapshot := &Snapshot{
+		mirror: m, server: name, began: now, leases: newLeases(now), stores: map[*store]int{},
+		hosts: map[kea.Target]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
+	}
+	if s, ok := m.servers[name]; ok {
+		s.putSubnets = map[uint32]*kea.Subnet{}
+		for place, st := range s.stores {
+			if st.snapshots++; st.snapshots == 1 {
+				st.putDuringSnapshot = map[Key]struct{}{}
+			}
+			snapshot.stores[st], snapshot.hosts[place] = st.commits, newHosts(len(st.byKey))
+		}
+	}
+	return snapshot
+}
+
+// Abandon ends a scan that failed. The mirror stays as it was.
+func (m *Mirror) Abandon(snapshot *Snapshot) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	snapshot.end()
+	if s, ok := m.servers[snapshot.server]; ok {
+		s.putSubnets = nil
+	}
+}
+
+// end has the stores no longer remember single reads for the scan. It needs the lock.
+func (s *Snapshot) end() {
+	for st := range s.stores {
+		if st.snapshots--; st.snapshots == 0 {
+			st.putDuringSnapshot = nil
+		}
+	}
+}
+
+// SetMemoryLost says that Kea has been started or reloaded since the last scan, which costs it the
+// reservations in memory that its configuration file does not have.
+func (s *Snapshot) SetMemoryLost() { s.memoryLost = true }
+
+// SetSubnets sets the subnets that the server lists.
+func (s *Snapshot) SetSubnets(subnets []kea.Subnet) {
+	s.subnets, s.ids = subnets, make(map[uint32]struct{}, len(subnets))
+	for _, sub := range subnets {
+		s.ids[sub.ID] = struct{}{}
+	}
+}
+
+// Subnets returns the subnets that the server lists.
+func (s *Snapshot) Subnets() []kea.Subnet { return s.subnets }
+
+// AddHosts adds a page of hosts of a place. Those that are as they were are not kept twice.
+func (s *Snapshot) AddHosts(place kea.Target, page []kea.Host) {
+	for i, e := range s.mirror.unchanged(kea.Store{Server: s.server, Place: place}, page) {
+		if e == nil {
+			e = s.mirror.newEntry(page[i])
+		}
+		s.hosts[place].put(e)
+	}
+	s.listed += len(page)
+}
+
+// unchanged returns the entries of the hosts of a page that are known as they are, byte by byte; nil for
+// the others.
+func (m *Mirror) unchanged(at kea.Store, page []kea.Host) []*entry {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	out := make([]*entry, len(page))
+	st := m.store(at)
+	if st == nil {
+		return out
+	}
+	for i := range page {
+		if e := st.byKey[Key{page[i].SubnetID, page[i].Identifier}]; e != nil && e.Host == page[i] && !e.unread && !e.unreadable {
+			out[i] = e
+		}
+	}
+	return out
+}
+
+// SkipDatabase says that the scan does not read the server's database, which is shared and read through another server.
+func (m *Mirror) SkipDatabase(snapshot *Snapshot) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	delete(snapshot.hosts, kea.TargetDatabase)
+	if m.shared != nil {
+		snapshot.elsewhere = len(m.shared.byKey)
+	}
+}
+
+// Count returns how many hosts of a place have been added, or are known if they are not read.
+func (s *Snapshot) Count(place kea.Target) int {
+	if h, ok := s.hosts[place]; ok {
+		return len(h.byKey)
+	}
+	return s.elsewhere
+}
+
+// Lists reports whether a host of a place has been added.
+func (s *Snapshot) Lists(place kea.Target, k Key) bool { return s.hosts[place].byKey[k] != nil }
+
+// Repeated returns how many of the hosts that have been added were in the scan already. A host that
+// is updated while it runs is seen twice; a listing that goes in a circle repeats all of them.
+func (s *Snapshot) Repeated() int {
+	return s.listed - s.Total()
+}
+
+// Total returns how many hosts have been added, each counted once.
+func (s *Snapshot) Total() int {
+	n := 0
+	for _, h := range s.hosts {
+		n += len(h.byKey)
+	}
+	return n
+}
+
+// subnetMemory is about how many bytes a subnet takes.
+const subnetMemory = 128
+
+// Memory returns about how many bytes the scan takes.
+func (s *Snapshot) Memory() int {
+	n := s.leases.memory + len(s.subnets)*subnetMemory
+	for _, h := range s.hosts {
+		n += h.memory
+	}
+	return n
+}
+
+// BeginLeases begins the listing of the leases that the server is asked for now.
+func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
+	l := NewLeaseListing(now)
+	s.leases = l.leases
+	return l
+}
+
+// Doubtful returns the hosts of this cluster's resources that a scan lacks although they were known
+// before, for each place. A listing can be incomplete, so each is to be read by itself before
+// Commit. Hosts of subnets that the scan lacks are not among them. With unreadable, rows of the database were
+// passed over, which can be any host's.
+func (m *Mirror) Doubtful(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[snapshot.server]
+	if !ok {
+		return nil
+	}
+	out := map[kea.Target][]Key{}
+	for place, h := range snapshot.hosts {
+		st, ok := s.stores[place]
+		if !ok {
+			continue
+		}
+		for k, e := range st.byKey {
+			_, listed := h.byKey[k]
+			_, read := st.putDuringSnapshot[k]
+			if !e.ours() && (!unreadable || place != kea.TargetDatabase) || listed || read || (s.settings.SubnetsKnown && !snapshot.has(k.SubnetID)) {
+				continue
+			}
+			out[place] = append(out[place], k)
+		}
+	}
+	return out
+}
+
+func (s *Snapshot) has(subnetID uint32) bool {
+	_, ok := s.ids[subnetID]
+	return ok
+}
+
+// Commit replaces the content of a server by that of a scan, and returns the differences: none for the first scan.
+// It takes the scan over.
+func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Changes {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	defer snapshot.end()
+	last, ok := m.servers[snapshot.server]
+	if !ok {
+		m.servers[snapshot.server] = m.firstServer(snapshot, settings)
+		return Changes{}
+	}
+	var c Changes
+	snapshot.SetSubnets(last.withPut(snapshot.subnets))
+	next := &server{
+		settings: settings, subnets: last.subnets, missing: last.missing, options: last.options,
+		stores: map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began,
+		maxSize: max(last.maxSize, snapshot.Memory()),
+	}
+	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
+		_, known := settings.Policies[id]
+		return known || !snapshot.has(id)
+	})
+	next.updateMissing(&c, snapshot.subnets, now)
+	next.index = last.index
+	if !slices.Equal(last.subnets, next.subnets) {
+		next.index = indexOf(next.subnets)
+	}
+	compareSettings(&c, last, next)
+	c.Servers = last.settings.Primary != settings.Primary
+	switch {
+	case !settings.LeasesKnown:
+	case last.leases.asked.After(next.leases.asked):
+		next.leases = last.leases // All of them have been asked for since.
+	default:
+		next.leases.takeNewer(last.leases)
+		compareLeases(&c, last.leases, next.leases)
+	}
+	before := map[kea.Target]*hosts{}
+	for place, st := range last.stores {
+		before[place] = st.hosts
+	}
+	for _, place := range settings.places() {
+		next.stores[place] = m.commitStore(snapshot, place, last.stores[place], next)
+	}
+	comparePolicies(&c, last, next)
+	m.servers[snapshot.server] = next
+	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+		had, has := newHosts(0), newHosts(0)
+		if h, ok := before[place]; ok {
+			had = h
+		}
+		if st, ok := next.stores[place]; ok {
+			has = st.hosts
+		}
+		m.compareHosts(&c, next, had, has, settings.storeAt(snapshot.server, place))
+	}
+	for _, st := range next.stores {
+		maps.DeleteFunc(st.tombstones, func(k Key, _ *entry) bool { return next.contains(k) })
+	}
+	next.stores[kea.TargetMemory].noteWithMemory(before[kea.TargetMemory], snapshot.memoryLost)
+	m.dropShared()
+	return c
+}
+
+// firstServer returns the content of a server that was not known before.
+func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
+	s := &server{
+		settings: settings, subnets: snapshot.subnets, index: indexOf(snapshot.subnets), missing: map[kea.Subnet]time.Time{}, options: map[uint32]kea.SubnetOptions{},
+		stores: map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
+	}
+	for _, place := range settings.places() {
+		s.stores[place] = m.commitStore(snapshot, place, nil, s)
+	}
+	return s
+}
+
+// commitStore brings the hosts of a scan into the store that a server has at a place, and returns that. The last one is nil
+// if the server had none. It needs the lock.
+func (m *Mirror) commitStore(snapshot *Snapshot, place kea.Target, last *store, s *server) *store {
+	read, isRead := snapshot.hosts[place]
+	shared := place == kea.TargetDatabase && s.settings.Shared
+	st := last
+	switch {
+	case shared && m.shared != nil:
+		st = m.shared
+	case last == nil || !shared && last == m.shared:
+		st = newStore()
+		snapshot.stores[st], st.snapshots = 0, 1
+	}
+	if shared {
+		m.shared = st
+	}
+	// Another server may have been asked for the same since the scan began: then the store is as new as the scan.
+	if commits, own := snapshot.stores[st]; isRead && own && commits == st.commits {
+		st.replaceHosts(read, s)
+	}
+	return st
+}
+
+// compareSettings adds all subnets of the server, listed now or before, if its settings have changed.
+func compareSettings(c *Changes, before, now *server) {
+	if sameSettings(before.settings, now.settings) {
+		return
+	}
+	if !before.settings.SubnetsKnown || !now.settings.SubnetsKnown {
+		c.Everything = true
+		return
+	}
+	for _, sub := range slices.Concat(before.subnets, now.subnets) {
+		c.subnet(sub)
+	}
+	for sub := range now.missing {
+		c.subnet(sub)
+	}
+}
+
+// sameSettings reports whether two settings differ in nothing that concerns every subnet.
+func sameSettings(a, b Settings) bool {
+	return a.Primary == b.Primary && a.Database == b.Database && a.MayServeDHCPv6 == b.MayServeDHCPv6 && a.SubnetsKnown == b.SubnetsKnown && a.LeasesKnown == b.LeasesKnown &&
+		slices.Equal(a.Identifiers, b.Identifiers)
+}
+
+// comparePolicies adds the subnets of which the policy has changed. That of a subnet that is
+// missing for a short time is not known.
+func comparePolicies(c *Changes, before, now *server) {
+	for id, p := range now.settings.Policies {
+		if last, ok := before.settings.Policies[id]; !ok || !reflect.DeepEqual(last, p) {
+			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
+		}
+	}
+	missing := now.missingIDs()
+	for id, p := range before.settings.Policies {
+		if _, ok := now.settings.Policies[id]; !ok && !missing[id] {
+			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
+		}
+	}
+}
+
+// replaceHosts replaces the hosts by those of a scan. Those that were read by themselves while the scan ran stay as they
+// are, and so do the hosts of subnets that are missing for a short time. The latter take twice the memory of the largest
+// scan at most: a server could list other subnets each time.
+func (st *store) replaceHosts(lastSnapshot *hosts, s *server) {
+	last := st.hosts
+	st.hosts = lastSnapshot
+	st.commits++
+	for k := range st.putDuringSnapshot {
+		lastSnapshot.remove(k)
+		if e := last.byKey[k]; e != nil {
+			lastSnapshot.put(e)
+		}
+	}
+	if missing := s.missingIDs(); len(missing) > 0 {
+		for k, e := range last.byKey {
+			if _, listed := lastSnapshot.byKey[k]; !listed && missing[k.SubnetID] && lastSnapshot.memory < 2*max(s.maxSize, leastRoom) {
+				lastSnapshot.put(e)
+			}
+		}
+	}
+	// Writes that began before the scan have been settled by it; of those since then, the single
+	// reads say more.
+	maps.DeleteFunc(st.unconfirmed, func(k Key, _ struct{}) bool { _, again := st.putDuringSnapshot[k]; return !again })
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reservation
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Names of fields in a mark, in differences and in messages: Kea's own (Kea ARM, "Host Reservations
+// in DHCPv4"). Those of text fields are in Reservation.TextFields.
+const (
+	fieldAddress       = "ip-address"
+	fieldClientClasses = "client-classes"
+)
+
+// merged returns the reservation that the intent makes of base, which is the zero value where Kea
+// has none: managed fields as wanted, fields that were managed and no longer are back at Kea's
+// defaults, all else as it was.
+func merged(base kea.Reservation, subnetID uint32, address netip.Addr, desired Desired, owner ownership.Owner) kea.Reservation {
+	r := base // Its maps and lists are replaced, not changed.
+	r.SubnetID, r.Identifier, r.IPAddress = subnetID, desired.Device, address
+
+	before := ownership.ManagedFields(&base)
+	var manages []string
+	for _, f := range r.TextFields() {
+		switch want := desired.Texts[f.Name]; {
+		case want != nil:
+			*f.Text = *want
+			manages = append(manages, f.Name)
+		case slices.Contains(before, f.Name):
+			*f.Text = ""
+		}
+	}
+	switch {
+	case desired.ClientClasses != nil:
+		r.ClientClasses = slices.Clone(desired.ClientClasses)
+		if len(r.ClientClasses) == 0 {
+			r.ClientClasses = nil
+		}
+		manages = append(manages, fieldClientClasses)
+	case slices.Contains(before, fieldClientClasses):
+		r.ClientClasses = nil
+	}
+	r.OptionData = option.Merge(base.OptionData, desired.OptionData, before)
+	manages = append(manages, option.Marks(r.OptionData, desired.OptionData)...)
+	r.UserContext = ownership.WithMark(r.UserContext, owner, manages)
+	return r
+}
+
+// settled returns want with each managed field as Kea has it, where Kea has it as it once answered
+// to the same intent (accepted; nil if not known): such a field has not drifted, though it is
+// spelled in another way than the spec.
+func settled(want, observed kea.Reservation, accepted *kea.Reservation, desired Desired) kea.Reservation {
+	if accepted == nil {
+		return want
+	}
+	out := want.Clone()
+	observedTexts, acceptedTexts := observed.TextFields(), accepted.TextFields()
+	for i, f := range out.TextFields() {
+		if desired.Texts[f.Name] != nil && *observedTexts[i].Text == *acceptedTexts[i].Text {
+			*f.Text = *observedTexts[i].Text
+		}
+	}
+	if desired.ClientClasses != nil && slices.Equal(observed.ClientClasses, accepted.ClientClasses) {
+		out.ClientClasses = observed.ClientClasses
+	}
+	out.OptionData = option.WithAcceptedSpelling(want.OptionData, desired.OptionData, observed.OptionData, accepted.OptionData)
+	return out
+}
+
+// lostOpaque returns the options that writing want would erase.
+func lostOpaque(want kea.Reservation, desired Desired) []kea.OptionData {
+	return option.Lost(want.OptionData, desired.OptionData)
+}
+
+// withoutOpaque returns a reservation without the options whose content is not known.
+func withoutOpaque(r kea.Reservation, desired Desired) kea.Reservation {
+	r.OptionData = option.WithoutLost(r.OptionData, desired.OptionData)
+	return r
+}
+
+// lostWarnings says which options a restored reservation lacks, since Kea had not returned their
+// content, and the intent does not set them.
+func lostWarnings(r kea.Reservation, desired Desired) []string {
+	var out []string
+	for _, o := range r.OptionData {
+		if o.Opaque() && !slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
+			out = append(out, "the lost reservation is restored without "+kea.OptionName(o)+
+				", whose content Kea had not returned: set it again in Kea, or in spec.forProvider.optionData")
+		}
+	}
+	return out
+}

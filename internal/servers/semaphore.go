@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// loopKey marks the context of a server's loop, and readBackKey that of commands which settle a write.
+type (
+	loopKey     struct{}
+	readBackKey struct{}
+)
+
+// WithReadBack returns a context for commands that find out the outcome of a write: they are sent though
+// the write itself was not answered. That may be the fault of the connection; a server that hangs is
+// not asked again.
+func WithReadBack(ctx context.Context, werr error) context.Context {
+	if errors.Is(werr, context.DeadlineExceeded) {
+		return ctx
+	}
+	return context.WithValue(ctx, readBackKey{}, true)
+}
+
+// admit lets a few commands of callers through at a time, while the server answers and the set has
+// not ended, and those of the loop always.
+func (s *Server) admit(ctx context.Context) (done func(error), err error) {
+	if ctx.Value(loopKey{}) != nil {
+		return func(error) {}, nil
+	}
+	check := s.checkAdmits
+	if ctx.Value(readBackKey{}) != nil {
+		check = s.CheckUsable
+	}
+	if err := check(); err != nil {
+		return nil, err
+	}
+	select {
+	case s.semaphore <- struct{}{}:
+	case <-ctx.Done():
+		return nil, fmt.Errorf("cannot wait for commands that were sent to server %s before: %w", s.Name, ctx.Err())
+	}
+	if err := check(); err != nil {
+		<-s.semaphore
+		return nil, err
+	}
+	began := time.Now()
+	return func(err error) {
+		<-s.semaphore
+		_, unanswered := errors.AsType[*kea.UnreachableError](err)
+		if !unanswered {
+			s.busy.Add(int64(time.Since(began)))
+		}
+		s.outcome(!unanswered)
+	}, nil
+}
+
+// checkAdmits returns an error if callers may not send commands to the server.
+func (s *Server) checkAdmits() error {
+	if err := s.set.checkOpen(); err != nil {
+		return err
+	}
+	return s.CheckAnswers()
+}
+
+// outcome records whether a command was answered. If not, the loop is to find out whether the server
+// still answers.
+func (s *Server) outcome(answered bool) {
+	s.mu.Lock()
+	suspect := false
+	if answered {
+		s.health.commandAnswered()
+	} else {
+		suspect = s.health.commandFailed()
+	}
+	s.mu.Unlock()
+	if suspect {
+		s.requestTick()
+	}
+}

@@ -104,7 +104,7 @@ func TestServes(t *testing.T) {
 				t.Fatal(err)
 			}
 			var counted []string
-			k := things(&labor{})
+			k := things(&fakeExternal{})
 			k.Count = func(served []*thing) {
 				for _, r := range served {
 					counted = append(counted, r.Name)
@@ -136,7 +136,7 @@ func TestStateMetrics(t *testing.T) {
 	}
 	o := Options{Sets: connection.NewSets(), Metrics: NewMetrics()}
 	all := listerOf(t, named("new"), named("waits", xpv2.Unavailable(), xpv2.ReconcileSuccess()), named("fine", xpv2.Available(), xpv2.ReconcileSuccess()))
-	(&stateRecorder{kindController: newKindController(nil, o, all.lister, things(&labor{}).untyped()), metrics: o.Metrics}).record(t.Context())
+	(&stateRecorder{kindController: newKindController(nil, o, all.lister, things(&fakeExternal{}).untyped()), metrics: o.Metrics}).record(t.Context())
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(o.Metrics)
 	families, err := registry.Gather()

@@ -142,7 +142,7 @@ func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Reques
 // that it waits for that.
 func TestHeadStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newPlace(t, &labor{}, config())
+		p := newFixture(t, &fakeExternal{}, config())
 		asked := true
 		p.r.kind.expect = func(Resource, Scope) bool { return asked }
 		h := &eventHandler{kindController: p.r.kindController}
@@ -173,7 +173,7 @@ func TestHeadStart(t *testing.T) {
 // TestRivals: who waits for what another resource has hears when that goes, or leaves it.
 func TestRivals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newPlace(t, &labor{}, config())
+		p := newFixture(t, &fakeExternal{}, config())
 		p.r.kind.yields = func(before, now Resource) bool { return before.GetName() != now.GetName() }
 		h := &eventHandler{kindController: p.r.kindController}
 		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing()}, queueOf(t))

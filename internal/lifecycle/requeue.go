@@ -4,9 +4,11 @@ package lifecycle
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -23,36 +25,33 @@ const (
 	configPoll = 250 * time.Millisecond
 )
 
-// again has a resource reconciled again, after a time that grows with each attempt.
-func again() reconcile.Result {
-	return reconcile.Result{Requeue: true} //nolint:staticcheck // No fixed time is right for all attempts.
+// withBackoff requeues a resource with exponential backoff.
+func withBackoff() reconcile.Result {
+	return reconcile.Result{Requeue: true} //nolint:staticcheck // RequeueAfter cannot express a backoff.
 }
 
-// untilPoll has a resource reconciled again with its next poll.
-func (p *pass) untilPoll() reconcile.Result {
-	interval := p.poll
-	if own, ok := meta.GetPollInterval(p.it); ok {
-		interval = max(own, minPoll)
-	}
-	return reconcile.Result{RequeueAfter: wait.Jitter(interval, pollJitter)}
+// withJitter is a managed.PollIntervalHook.
+func withJitter(_ resource.Managed, interval time.Duration) time.Duration {
+	return wait.Jitter(interval, pollJitter)
 }
 
-// retry returns when what has failed is tried again. While no server can be used, that is with the next poll, or when one can:
-// the resource is enqueued then. So it is while some cannot, if the error was a *WaitError.
-func (p *pass) retry(waits bool) reconcile.Result {
-	ref, externalKey := connection.RefOf(p.it), p.kind.externalKey(p.it)
+// retry decides when a failed resource is reconciled again. While all servers are unavailable, the
+// resource waits until a server returns or the next poll is due. After a *WaitError, it also waits
+// while only some servers are unavailable. All other errors are retried with backoff.
+func (s *scheduler) retry(r Resource, err error) reconcile.Result {
+	ref, key := connection.RefOf(r), s.kind.externalKey(r)
 	some, all := true, true
-	if set, ok := p.sets.Running(ref); ok {
-		if externalKey == "" {
-			return again()
+	if set, ok := s.sets.Running(ref); ok {
+		if key == "" {
+			return withBackoff()
 		}
-		some, all = set.TrackUnavailable(externalKey)
-		some = some || !meta.WasDeleted(p.it) && p.sets.CheckNew(ref, externalKey) != nil
+		some, all = set.TrackUnavailable(key)
+		some = some || !meta.WasDeleted(r) && s.sets.CheckNew(ref, key) != nil
 	}
-	if all || waits && some {
-		return reconcile.Result{RequeueAfter: wait.Jitter(p.poll, pollJitter)}
+	if _, waits := errors.AsType[*WaitError](err); all || waits && some {
+		return reconcile.Result{RequeueAfter: withJitter(r, s.poll)}
 	}
-	return again()
+	return withBackoff()
 }
 
 // untilTried returns how long a resource is to be left alone since its servers have not been read for the first time yet: it is

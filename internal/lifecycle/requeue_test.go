@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +12,10 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
 // annotated sets an annotation.
@@ -18,19 +23,19 @@ func annotated(key, value string) func(*thing) {
 	return func(r *thing) { meta.AddAnnotations(r, map[string]string{key: value}) }
 }
 
-// TestUntilPoll: a resource that is as wanted is reconciled again after crossplane.io/poll-interval, or the provider's own.
-func TestUntilPoll(t *testing.T) {
+// TestPollInterval: a resource that is as wanted is reconciled again after crossplane.io/poll-interval, or the provider's own.
+func TestPollInterval(t *testing.T) {
 	cases := map[string]struct {
 		reason, interval string
 		want             time.Duration
 	}{
-		"None":     {reason: "The provider's own.", want: 10 * time.Minute},
+		"None":     {reason: "The provider's own.", want: 30 * time.Minute},
 		"Shorter":  {reason: "A resource may ask for a shorter one.", interval: "1m", want: time.Minute},
 		"Longer":   {reason: "It may ask for a longer one.", interval: "24h", want: 24 * time.Hour},
 		"Shortest": {reason: "What is polled all the time keeps others waiting.", interval: "1s", want: 10 * time.Second},
-		"Zero":     {reason: "What is no interval asks for nothing.", interval: "0s", want: 10 * time.Minute},
-		"Negative": {reason: "Nor is this one.", interval: "-1m", want: 10 * time.Minute},
-		"Rubbish":  {reason: "Nor is what cannot be read.", interval: "often", want: 10 * time.Minute},
+		"Zero":     {reason: "What is no interval asks for nothing.", interval: "0s", want: 30 * time.Minute},
+		"Negative": {reason: "Nor is this one.", interval: "-1m", want: 30 * time.Minute},
+		"Rubbish":  {reason: "Nor is what cannot be read.", interval: "often", want: 30 * time.Minute},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -38,11 +43,12 @@ func TestUntilPoll(t *testing.T) {
 			if tc.interval != "" {
 				annotated(meta.AnnotationKeyPollInterval, tc.interval)(it)
 			}
-			p := &pass{reconciler: &reconciler{poll: 10 * time.Minute}, it: it}
-			// Spread, for those that were made together.
-			if got := p.untilPoll().RequeueAfter; got < tc.want || got > tc.want*11/10 {
-				t.Errorf("%s\nuntilPoll(): %s, want %s and a tenth more at most", tc.reason, got, tc.want)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, it, config())
+				if got := p.mustReconcile(t).RequeueAfter; got < tc.want || got > tc.want*11/10 {
+					t.Errorf("%s\nRequeueAfter is %s, want %s plus at most 10%% of jitter", tc.reason, got, tc.want)
+				}
+			})
 		})
 	}
 }
@@ -50,7 +56,7 @@ func TestUntilPoll(t *testing.T) {
 // TestReconcileRequest: the status says which crossplane.io/reconcile-requested-at was handled, and an event does so once.
 func TestReconcileRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newPlace(t, &labor{ready: xpv2.Available()}, newThing(protected, existed, annotated(meta.AnnotationKeyReconcileRequestedAt, "first")), config())
+		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(protected, existed, annotated(meta.AnnotationKeyReconcileRequestedAt, "first")), config())
 		for range 2 {
 			if _, err := p.reconcile(t); err != nil {
 				t.Fatal(err)
@@ -59,8 +65,26 @@ func TestReconcileRequest(t *testing.T) {
 				t.Errorf("status.lastHandledReconcileAt is %q", got)
 			}
 		}
-		if diff := cmp.Diff([]event.Reason{reasonRequestHandled}, p.events); diff != "" {
+		if diff := cmp.Diff([]event.Reason{"ReconcileRequestHandled"}, p.events); diff != "" {
 			t.Errorf("events: -want, +got:\n%s", diff)
+		}
+	})
+}
+
+// TestOutage checks that a failed resource waits for Kea only after its status reports the failure.
+func TestOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newFixture(t, &fakeExternal{differs: true, observeErr: errors.New("cannot reach Kea")}, newThing(protected, existed), config())
+		p.kea.Fail(keatest.Fault{Kind: keatest.Refuse})
+		time.Sleep(time.Minute)
+
+		p.statusErr = kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed"))
+		if got := when(p.mustReconcile(t)); got != "soon" {
+			t.Errorf("after a failed status write, the next reconcile is %q, want soon", got)
+		}
+		p.statusErr = nil
+		if got := when(p.mustReconcile(t)); got != "polled" {
+			t.Errorf("after the status write, the next reconcile is %q, want polled", got)
 		}
 	})
 }

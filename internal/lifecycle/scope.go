@@ -20,82 +20,74 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// kindController is what the parts of a kind's controller share.
-type kindController struct {
-	kind   kind
-	lister *lister
-	// reader reads from caches.
-	reader   client.Reader
-	sets     *connection.Sets
-	usage    *UsageTracker
-	labels   labeler
-	shard    connection.Shard
-	enqueuer *enqueuer
+// A Scope contains the servers and the rights that one reconcile may use.
+type Scope struct {
+	// Servers are the servers of the ProviderConfig. They can be nil if the resource may not use its
+	// subnet.
+	Servers *servers.Set
+	// Grant contains the rights of the resource's namespace.
+	Grant ownership.Grant
+	// CheckNew returns an error if the resource is new and the ProviderConfig accepts no new objects.
+	// The resource is enqueued when the error changes.
+	CheckNew func() error
+	// Admits reports whether another resource of the kind uses its ProviderConfig, or may start to.
+	Admits func(Resource) bool
+
+	// endUsage is set if the scope keeps the ProviderConfig from being deleted.
+	endUsage func()
 }
 
-// serves reports whether a resource is served by this process: its provider configuration is in the shard. Others are left
-// alone, even while they are being deleted. That is decided when a resource is reconciled, since its provider configuration
-// may have moved to another shard after it was enqueued.
-func (c *kindController) serves(ctx context.Context, r Resource) (bool, error) {
-	return c.shard.Serves(ctx, c.reader, connection.RefOf(r))
+// Close ends the scope. From then on, only the resource's finalizer protects its ProviderConfig.
+func (s Scope) Close() {
+	if s.endUsage != nil {
+		s.endUsage()
+	}
 }
 
-// mayServe is like serves, but true after an error.
-func (c *kindController) mayServe(ctx context.Context, r Resource) bool {
-	serves, err := c.serves(ctx, r)
-	return serves || err != nil
-}
+// A ScopeOpener returns the scope of a resource. The caller must close the scope.
+type ScopeOpener func(context.Context, Resource) (Scope, error)
 
 // readWait is how long a worker waits for a provider configuration that was created just now: no longer, since it may be
 // that it cannot be read.
 const readWait = 2 * time.Second
 
-// connect returns the scope of a reconcile. It waits until the provider configuration has been read, and for its servers only
-// if that was done just now; not for a resource that may not use them. The configuration is not deleted before end is called:
-// the resource has its finalizer then.
-func (c *kindController) connect(ctx context.Context, r Resource) (s Scope, end func(), err error) {
+// openScope is a ScopeOpener. It waits briefly for the servers of a new ProviderConfig, unless the
+// resource may not use them.
+func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, error) {
 	ref, deleted := connection.RefOf(r), meta.WasDeleted(r)
-	end = func() {}
 	pc, err := configOf(ctx, c.reader, ref)
 	if err != nil {
-		return Scope{}, end, err
+		return Scope{}, err
 	}
 	grant, err := c.grantOf(ctx, pc, r.GetNamespace())
 	if err != nil && deleted {
-		grant, err = ownership.Grant{Limited: true}, nil // What has its mark is released without any rights.
+		grant, err = ownership.Grant{Limited: true}, nil // A resource needs no rights to delete its own object.
 	}
 	if err != nil {
-		return Scope{}, end, err
+		return Scope{}, err
 	}
-	subnet, _ := c.kind.subnet(r) // What is wrong with it is reported later.
+	s := c.scope(ctx, r, nil, grant)
+	subnet, _ := c.kind.subnet(r) // The connector reports an invalid subnet.
 	if grant.Denies(subnet) && !deleted {
-		running, _ := c.sets.Running(ref)
-		return c.scope(ctx, r, running, grant), end, nil
+		s.Servers, _ = c.sets.Running(ref)
+		return s, nil
 	}
-	// One that may not use the configuration must not keep it from being deleted, and a subnet-id does not tell that yet.
-	begin := func() error {
-		if deleted || !c.kind.isNew(r) {
-			return nil
-		}
-		done, err := c.usage.Begin(ref, pc)
-		if err == nil {
-			end = done
-		}
-		return err
-	}
-	if !grant.NeedsPrefix(subnet) {
-		if err := begin(); err != nil {
-			return Scope{}, end, err
+	// Only a resource that may use its subnet protects the ProviderConfig. If the resource names the
+	// subnet by its ID, the servers must resolve the ID first.
+	isNew := !deleted && c.kind.isNew(r)
+	if isNew && !grant.NeedsPrefix(subnet) {
+		if s.endUsage, err = c.usage.Begin(ref, pc); err != nil {
+			return Scope{}, err
 		}
 	}
-	servers, err := c.serversOf(ctx, ref)
-	if err != nil {
-		return Scope{}, end, err
+	if s.Servers, err = c.serversOf(ctx, ref); err != nil {
+		s.Close()
+		return Scope{}, err
 	}
-	if grant.NeedsPrefix(subnet) && servers.Allows(subnet, grant) {
-		err = begin()
+	if isNew && grant.NeedsPrefix(subnet) && s.Servers.Allows(subnet, grant) {
+		s.endUsage, err = c.usage.Begin(ref, pc)
 	}
-	return c.scope(ctx, r, servers, grant), end, err
+	return s, err
 }
 
 // serversOf returns the servers of a provider configuration.

@@ -12,16 +12,12 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
-	"golang.org/x/time/rate"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 )
@@ -88,21 +84,14 @@ func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister
 			}
 			c := newKindController(mgr.GetClient(), o, lister.lister, k)
 			out.running.Store(c)
-			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
+			return add(mgr, o, c, of) // The queue outlives this context, and its cache does not block.
 		},
 	})
 	return out
 }
 
-func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
-	return &kindController{
-		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)),
-	}
-}
-
 // add adds a controller to the manager, which runs already.
-func add(mgr ctrl.Manager, o Options, c *kindController) error {
+func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T]) error {
 	o.Sets.Listen(c.enqueuer.notify)
 	o.Namespaces.listen(c.namespaceChanged)
 	if err := mgr.Add(&stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}); err != nil {
@@ -118,37 +107,9 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		Watches(c.kind.empty(), events, builder.WithPredicates(events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
-		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		Complete(newReconciler(mgr.GetClient(), o, c, of, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.gvk.Kind, err)
 	}
 	return nil
-}
-
-// NewReconciler returns the reconciler of a kind without what has resources reconciled, for tests of the kind.
-func NewReconciler[T Resource](kube client.Client, o Options, lister *Lister[T], of Kind[T], events event.Recorder) reconcile.Reconciler {
-	return newReconciler(kube, o, newKindController(kube, o, lister.lister, of.untyped()), events)
-}
-
-const (
-	// updatesAtOnce is how many updates get an event at once, and updatePeriod how often there is another one then.
-	updatesAtOnce = 20
-	updatePeriod  = 10 * time.Second
-)
-
-func newReconciler(kube client.Client, o Options, c *kindController, events event.Recorder) *reconciler {
-	return &reconciler{
-		kindController: c, client: kube, written: cached.NewWrites(), events: events, updates: rate.NewLimiter(rate.Every(updatePeriod), updatesAtOnce),
-		log: o.Logger.WithValues("controller", managed.ControllerName(c.kind.gvk.Kind)), metrics: o.Metrics, changes: o.ChangeLogger,
-		policies: o.ManagementPolicies, poll: o.Poll,
-	}
-}
-
-// refOf returns the provider configuration of a resource, and whether the cache has the resource.
-func (c *kindController) refOf(req reconcile.Request) (connection.Ref, bool) {
-	r := c.kind.empty()
-	if err := c.reader.Get(context.Background(), req.NamespacedName, r, client.UnsafeDisableDeepCopy); err != nil {
-		return connection.Ref{}, false
-	}
-	return connection.RefOf(r), true
 }

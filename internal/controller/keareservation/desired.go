@@ -125,19 +125,20 @@ func subnetOf(p v1alpha1.KeaReservationParameters) (kea.SubnetRef, error) {
 	}
 }
 
-// checkExternalName returns an error unless the external name is the hardware address, under which
-// Kea has the reservation. It reports whether the name is to be set.
-func checkExternalName(mg *v1alpha1.KeaReservation, id kea.Identifier) (missing bool, err error) {
+// setExternalName sets the external name to the hardware address in its canonical form. It returns
+// an error if the resource already has a different external name.
+func setExternalName(mg *v1alpha1.KeaReservation) error {
+	id, err := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
+	if err != nil {
+		return fmt.Errorf("cannot use spec.forProvider.hwAddress: %w", err)
+	}
 	name := meta.GetExternalName(mg)
-	if name == "" || name == id.Value {
-		return name == "", nil
+	if parsed, _ := kea.ParseHWAddress(name); name != "" && parsed != id {
+		return fmt.Errorf("cannot use the external name %q: it must be the hardware address %s; correct the annotation %s or leave it out",
+			name, id, meta.AnnotationKeyExternalName)
 	}
-	if parsed, err := kea.ParseHWAddress(name); err == nil && parsed == id {
-		// Written in another way: corrected, not refused.
-		return true, nil
-	}
-	return false, fmt.Errorf("cannot use the external name %q: it must be the hardware address %s; correct the annotation %s or leave it out",
-		name, id, meta.AnnotationKeyExternalName)
+	meta.SetExternalName(mg, id.Value)
+	return nil
 }
 
 // acceptedOf returns the reservation in the status, if Kea held the present spec as wanted when it

@@ -46,7 +46,7 @@ func FuzzDesired(f *testing.F) {
 			t.Errorf("servers are called %q", desired.Abandon)
 		}
 		meta.SetExternalName(mg, external)
-		if missing, err := checkExternalName(mg, desired.Device); err == nil && !missing && external != "" && external != desired.Device.Value {
+		if err := setExternalName(mg); err == nil && meta.GetExternalName(mg) != desired.Device.Value {
 			t.Errorf("the external name %q is taken for %s", external, desired.Device)
 		}
 	})

@@ -29,11 +29,14 @@ import (
 
 // hasSuccessor reports whether another KeaReservation of the same namespace gets the reservation of one that
 // is being deleted.
-func (w *work) hasSuccessor() bool {
-	subnet := w.subnetID(w.mg)
-	return subnet != 0 && slices.ContainsFunc(w.all.With(mirror.DeviceTopic(w.desired.Device)), func(other *v1alpha1.KeaReservation) bool {
-		return other.Namespace == w.mg.Namespace && mayWrite(other) && lifecycle.Allows(other, xpv2.ManagementActionUpdate) && lastKnownOf(other).allowed &&
-			w.reaches(other) && w.subnetID(other) == subnet && w.scope.Admits(other)
+func (e *external) hasSuccessor(mg *v1alpha1.KeaReservation) bool {
+	if e.desired.Grant.Denies(e.desired.Subnet) {
+		return false
+	}
+	subnet := e.subnetID(mg)
+	return subnet != 0 && slices.ContainsFunc(e.all.With(mirror.DeviceTopic(e.desired.Device)), func(other *v1alpha1.KeaReservation) bool {
+		return other.Namespace == mg.Namespace && mayWrite(other) && lifecycle.Allows(other, xpv2.ManagementActionUpdate) && lastKnownOf(other).allowed &&
+			e.reaches(other) && e.subnetID(other) == subnet && e.scope.Admits(other)
 	})
 }
 
@@ -45,46 +48,55 @@ const (
 )
 
 // awaitsSuccessor reports whether the deletion waits for another KeaReservation that is about to be made.
-func (w *work) awaitsSuccessor() bool {
-	remade := w.remade.Load()
-	return remade != nil && time.Since(w.mg.GetDeletionTimestamp().Time) < longestWait && (*remade)(w.mg)
+func (e *external) awaitsSuccessor(mg *v1alpha1.KeaReservation) bool {
+	remade := e.remade.Load()
+	return remade != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && (*remade)(mg)
 }
 
-// waitError returns why a resource that is being deleted stays, if that takes long.
-func waitError(mg *v1alpha1.KeaReservation) error {
-	if time.Since(mg.GetDeletionTimestamp().Time) < quietWait {
-		return nil
-	}
-	return errors.New("cannot free the address yet: a NetworkConfiguration has the device, or is being restored, and is about to get another KeaReservation, which keeps the address. " +
-		"It is freed after ten minutes if none is made; to free it before, remove the device there")
-}
+// errAwaitingSuccessor explains why a deleted resource stays.
+var errAwaitingSuccessor = errors.New("cannot free the address yet: a NetworkConfiguration has the device, or is being restored, and is about to get another KeaReservation, which keeps the address. " +
+	"It is freed after ten minutes if none is made; to free it before, remove the device there")
 
 // reaches reports whether a resource is on all servers of this one.
-func (w *work) reaches(other *v1alpha1.KeaReservation) bool {
-	set, ok := w.sets.Running(connection.RefOf(other))
-	return ok && w.scope.Servers != nil && set.Covers(w.scope.Servers)
+func (e *external) reaches(other *v1alpha1.KeaReservation) bool {
+	set, ok := e.sets.Running(connection.RefOf(other))
+	return ok && e.scope.Servers != nil && set.Covers(e.scope.Servers)
 }
 
 // subnetID returns the id that the subnet of a resource has on the first server that has it, also where the
 // resource has not been observed yet; 0 if none has it.
-func (w *work) subnetID(mg *v1alpha1.KeaReservation) uint32 {
+func (e *external) subnetID(mg *v1alpha1.KeaReservation) uint32 {
 	desired, err := desiredOf(mg)
-	if err != nil || w.scope.Servers == nil {
+	if err != nil || e.scope.Servers == nil {
 		return 0
 	}
-	return apply.SubnetID(w.scope.Servers, desired)
+	return apply.SubnetID(e.scope.Servers, desired)
 }
 
-// leave makes the reservation if Kea does not have it: a restored resource may be collected before it has been in Kea.
-func (w *work) leave(ctx context.Context) error {
-	o, err := w.look(ctx, false)
+// missingForSuccessor reports whether Kea lacks the reservation that the successor is to inherit. A
+// resource that was restored from a backup can be garbage-collected before it has written to Kea.
+func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
+	o, err := e.read(ctx, false)
 	if err != nil {
-		return fmt.Errorf("cannot tell whether the reservation is there for the KeaReservation that replaces this one: %w", err)
+		return false, fmt.Errorf("cannot tell whether the reservation is there for the KeaReservation that replaces this one: %w", err)
 	}
-	if w.desired.Address.IsValid() && o.Observed == nil && o.State == reservation.Pending {
-		_, err = apply.Reserve(ctx, w.scope.Servers, w.desired)
+	return e.desired.Address.IsValid() && o.Observed == nil && o.State == reservation.Pending, nil
+}
+
+// handOver leaves the reservation to the successor, and creates it first if it is missing.
+func (e *external) handOver(ctx context.Context) error {
+	missing, err := e.missingForSuccessor(ctx)
+	if missing {
+		_, err = apply.Reserve(ctx, e.scope.Servers, e.desired)
 	}
 	return err
+}
+
+// inherits reports whether a predecessor left a reservation to the resource.
+func (s *shared) inherits(mg *v1alpha1.KeaReservation) bool {
+	set, _ := s.sets.Running(connection.RefOf(mg))
+	desired, err := desiredOf(mg)
+	return err == nil && len(s.inherited(set, desired)) > 0
 }
 
 // inherited returns the resources, as namespace/name, whose reservation an intent gets: those of the same

@@ -63,18 +63,12 @@ func TestInherits(t *testing.T) {
 				}
 				set.AwaitTried(t.Context())
 				all := &shared{all: cacheOf(t, first, other), sets: sets}
-				scope := lifecycle.Scope{Servers: set, CheckNew: func() error { return nil }, Admits: func(lifecycle.Resource) bool { return !tc.closing }}
-				w, err := all.open(first, scope)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if leaves := w.(*work).hasSuccessor(); leaves != tc.leaves {
+				scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return !tc.closing }}
+				first.Spec.ForProvider.IPAddress = "10.123.0.50"
+				if leaves := connect(t, all, scope, nil, first).hasSuccessor(first); leaves != tc.leaves {
 					t.Errorf("%s\nhasSuccessor(): %t", tc.reason, leaves)
 				}
-				if w, err = all.open(other, scope); err != nil {
-					t.Fatal(err)
-				}
-				if from := w.(*work).desired.Grant.Inherits; slices.Contains(from, lifecycle.Name(first)) != tc.gets {
+				if from := connect(t, all, scope, nil, other).desired.Grant.Inherits; slices.Contains(from, lifecycle.Name(first)) != tc.gets {
 					t.Errorf("%s\nit inherits from %q", tc.reason, from)
 				}
 			})
@@ -84,4 +78,31 @@ func TestInherits(t *testing.T) {
 
 func bySubnetID(id int64) func(*v1alpha1.KeaReservation) {
 	return func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet, mg.Spec.ForProvider.SubnetID = "", &id }
+}
+
+// TestHandOver checks that a deleted resource creates the reservation that its successor inherits,
+// and that only Delete writes to Kea.
+func TestHandOver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first := wanted(address("10.123.0.50"))
+		first.DeletionTimestamp = new(metav1.Now())
+		successor := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "successor" })
+		k := keatest.NewOffline(t, keatest.Options{})
+		sets, set := setOf(t, k)
+		scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}
+		e := connect(t, &shared{sets: sets, all: cacheOf(t, first, successor)}, scope, nil, first)
+
+		expect := func(exists bool, reservations int) {
+			t.Helper()
+			o, err := e.Observe(t.Context(), first)
+			if got := len(k.Reservations(kea.TargetMemory)); err != nil || o.ResourceExists != exists || got != reservations {
+				t.Errorf("Observe(...): %t, %v with %d reservations in Kea, want %t with %d", o.ResourceExists, err, got, exists, reservations)
+			}
+		}
+		expect(true, 0)
+		if _, err := e.Delete(t.Context(), first); err != nil {
+			t.Fatal(err)
+		}
+		expect(false, 1)
+	})
 }

@@ -5,7 +5,9 @@ package keareservation
 import (
 	"net/netip"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -26,16 +28,14 @@ func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
 		New:           func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
 		NewList:       func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		Status:        func(mg *v1alpha1.KeaReservation) (any, *[]xpv2.Condition) { return &mg.Status, &mg.Status.Conditions },
 		Subnet:        func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) { return subnetOf(mg.Spec.ForProvider) },
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
 		IsBlocked:     func(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) },
-		Open:          s.open,
-		Inherits: func(mg *v1alpha1.KeaReservation, set *servers.Set) bool {
-			desired, err := desiredOf(mg)
-			return err == nil && len(s.inherited(set, desired)) > 0
+		Connector: func(openScope lifecycle.ScopeOpener, recorder event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaReservation] {
+			return &connector{shared: s, openScope: openScope, recorder: recorder}
 		},
+		SetExternalName: setExternalName,
 		Expect: func(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) bool {
 			desired, err := desiredInScope(mg, scope)
 			return err == nil && mg.Spec.ForProvider.IPAddress == "" && apply.Expect(scope.Servers, desired)

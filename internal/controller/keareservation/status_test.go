@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -394,7 +395,7 @@ func TestExists(t *testing.T) {
 	}
 }
 
-func TestCheckExternalName(t *testing.T) {
+func TestSetExternalName(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
 		name    string
@@ -413,9 +414,10 @@ func TestCheckExternalName(t *testing.T) {
 					mg.SetAnnotations(map[string]string{"crossplane.io/external-name": tc.name})
 				}
 			})
-			missing, err := checkExternalName(mg, kea.HWAddress("00:02:12:34:56:78"))
+			err := setExternalName(mg)
+			missing := tc.name != apiMAC && meta.GetExternalName(mg) == apiMAC
 			if missing != tc.missing || (err != nil) != tc.failed {
-				t.Errorf("%s\ncheckExternalName(...): %t, %v", tc.reason, missing, err)
+				t.Errorf("%s\nsetExternalName(...): %t, %v", tc.reason, missing, err)
 			}
 		})
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package keasubnet tells the shell for managed resources (internal/lifecycle) what KeaSubnets are.
+// Package keasubnet contains the external client of KeaSubnets. Package lifecycle runs the client on
+// crossplane-runtime's managed reconciler.
 //
-//	KeaSubnet ──desired.go──▶ subnet.Desired ──▶ internal/subnet/apply ──▶ subnet.Plan ──status.go──▶ status
+//	spec ──desired.go──▶ subnet.Desired ──external.go──▶ package apply ──▶ subnet.Plan ──status.go──▶ status
 package keasubnet

@@ -146,7 +146,7 @@ func TestSecretLost(t *testing.T) {
 			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); !hasText(err, strings.Split(tc.message, ";")[0]) {
 				t.Errorf("%s\nCheckNew(...): %v", tc.reason, err)
 			}
-			if _, err := apply.Release(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
+			if err := apply.Release(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
 				t.Errorf("%s\nits reservation is not removed: %v", tc.reason, err)
 			}
 

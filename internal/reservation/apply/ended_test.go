@@ -22,7 +22,7 @@ func TestEnded(t *testing.T) {
 		ended := fx.set
 		fx.stop()
 		fx.kea.ResetCommands()
-		if _, err := apply.Release(t.Context(), ended, desired, false); err == nil {
+		if err := apply.Release(t.Context(), ended, desired, false); err == nil {
 			t.Error("Release: want an error")
 		}
 		desired.Texts["hostname"] = new("other")

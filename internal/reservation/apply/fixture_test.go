@@ -370,7 +370,10 @@ func address(a netip.Addr) string {
 
 func (fx *fixture) release(ctx context.Context, name string, r *resource) error {
 	r.desired.Begun = r.begun
-	_, err := apply.Release(ctx, fx.set, r.desired, r.reserved)
+	var err error
+	if apply.Remains(ctx, fx.set, r.desired, r.reserved) {
+		err = apply.Release(ctx, fx.set, r.desired, r.reserved)
+	}
 	if waiting, ok := errors.AsType[*apply.WaitingError](err); ok {
 		r.state = "is gone from every server but " + strings.Join(waiting.Servers, ", ")
 		return nil

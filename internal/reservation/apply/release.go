@@ -32,20 +32,45 @@ func (e *WaitingError) Error() string {
 		"or take the server out of spec.servers", strings.Join(e.Servers, ", "), strings.Join(e.Servers, ","))
 }
 
-// Release removes the reservations of an intent from all servers at once: those with its mark, and where wasReserved is true, and
-// the subnet may be used, one without a mark. It reports whether there was any, and returns no error once every server has
-// confirmed that there is none. A *WaitingError if those that answer have, and others may still hold one: the resource is looked
-// at again when they return.
-func Release(ctx context.Context, set *servers.Set, desired reservation.Desired, wasReserved bool) (removed bool, err error) {
+// Remains reports whether Release has work to do. It is true until every server has confirmed that
+// the reservation is gone, so it is also true after an error, which Release then reports. Remains
+// sends no command if the mirror contains the reservation.
+func Remains(ctx context.Context, set *servers.Set, desired reservation.Desired, wasReserved bool) bool {
 	e := newExecutor(set, desired)
 	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
-	var found atomic.Bool
+	for _, s := range set.All() {
+		known := reservation.Remains(server{s, e}.copies(), e.owner, desired.Grant, wasReserved)
+		if len(known) > 0 && !slices.Contains(desired.Abandon, s.Name) {
+			return true
+		}
+	}
+	var remains atomic.Bool
+	servers.Each(set.All(), func(one *servers.Server) error {
+		s := server{one, e}
+		left, err := s.leftovers(ctx, wasReserved)
+		if servers.IsUnavailable(err) {
+			left, err = s.lastKnownLeftovers(wasReserved), nil
+		}
+		if len(left) > 0 || err != nil {
+			remains.Store(true)
+		}
+		return nil
+	})
+	return remains.Load()
+}
+
+// Release deletes the reservations that carry the resource's ownership marker from all servers. If
+// wasReserved is true and the resource may use the subnet, it also deletes an unmarked reservation.
+//
+// Release returns nil once every server has confirmed that nothing remains. It returns a
+// *WaitingError if only unavailable servers may still store the reservation; the resource is
+// enqueued when they return.
+func Release(ctx context.Context, set *servers.Set, desired reservation.Desired, wasReserved bool) error {
+	e := newExecutor(set, desired)
+	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
 	results := servers.EachForWrite(set.All(), func(one *servers.Server, _ []error) error {
 		s := server{one, e}
 		left, err := s.leftovers(ctx, wasReserved)
-		if len(left) > 0 {
-			found.Store(true)
-		}
 		for _, c := range left {
 			if err := s.remove(ctx, reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}); err != nil {
 				return err
@@ -63,11 +88,11 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 			waiting.Servers = append(waiting.Servers, r.Server.Name)
 		}
 	}
-	err = errors.Join(errs...)
+	err := errors.Join(errs...)
 	if err == nil && len(waiting.Servers) > 0 {
 		err = waiting
 	}
-	return found.Load(), err
+	return err
 }
 
 // lastKnownLeftovers returns the reservations that a server may have to release though it does not answer. If nothing

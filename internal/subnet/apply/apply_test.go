@@ -254,7 +254,7 @@ func TestEveryFault(t *testing.T) {
 	}{
 		add:    {func(p *pair) { p.reconcile() }, "a a"},
 		update: {func(p *pair) { p.boots("b"); p.reconcile() }, "b b"},
-		remove: {func(p *pair) { _, p.err = apply.Release(p.t.Context(), p.set, p.desired, false) }, "none none"},
+		remove: {func(p *pair) { p.err = apply.Release(p.t.Context(), p.set, p.desired, false) }, "none none"},
 	}
 	for mode, bad := range bad {
 		for name, step := range steps {
@@ -505,7 +505,8 @@ func TestRelease(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				tc.leave(p)
-				removed, err := apply.Release(t.Context(), p.set, p.desired, tc.confirmed)
+				err := apply.Release(t.Context(), p.set, p.desired, tc.confirmed)
+				removed := !apply.Remains(t.Context(), p.set, p.desired)
 				left := "none none"
 				if len(tc.want) > 0 {
 					left = "a a"

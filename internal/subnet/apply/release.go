@@ -27,12 +27,20 @@ type InUseError struct{ message string }
 // Error names what is left, and the ways out.
 func (e *InUseError) Error() string { return e.message }
 
-// Release deletes the subnet of an intent from all servers, if it is marked as the resource's, and reports whether there was one.
-// It waits for reservations and active leases. With confirmed, leases and reservations without a mark are lost.
-func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) (removed bool, err error) {
+// Remains reports whether Release has work to do. It is true until every server has confirmed that
+// the subnet is gone, so it is also true after an error, which Release then reports.
+func Remains(ctx context.Context, set *servers.Set, desired subnet.Desired) bool {
+	own, lost, _, err := newExecutor(set, desired).owned(ctx)
+	return err != nil || len(own)+len(lost) > 0
+}
+
+// Release deletes the subnet from all servers on which it carries the resource's ownership marker.
+// It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
+// true, leases and unmarked reservations do not block the deletion, and are lost.
+func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) error {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
-	err = set.ChangeSubnets(func() error {
+	return set.ChangeSubnets(func() error {
 		own, lost, sharing, err := e.owned(ctx)
 		if err != nil || len(own)+len(lost) == 0 {
 			return err
@@ -57,11 +65,9 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 			if err := e.remove(ctx, o.server, o.subnet); err != nil {
 				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 			}
-			removed = true
 		}
 		return nil
 	})
-	return removed, err
 }
 
 // ownedSubnet is the subnet on one server.

@@ -40,7 +40,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 						p.desired.Last.ID = id
 						apply.Forget(p.set, p.desired) // A new provider knows nothing.
 					}
-					if _, err := apply.Release(t.Context(), p.set, p.desired, false); err == nil {
+					if err := apply.Release(t.Context(), p.set, p.desired, false); err == nil {
 						t.Error("Release(...): no error for a subnet with a lease")
 					}
 					p.plan.State = ""
@@ -49,7 +49,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 				for _, i := range tc.restarted {
 					p.keas[i].Restart()
 				}
-				if _, err := apply.Release(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
+				if err := apply.Release(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
 					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
 				}
 				p.plan.State = "" // Nobody reconciles it any more.
@@ -75,7 +75,7 @@ func TestReleaseWhileRestored(t *testing.T) {
 				p.before = nil
 				p.mu.Unlock()
 				defer p.mu.Lock()
-				if _, err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
+				if err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
 					t.Errorf("Release(...): %v", err)
 				}
 			}
@@ -108,13 +108,38 @@ func TestReleaseLeasesUnknown(t *testing.T) {
 				p.reconcile()
 				unknown(p.keas[0])
 				p.pass(2 * interval)
-				_, err := apply.Release(t.Context(), p.set, p.desired, false)
+				err := apply.Release(t.Context(), p.set, p.desired, false)
 				if got := p.has(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
 					t.Errorf("the servers have %q, want a a and an error that names the annotation: %v", got, err)
 				}
-				_, err = apply.Release(t.Context(), p.set, p.desired, true)
+				err = apply.Release(t.Context(), p.set, p.desired, true)
 				if got := p.has(); got != "none none" || err != nil {
 					t.Errorf("confirmed, the servers have %q, want none none: %v", got, err)
+				}
+			})
+		})
+	}
+}
+
+// TestRemains checks that a subnet remains until every server confirms that the resource owns none.
+func TestRemains(t *testing.T) {
+	for name, tc := range map[string]struct {
+		prepare func(*pair)
+		want    bool
+	}{
+		"NeverCreated":      {prepare: func(*pair) {}},
+		"Created":           {prepare: (*pair).reconcile, want: true},
+		"OwnedByAnother":    {prepare: func(p *pair) { p.reconcile(); p.desired.Resource = "web/other" }},
+		"AboutToBeRestored": {prepare: func(p *pair) { p.reconcile(); p.keas[0].Restart(); p.keas[1].Restart() }, want: true},
+		"Unreachable":       {prepare: func(p *pair) { p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse}) }, want: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				tc.prepare(p)
+				if got := apply.Remains(t.Context(), p.set, p.desired); got != tc.want {
+					t.Errorf("Remains(...): %t, want %t", got, tc.want)
 				}
 			})
 		})

@@ -5,7 +5,9 @@ package keasubnet
 import (
 	"net/netip"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,7 +33,6 @@ func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.K
 		CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind,
 		New:     func() *v1alpha1.KeaSubnet { return &v1alpha1.KeaSubnet{} },
 		NewList: func() client.ObjectList { return &v1alpha1.KeaSubnetList{} },
-		Status:  func(mg *v1alpha1.KeaSubnet) (any, *[]xpv2.Condition) { return &mg.Status, &mg.Status.Conditions },
 		Subnet: func(mg *v1alpha1.KeaSubnet) (kea.SubnetRef, error) {
 			prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
 			return kea.SubnetRef{Prefix: prefix}, err
@@ -39,16 +40,26 @@ func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.K
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
 		IsBlocked:     func(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) },
-		Open: func(mg *v1alpha1.KeaSubnet, scope lifecycle.Scope) (lifecycle.Work, error) {
-			return open(mg, scope, all)
+		Connector: func(openScope lifecycle.ScopeOpener, _ event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaSubnet] {
+			return &connector{openScope: openScope, subnets: all}
 		},
-		Allows: func(a v1alpha1.Access) bool { return a.ManageSubnets },
+		SetExternalName: setExternalName,
+		Allows:          func(a v1alpha1.Access) bool { return a.ManageSubnets },
 		Forget: func(mg *v1alpha1.KeaSubnet, set *servers.Set) {
 			if desired, err := desiredOf(mg); err == nil {
 				apply.Forget(set, desired)
 			}
 		},
 	}
+}
+
+// setExternalName sets the external name to the prefix.
+func setExternalName(mg *v1alpha1.KeaSubnet) error {
+	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
+	if err == nil {
+		meta.SetExternalName(mg, prefix.String())
+	}
+	return err
 }
 
 // externalKeyOf returns the topic of the subnet's configuration; "" if its prefix cannot be read.

@@ -3,85 +3,18 @@
 package keareservation
 
 import (
-	"context"
 	"errors"
 	"net/netip"
 	"testing"
-	"testing/synctest"
-	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
-	"github.com/vitistack/provider-kea/internal/servers"
 )
-
-// setOf starts the group of the default provider configuration, which ends with the test.
-func setOf(t *testing.T, k *keatest.Server) (*connection.Sets, *servers.Set) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	sets := connection.NewSets()
-	t.Cleanup(func() { cancel(); sets.Wait() })
-	set, _, err := sets.Open(ctx, connection.DefaultRef, servers.Config{
-		Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
-	}, "1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	synctest.Wait()
-	return sets, set
-}
-
-// TestContentLost: a reservation that Kea has lost comes back without an option whose content Kea had not
-// returned, and a warning says so.
-func TestContentLost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		k := keatest.NewOffline(t, keatest.Options{})
-		k.PutReservation(kea.TargetMemory, kea.Reservation{
-			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, OptionData: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}},
-		})
-		sets, set := setOf(t, k)
-		mg := wanted(address(ip50.String()))
-		var warnings []event.Reason
-		all := &shared{sets: sets, all: cacheOf(t, mg)}
-		reconcile := func() {
-			w, err := all.open(mg, lifecycle.Scope{Servers: set, CheckNew: func() error { return nil }})
-			if err != nil {
-				t.Fatal(err)
-			}
-			o, err := w.Observe(t.Context())
-			if err == nil && o.Step != lifecycle.Nothing {
-				var a lifecycle.Applied
-				a, err = w.Apply(t.Context())
-				for _, warning := range a.Warnings {
-					warnings = append(warnings, warning.Reason)
-				}
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		reconcile()
-		k.Restart()
-		time.Sleep(10 * time.Second)
-		reconcile()
-		if diff := cmp.Diff([]event.Reason{reasonContentLost}, warnings); diff != "" {
-			t.Errorf("warnings: -want, +got:\n%s", diff)
-		}
-		if got := k.Reservations(kea.TargetMemory); len(got) != 1 || len(got[0].OptionData) != 0 {
-			t.Errorf("Kea has %+v", got)
-		}
-	})
-}
 
 // TestPin: the address of a lease is filled in once before it is reserved, not before each attempt.
 func TestPin(t *testing.T) {
@@ -143,7 +76,7 @@ func TestUnpins(t *testing.T) {
 		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(reservation.OwnedByAnother), want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := (&work{pinned: !tc.byUser, creates: tc.creates}).unpins(tc.err); got != tc.want {
+			if got := (&external{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {
 				t.Errorf("%s\nunpins(...): %t", tc.reason, got)
 			}
 		})

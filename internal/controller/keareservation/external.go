@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
+)
+
+// Reasons of events about a KeaReservation, beside those of crossplane-runtime.
+const (
+	// reasonContentLost means that Kea had lost the reservation, which was restored without an option whose
+	// content Kea does not return. Set the option's data in spec.forProvider.optionData.
+	reasonContentLost event.Reason = "ContentLost"
+)
+
+// connector creates the external client of a KeaReservation.
+type connector struct {
+	*shared
+
+	openScope lifecycle.ScopeOpener
+	recorder  event.Recorder
+}
+
+// Connect returns a client for the Kea servers of the resource's ProviderConfig.
+func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.TypedExternalClient[*v1alpha1.KeaReservation], error) {
+	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated && !c.inherits(mg) {
+		return lifecycle.NothingToDelete[*v1alpha1.KeaReservation](), nil
+	}
+	scope, err := c.openScope(ctx, mg)
+	if err != nil {
+		return nil, err
+	}
+	if hasExpectedAddress(mg) {
+		mg.Spec.ForProvider.IPAddress = "" // The lease may have changed. Observe fills in the address again.
+	}
+	desired, err := c.desiredWithPrecedence(mg, scope)
+	if err != nil {
+		scope.Close()
+		return nil, err
+	}
+	desired.Grant.Inherits = c.inherited(scope.Servers, desired)
+	return &external{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(mg.Status.Conditions)}, nil
+}
+
+// external manages one host reservation in Kea during one reconcile.
+type external struct {
+	*connector
+
+	scope   lifecycle.Scope
+	desired reservation.Desired
+	// last and conditions describe the resource before this reconcile.
+	last       lastKnown
+	conditions []xpv2.Condition
+	// pinned is set if Observe late-initialized the address.
+	pinned bool
+}
+
+// Observe compares the reservation in Kea with the spec. A reservation that is blocked or waits for
+// a lease is reported as existing and up to date, with the reason in the Ready condition.
+func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalObservation, error) {
+	if meta.WasDeleted(mg) {
+		remains, err := e.remains(ctx, mg)
+		return managed.ExternalObservation{ResourceExists: remains}, err
+	}
+	o, err := e.read(ctx, lifecycle.Allows(mg, xpv2.ManagementActionCreate))
+	if err != nil {
+		return managed.ExternalObservation{}, err
+	}
+	if o.State == reservation.NotAllowed {
+		e.stopWaiting(mg)
+	}
+	found := exists(mg, o, e.last)
+	if !found && !lifecycle.ObserveOnly(mg) {
+		if err := e.scope.CheckNew(); err != nil {
+			return managed.ExternalObservation{}, err
+		}
+	}
+	o.Servers = lastSeen(mg, o.Servers)
+	setStatus(mg, o, time.Now(), beforeWrite)
+	e.pinned = pin(mg, o)
+	return managed.ExternalObservation{
+		ResourceExists:          found,
+		ResourceUpToDate:        upToDate(mg, o),
+		ResourceLateInitialized: e.pinned,
+		Diff:                    o.Difference(),
+	}, nil
+}
+
+// Create adds the reservation to every server.
+func (e *external) Create(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, e.reserve(ctx, mg, true)
+}
+
+// Update adopts or corrects the reservation, and restores it on the servers that lost it.
+func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalUpdate, error) {
+	return managed.ExternalUpdate{}, e.reserve(ctx, mg, false)
+}
+
+// Delete removes the reservation from every server, unless a successor inherits it.
+func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalDelete, error) {
+	switch {
+	case e.hasSuccessor(mg):
+		if err := e.handOver(ctx); err == nil || len(e.desired.Abandon) == 0 {
+			return managed.ExternalDelete{}, err
+		}
+	case e.awaitsSuccessor(mg):
+		return managed.ExternalDelete{}, errAwaitingSuccessor
+	}
+	err := apply.Release(ctx, e.scope.Servers, e.desired, e.last.reserved)
+	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
+		err = &lifecycle.WaitError{Err: err}
+	}
+	return managed.ExternalDelete{}, err
+}
+
+// Disconnect closes the scope. The connections to Kea are shared and stay open.
+func (e *external) Disconnect(context.Context) error {
+	e.scope.Close()
+	return nil
+}
+
+// remains reports whether Delete has work to do or an error to report.
+func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bool, error) {
+	switch {
+	case e.hasSuccessor(mg):
+		missing, err := e.missingForSuccessor(ctx)
+		return missing || err != nil, nil
+	case !e.awaitsSuccessor(mg):
+		return apply.Remains(ctx, e.scope.Servers, e.desired, e.last.reserved), nil
+	case time.Since(mg.GetDeletionTimestamp().Time) < quietWait:
+		// The runtime retries a conflict without an event or a status write.
+		return true, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, mg.Name, errAwaitingSuccessor)
+	default:
+		return true, nil
+	}
+}
+
+// read observes the reservation, without access to Kea if the resource may not use its subnet. adds
+// tells Refresh that a missing reservation is added next. Server errors are hidden from a resource
+// whose rights are not known yet.
+func (e *external) read(ctx context.Context, adds bool) (apply.Observation, error) {
+	grant, subnet := e.desired.Grant, e.desired.Subnet
+	if grant.Denies(subnet) {
+		return apply.Observation{Observation: reservation.Observe(nil, e.desired, ownership.Owner{})}, nil
+	}
+	err := apply.Refresh(ctx, e.scope.Servers, e.desired, adds)
+	var o apply.Observation
+	if err == nil {
+		o, err = apply.Observe(e.scope.Servers, e.desired)
+	}
+	if err != nil && grant.NeedsPrefix(subnet) && !e.scope.Servers.Allows(subnet, grant) {
+		err = fmt.Errorf("cannot tell the prefix of %s now, and whether this namespace may use it: name the subnet by prefix", subnet)
+	}
+	return o, err
+}
+
+// reserve writes the reservation and reads it back into the status, even if the write fails.
+func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, creating bool) error {
+	desired := e.desired
+	desired.Address, _ = netip.ParseAddr(mg.Spec.ForProvider.IPAddress)
+	desired.LateInitialized = e.pinned
+	warnings, err := apply.Reserve(ctx, e.scope.Servers, desired)
+	for _, text := range warnings {
+		e.recorder.Event(mg, event.Warning(reasonContentLost, errors.New(text)))
+	}
+	if e.unpins(err, creating) {
+		mg.Spec.ForProvider.IPAddress, desired.Address = "", netip.Addr{}
+	}
+
+	desired.LateInitialized, desired.Begun = false, hasBegun(mg)
+	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil {
+		o.Servers = lastSeen(mg, o.Servers)
+		setStatus(mg, o, time.Now(), afterWrite)
+		keepTransitions(mg, e.conditions)
+		if err == nil {
+			pin(mg, o)
+		}
+	}
+	return err
+}
+
+// stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that
+// never had access must not end the polling for another resource with the same device.
+func (e *external) stopWaiting(mg *v1alpha1.KeaReservation) {
+	if e.scope.Servers != nil && mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAwaitingLease {
+		apply.StopWaiting(e.scope.Servers, e.desired)
+	}
+}
+
+// exists reports whether there is something to observe, update or leave alone. A reservation that
+// waits or is blocked is no reason to create one.
+func exists(mg *v1alpha1.KeaReservation, o apply.Observation, last lastKnown) bool {
+	switch {
+	case o.State == reservation.NotAllowed:
+		return true
+	case lifecycle.ObserveOnly(mg):
+		return o.Observed != nil
+	case o.State != reservation.Pending && o.State != reservation.AwaitingLease, len(o.Steps) == 0:
+		return true
+	case o.State == reservation.AwaitingLease && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
+		// It would never get its address.
+		return true
+	case o.Observed != nil:
+		return true
+	case (last.reserved || last.noAddress) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
+		// A lost reservation is restored like any other difference: the resource was created long
+		// ago, and stays Ready meanwhile.
+		return true
+	default:
+		return !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
+	}
+}
+
+// upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
+// create.
+func upToDate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+	return len(o.Steps) == 0 || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
+}

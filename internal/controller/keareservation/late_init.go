@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"errors"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
+)
+
+// pin late-initializes the address: the one that Kea has reserved, or the one of the device's lease
+// that is about to be reserved. The API server has it then before Kea does, with the write that
+// precedes a create. The address of a lease that the management policies keep from being reserved
+// is not filled in: the device may get another one tomorrow. Nor is it before a create that is tried
+// again, but after that: filled in and taken out each time, it would enqueue the resource each time,
+// whatever its backoff.
+func pin(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+	if mg.Spec.ForProvider.IPAddress != "" || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
+		return false
+	}
+	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && o.Observed.IPAddress == o.Address
+	switch {
+	case reservation.InfoOf(o.State).UpToDate:
+	case o.State == reservation.Pending && (reserved || toBeReserved(mg, o)):
+	default:
+		return false
+	}
+	if !o.Address.IsValid() {
+		return false
+	}
+	mg.Spec.ForProvider.IPAddress = o.Address.String()
+	return true
+}
+
+// toBeReserved reports whether the management policies let the address be reserved now.
+func toBeReserved(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+	if o.Observed == nil {
+		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
+	}
+	return lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+}
+
+// unpins reports whether a failed write invalidates the address that this reconcile late-initialized.
+// Another host may have taken the address, or the device may have a different reservation or lease.
+// If Kea reserved the address without answering, the next reconcile finds it. An update reads all of
+// this first, so its address stays unless the write was blocked.
+func (e *external) unpins(err error, creating bool) bool {
+	if err == nil || !e.pinned {
+		return false
+	}
+	if blocked, ok := errors.AsType[*apply.BlockedError](err); ok {
+		return blocked.State != reservation.Refused
+	}
+	return creating
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// kindController is what the parts of a kind's controller share.
+type kindController struct {
+	kind   kind
+	lister *lister
+	// reader reads from caches.
+	reader   client.Reader
+	sets     *connection.Sets
+	usage    *UsageTracker
+	labels   labeler
+	shard    connection.Shard
+	enqueuer *enqueuer
+}
+
+func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
+	return &kindController{
+		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
+		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)),
+	}
+}
+
+// serves reports whether a resource is served by this process: its provider configuration is in the shard. Others are left
+// alone, even while they are being deleted. That is decided when a resource is reconciled, since its provider configuration
+// may have moved to another shard after it was enqueued.
+func (c *kindController) serves(ctx context.Context, r Resource) (bool, error) {
+	return c.shard.Serves(ctx, c.reader, connection.RefOf(r))
+}
+
+// mayServe is like serves, but true after an error.
+func (c *kindController) mayServe(ctx context.Context, r Resource) bool {
+	serves, err := c.serves(ctx, r)
+	return serves || err != nil
+}
+
+// refOf returns the provider configuration of a resource, and whether the cache has the resource.
+func (c *kindController) refOf(req reconcile.Request) (connection.Ref, bool) {
+	r := c.kind.empty()
+	if err := c.reader.Get(context.Background(), req.NamespacedName, r, client.UnsafeDisableDeepCopy); err != nil {
+		return connection.Ref{}, false
+	}
+	return connection.RefOf(r), true
+}

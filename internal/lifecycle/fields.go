@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"reflect"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Every managed resource is a struct with Spec and Status fields, but crossplane-runtime's
+// interfaces expose neither. Reflection is much cheaper than converting the resource to JSON.
+
+func fieldOf(r Resource, name string) reflect.Value {
+	return reflect.ValueOf(r).Elem().FieldByName(name)
+}
+
+func sameSpec(a, b Resource) bool {
+	return reflect.DeepEqual(fieldOf(a, "Spec").Addr().Interface(), fieldOf(b, "Spec").Addr().Interface())
+}
+
+func sameStatus(a, b Resource) bool {
+	return equality.Semantic.DeepEqual(fieldOf(a, "Status").Addr().Interface(), fieldOf(b, "Status").Addr().Interface())
+}
+
+// conditionsOf returns status.conditions. Modifying an element modifies the resource.
+func conditionsOf(r Resource) []xpv2.Condition {
+	return fieldOf(r, "Status").FieldByName("Conditions").Interface().([]xpv2.Condition)
+}
+
+func deepCopy(r Resource) Resource { return r.DeepCopyObject().(Resource) }
+
+// deepCopyInto copies a resource into another object of the same kind.
+func deepCopyInto(from Resource, into client.Object) {
+	reflect.ValueOf(into).Elem().Set(reflect.ValueOf(deepCopy(from)).Elem())
+}

@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// thing is a resource of the kind that these tests are about. It is a KeaReservation, of which the kind knows little.
+type thing = v1alpha1.KeaReservation
+
+// newThing returns a resource that nothing has been done about.
+func newThing(changes ...func(*thing)) *thing {
+	r := &thing{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", UID: "1", Generation: 3, CreationTimestamp: metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))}}
+	r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Subnet = "00:02:12:34:56:78", "10.123.0.0/24"
+	r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
+	for _, change := range changes {
+		change(r)
+	}
+	return r
+}
+
+func protected(r *thing) { r.Finalizers = []string{managed.FinalizerName} }
+func existed(r *thing)   { r.Status.AtProvider.IPAddress = "10.123.0.50" }
+func begun(r *thing)     { meta.SetExternalCreatePending(r, time.Now()) }
+func deleted(r *thing)   { r.DeletionTimestamp = new(metav1.Now()) }
+func denied(r *thing) {
+	r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotAllowed})
+}
+func may(p ...xpv2.ManagementAction) func(*thing) {
+	return func(r *thing) { r.Spec.ManagementPolicies = p }
+}
+
+// fakeExternal is an external client whose results the test decides.
+type fakeExternal struct {
+	// missing and differs describe Kea. A successful write clears both, unless ineffective is set.
+	missing, differs, ineffective bool
+	// lateInit makes Observe fill in the address, and lateInitOnWrite makes a write do so.
+	lateInit, lateInitOnWrite bool
+	// observeErr is the error of Observe, and err the error of every write.
+	observeErr, err error
+	// ready is the Ready condition after a write, and when no write is needed.
+	ready xpv2.Condition
+	calls []string
+	scope Scope
+}
+
+func (e *fakeExternal) Observe(_ context.Context, r *thing) (managed.ExternalObservation, error) {
+	e.calls = append(e.calls, "observe")
+	if e.lateInit {
+		r.Spec.ForProvider.IPAddress = "10.123.0.50"
+	}
+	if !e.missing && !e.differs && !meta.WasDeleted(r) {
+		r.SetConditions(e.ready.WithObservedGeneration(r.Generation))
+	}
+	return managed.ExternalObservation{ResourceExists: !e.missing, ResourceUpToDate: !e.differs, ResourceLateInitialized: e.lateInit}, e.observeErr
+}
+
+func (e *fakeExternal) write(call string, r *thing) error {
+	e.calls = append(e.calls, call)
+	r.SetConditions(e.ready.WithObservedGeneration(r.Generation))
+	if e.lateInitOnWrite {
+		r.Spec.ForProvider.IPAddress = "10.123.0.60"
+	}
+	if e.err == nil && !e.ineffective {
+		e.missing, e.differs = false, false
+	}
+	return e.err
+}
+
+func (e *fakeExternal) Create(_ context.Context, r *thing) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, e.write("create", r)
+}
+
+func (e *fakeExternal) Update(_ context.Context, r *thing) (managed.ExternalUpdate, error) {
+	return managed.ExternalUpdate{}, e.write("update", r)
+}
+
+func (e *fakeExternal) Delete(context.Context, *thing) (managed.ExternalDelete, error) {
+	e.calls = append(e.calls, "delete")
+	return managed.ExternalDelete{}, e.err
+}
+
+func (e *fakeExternal) Disconnect(context.Context) error {
+	e.scope.Close()
+	return nil
+}
+
+func (e *fakeExternal) connector(openScope ScopeOpener, _ event.Recorder) managed.TypedExternalConnector[*thing] {
+	return managed.TypedExternalConnectorFn[*thing](func(ctx context.Context, r *thing) (_ managed.TypedExternalClient[*thing], err error) {
+		if meta.WasDeleted(r) && things(e).CreationState(r) == NotCreated {
+			return NothingToDelete[*thing](), nil
+		}
+		e.scope, err = openScope(ctx, r)
+		return e, err
+	})
+}
+
+// things is the kind, with the external client of a test.
+func things(l *fakeExternal) Kind[*thing] {
+	return Kind[*thing]{
+		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
+		New:         func() *thing { return &thing{} },
+		NewList:     func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		Subnet:      func(*thing) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil },
+		ExternalKey: externalKeyOf,
+		CreationState: func(r *thing) CreationState {
+			switch {
+			case r.Status.AtProvider.IPAddress != "":
+				return Created
+			case !meta.GetExternalCreatePending(r).IsZero():
+				return CreationStarted
+			default:
+				return NotCreated
+			}
+		},
+		IsBlocked:       func(reason xpv2.ConditionReason) bool { return reason == v1alpha1.ReasonAddressConflict },
+		Connector:       l.connector,
+		SetExternalName: func(*thing) error { return nil },
+	}
+}
+
+func externalKeyOf(r *thing) mirror.Topic {
+	return mirror.Topic("id/hw-address/" + r.Spec.ForProvider.HWAddress)
+}
+
+func listerOf(t *testing.T, all ...*thing) *Lister[*thing] {
+	t.Helper()
+	objects := make([]client.Object, len(all))
+	for i, r := range all {
+		objects[i] = r
+	}
+	l := NewLister(testenv.Informers(objects...), &thing{}, func(r *thing) []mirror.Topic { return []mirror.Topic{externalKeyOf(r)} })
+	if err := l.Fill(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return l
+}
+
+// fixture is an API server with a resource and its provider configuration, which leads to a Kea server.
+type fixture struct {
+	kube    client.Client
+	sets    *connection.Sets
+	kea     *keatest.Server
+	r       *scheduler
+	metrics *Metrics
+	// statusErr is the API server's response to status writes.
+	statusErr error
+	writes    []string
+	events    []event.Reason
+}
+
+// Event implements event.Recorder.
+func (p *fixture) Event(_ runtime.Object, e event.Event)      { p.events = append(p.events, e.Reason) }
+func (p *fixture) WithAnnotations(_ ...string) event.Recorder { return p }
+
+// newFixture must be called in a synctest bubble.
+func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixture {
+	t.Helper()
+	s := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(s); err != nil {
+		t.Fatal(err)
+	}
+	p := &fixture{sets: connection.NewSets(), kea: keatest.NewOffline(t, keatest.Options{})}
+	count := func(what string) { p.writes = append(p.writes, what) }
+	p.kube = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&thing{}).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, opts ...client.PatchOption) error {
+			count("patch")
+			return c.Patch(ctx, o, patch, opts...)
+		},
+		SubResourceUpdate: func(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
+			count(sub)
+			if p.statusErr != nil {
+				return p.statusErr
+			}
+			return c.SubResource(sub).Update(ctx, o, opts...)
+		},
+	}).Build()
+	ctx, stop := context.WithCancel(context.Background())
+	t.Cleanup(func() { stop(); p.sets.Wait() })
+	cfg := servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: p.kea.ClientConfig()}}}
+	if _, _, err := p.sets.Open(ctx, connection.DefaultRef, cfg, "1"); err != nil {
+		t.Fatal(err)
+	}
+	synctest.Wait()
+	o := Options{Logger: logging.NewNopLogger(), Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Sets: p.sets, Usage: NewUsageTracker()}
+	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t).lister, things(l).untyped()), things(l), p)
+	p.metrics = o.Metrics
+	return p
+}
+
+func (p *fixture) reconcile(t *testing.T) (reconcile.Result, error) {
+	t.Helper()
+	return p.r.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKey{Namespace: "ns", Name: "a"}})
+}
+
+// mustReconcile reconciles the resource and fails the test on an error.
+func (p *fixture) mustReconcile(t *testing.T) reconcile.Result {
+	t.Helper()
+	result, err := p.reconcile(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+// get returns the resource; nil if it is gone.
+func (p *fixture) get(t *testing.T) *thing {
+	t.Helper()
+	r := &thing{}
+	err := p.kube.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: "a"}, r)
+	if kerrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func config(changes ...func(*v1alpha1.ClusterProviderConfig)) *v1alpha1.ClusterProviderConfig {
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}
+	for _, change := range changes {
+		change(pc)
+	}
+	return pc
+}
+
+func closing(pc *v1alpha1.ClusterProviderConfig) {
+	pc.DeletionTimestamp, pc.Finalizers = new(metav1.Now()), []string{"in-use.crossplane.io"}
+}
+
+// when says when a result has a resource reconciled again.
+func when(r reconcile.Result) string {
+	switch {
+	case r.Requeue: //nolint:staticcheck // See withBackoff.
+		return "soon"
+	case r.RequeueAfter >= 30*time.Minute:
+		return "polled"
+	case r.RequeueAfter > 0:
+		return "after " + r.RequeueAfter.String()
+	default:
+		return "never"
+	}
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"testing"
+	"testing/synctest"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// TestHistograms checks that each of crossplane-runtime's histograms gets one sample in the life of
+// a resource, without waiting for a poll.
+func TestHistograms(t *testing.T) {
+	for name, external := range map[string]*fakeExternal{
+		"Created": {missing: true, ready: xpv2.Available()},
+		"Adopted": {differs: true, ready: xpv2.Available()},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newFixture(t, external, newThing(), config())
+				want := map[string]uint64{}
+				reconcileAndExpect := func(names ...string) {
+					t.Helper()
+					p.mustReconcile(t)
+					for _, name := range names {
+						want["crossplane_managed_resource_"+name+"_seconds kea.crossplane.io/v1alpha1, Kind=KeaReservation"]++
+					}
+					if diff := cmp.Diff(want, samples(t, p.metrics)); diff != "" {
+						t.Errorf("samples: -want, +got:\n%s", diff)
+					}
+				}
+				reconcileAndExpect("first_time_to_reconcile", "first_time_to_readiness")
+				external.differs = true
+				reconcileAndExpect("drift")
+				if err := p.kube.Delete(t.Context(), p.get(t)); err != nil {
+					t.Fatal(err)
+				}
+				reconcileAndExpect("deletion")
+			})
+		})
+	}
+}
+
+// samples returns the number of samples of each histogram, by its name and gvk label.
+func samples(t *testing.T, m *Metrics) map[string]uint64 {
+	t.Helper()
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(m)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := map[string]uint64{}
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			out[family.GetName()+" "+metric.GetLabel()[0].GetValue()] = metric.GetHistogram().GetSampleCount()
+		}
+	}
+	return out
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/cached"
+)
+
+// patchingClient is the managed reconciler's Kubernetes client. The runtime updates whole objects
+// and writes the status after every reconcile; this client writes only what changed. Its Get, Update
+// and Status methods handle only the resource that is being reconciled.
+type patchingClient struct {
+	client.Client
+
+	kind    kind
+	written *cached.Writes
+}
+
+// Get copies the version of the resource that the scheduler has read.
+func (c *patchingClient) Get(ctx context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	deepCopyInto(stateFrom(ctx).stored, into)
+	into.GetObjectKind().SetGroupVersionKind(c.kind.gvk) // Metrics and the change log need the kind.
+	return nil
+}
+
+// Update saves the resource but keeps the stored external-create-pending annotation. The runtime
+// renews the annotation before every Create, which would cost a write and lose the time that
+// IsRestored depends on. The finalizer's patch has already saved the first time.
+func (c *patchingClient) Update(ctx context.Context, o client.Object, _ ...client.UpdateOption) error {
+	const key = meta.AnnotationKeyExternalCreatePending
+	meta.RemoveAnnotations(o, key)
+	if first, ok := stateFrom(ctx).stored.GetAnnotations()[key]; ok {
+		meta.AddAnnotations(o, map[string]string{key: first})
+	}
+	return c.save(ctx, o.(Resource))
+}
+
+// Status returns a writer that skips unchanged statuses.
+func (c *patchingClient) Status() client.SubResourceWriter {
+	return statusWriter{SubResourceWriter: c.Client.Status(), kind: c.kind, written: c.written}
+}
+
+// save patches the finalizers, annotations and spec if they changed. The resource keeps its unsaved
+// status.
+func (c *patchingClient) save(ctx context.Context, mg Resource) error {
+	state := stateFrom(ctx)
+	stored := state.stored
+	if slices.Equal(mg.GetFinalizers(), stored.GetFinalizers()) && maps.Equal(mg.GetAnnotations(), stored.GetAnnotations()) && sameSpec(mg, stored) {
+		return nil
+	}
+	patch, err := mergePatch(stored, mg)
+	if patch == nil || err != nil {
+		return err
+	}
+	response := deepCopy(mg) // The response contains the old status.
+	err = c.Patch(ctx, response, patch)
+	c.written.Add(response, err)
+	if err != nil {
+		return fmt.Errorf("cannot update managed resource: %w", err)
+	}
+	state.setStored(response)
+
+	// Only this reconcile changed the spec, so its observations also apply to the new generation.
+	conditions := conditionsOf(mg)
+	for i := range conditions {
+		if conditions[i].ObservedGeneration == mg.GetGeneration() {
+			conditions[i].ObservedGeneration = response.GetGeneration()
+		}
+	}
+	mg.SetGeneration(response.GetGeneration())
+	mg.SetResourceVersion(response.GetResourceVersion())
+	return nil
+}
+
+// mergePatch returns the differences outside the status as a patch with an optimistic lock, or nil
+// if there are none. A full update would rewrite the user's fields, for example by dropping empty
+// values, and the user's next server-side apply would conflict with the provider.
+func mergePatch(before, now Resource) (client.Patch, error) {
+	raw, err := client.MergeFrom(before).Data(now)
+	if err != nil {
+		return nil, fmt.Errorf("cannot compare two versions of a resource: %w", err)
+	}
+	fields := map[string]any{}
+	if err := json.Unmarshal(raw, &fields); err != nil {
+		return nil, fmt.Errorf("cannot read a patch: %w", err)
+	}
+	for _, name := range []string{"status", "kind", "apiVersion"} {
+		delete(fields, name)
+	}
+	if len(fields) == 0 {
+		return nil, nil // No patch and no error: there is nothing to write.
+	}
+	metadata, _ := fields["metadata"].(map[string]any)
+	if metadata == nil {
+		metadata = map[string]any{}
+	}
+	metadata["resourceVersion"] = before.GetResourceVersion()
+	fields["metadata"] = metadata
+	if raw, err = json.Marshal(fields); err != nil {
+		return nil, fmt.Errorf("cannot write a patch: %w", err)
+	}
+	return client.RawPatch(types.MergePatchType, raw), nil
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"golang.org/x/time/rate"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+const (
+	// eventBurst is how many rate-limited events with the same reason are recorded at once.
+	eventBurst = 20
+	// eventPeriod is the time between further events.
+	eventPeriod = 10 * time.Second
+)
+
+// quietRecorder drops or rate-limits routine events, because every event is an API write. Warnings
+// always pass.
+type quietRecorder struct {
+	recorder event.Recorder
+	updates  *rate.Limiter
+}
+
+func newQuietRecorder(r event.Recorder) quietRecorder {
+	return quietRecorder{
+		recorder: r,
+		updates:  rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
+	}
+}
+
+// Event implements event.Recorder.
+func (r quietRecorder) Event(o runtime.Object, e event.Event) {
+	if r.allows(o.(Resource), e.Reason) {
+		r.recorder.Event(o, e)
+	}
+}
+
+// allows matches the runtime's reasons by value, because the runtime does not export them.
+func (r quietRecorder) allows(mg Resource, reason event.Reason) bool {
+	switch reason {
+	case "CreatedExternalResource":
+		return false // The Ready condition reports the creation.
+	case "UpdatedExternalResource":
+		return r.updates.Allow() // A restart of Kea can cause an update of every resource.
+	case "ReconciliationPaused":
+		return mg.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcilePaused
+	default:
+		return true
+	}
+}
+
+// WithAnnotations implements event.Recorder.
+func (r quietRecorder) WithAnnotations(keysAndValues ...string) event.Recorder {
+	r.recorder = r.recorder.WithAnnotations(keysAndValues...)
+	return r
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/cached"
+)
+
+// scheduler decides whether the managed reconciler runs for a request, and when it runs next.
+type scheduler struct {
+	*kindController
+
+	reconciler *managed.Reconciler
+	written    *cached.Writes
+	poll       time.Duration
+	// finalized maps the name of a resource whose finalizer was removed to its UID, until the cache
+	// drops the resource. The write that deletes an object yields no new version to wait for.
+	finalized sync.Map
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	result, err := s.schedule(ctx, req)
+	if kerrors.IsConflict(err) {
+		result, err = withBackoff(), nil // The cache does not have the provider's last write yet.
+	}
+	switch {
+	case err != nil || result.Requeue: //nolint:staticcheck // See withBackoff.
+		result.Priority = new(prioritySingle)
+	case result.RequeueAfter >= minPoll:
+		result.Priority = new(priorityMany)
+	}
+	return result, err
+}
+
+// schedule reconciles a resource if it belongs to this shard and its servers have been read.
+func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	stored := s.kind.empty()
+	err := s.written.Get(ctx, s.reader, req.NamespacedName, stored, client.UnsafeDisableDeepCopy)
+	if kerrors.IsNotFound(err) {
+		s.finalized.Delete(req.NamespacedName)
+		return reconcile.Result{}, nil
+	}
+	if err != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot get %s: %w", s.kind.gvk.Kind, err)
+	}
+	serves, err := s.serves(ctx, stored)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	if !serves {
+		s.written.Forget(req.NamespacedName) // Another process writes the resource from now on.
+		return reconcile.Result{}, nil
+	}
+	if s.isFinalized(stored) {
+		return reconcile.Result{}, nil
+	}
+	if d := s.untilTried(ctx, stored); d > 0 {
+		return reconcile.Result{RequeueAfter: d}, nil
+	}
+	return s.run(ctx, req, stored)
+}
+
+// isFinalized reports whether a deleted resource no longer has the provider's finalizer. The runtime
+// only counts finalizers, and would call Delete if another controller's finalizer is the last one.
+func (s *scheduler) isFinalized(r Resource) bool {
+	if !meta.WasDeleted(r) {
+		return false
+	}
+	uid, _ := s.finalized.Load(client.ObjectKeyFromObject(r))
+	return uid == r.GetUID() || !meta.FinalizerExists(r, managed.FinalizerName)
+}
+
+// run runs the managed reconciler once or twice. The runtime records the time to readiness and
+// removes the finalizer only in the run after a change, which would otherwise wait for a backoff or
+// a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
+func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resource) (reconcile.Result, error) {
+	state := &reconcileState{}
+	state.setStored(stored)
+	result, err := s.reconciler.Reconcile(withState(ctx, state), req)
+	if state.rerun {
+		state = &reconcileState{stored: state.stored, deleted: state.deleted}
+		result, err = s.reconciler.Reconcile(withState(ctx, state), req)
+	}
+	if state.finalized {
+		s.finalized.Store(req.NamespacedName, stored.GetUID())
+	}
+	switch {
+	case err != nil:
+		return reconcile.Result{}, err
+	case state.err != nil && state.statusStored: // An unreported error must not wait for Kea.
+		return s.retry(state.stored, state.err), nil
+	default:
+		return result, nil
+	}
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"slices"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/cached"
+)
+
+// statusWriter is the status half of patchingClient.
+type statusWriter struct {
+	client.SubResourceWriter
+
+	kind    kind
+	written *cached.Writes
+}
+
+// Update writes the status unless the API server already has it.
+func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...client.SubResourceUpdateOption) error {
+	state, mg := stateFrom(ctx), o.(Resource)
+	if state.deleted && state.rerun {
+		return nil // The second run removes the finalizer.
+	}
+	if state.createdReady != nil {
+		// The runtime sets Creating after every Create. That would cost a second status write, and would
+		// hide reasons such as AddressConflict.
+		mg.SetConditions(*state.createdReady)
+	}
+	// A status without observedGeneration gains the field with its next change, so that an upgrade
+	// does not write to every resource.
+	if mg.GetObservedGeneration() != 0 {
+		w.setObservedGeneration(mg)
+	}
+	if !sameStatus(state.stored, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
+		w.setObservedGeneration(mg)
+		putSyncedFirst(conditionsOf(mg))
+		err := w.SubResourceWriter.Update(ctx, mg, opts...)
+		w.written.Add(mg, err)
+		if err != nil {
+			state.rerun = false
+			return client.IgnoreNotFound(err)
+		}
+		state.setStored(mg)
+	}
+	state.statusStored = true
+	return nil
+}
+
+// setObservedGeneration records the generation once Kea matches the spec or Ready explains why it
+// cannot. Flux and Helm read only Ready, and would otherwise attribute the previous generation's
+// state to the current generation while Kea is down or refuses a change.
+func (w statusWriter) setObservedGeneration(mg Resource) {
+	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
+	blocked := ready.Status != corev1.ConditionTrue && w.kind.isBlocked(ready.Reason)
+	if ready.ObservedGeneration == mg.GetGeneration() && (blocked || synced.Status == corev1.ConditionTrue) {
+		mg.SetObservedGeneration(mg.GetGeneration())
+	}
+}
+
+// putSyncedFirst moves the Synced condition to the front. Argo CD checks the conditions in order and
+// reports a resource as healthy as soon as it finds Ready.
+func putSyncedFirst(all []xpv2.Condition) {
+	if i := slices.IndexFunc(all, func(c xpv2.Condition) bool { return c.Type == xpv2.TypeSynced }); i > 0 {
+		synced := all[i]
+		copy(all[1:i+1], all[:i])
+		all[0] = synced
+	}
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+)
+
+// saveTimeout bounds the patch that follows a change in Kea.
+const saveTimeout = 5 * time.Second
+
+// trackedConnector wraps a kind's external clients in trackedClients.
+type trackedConnector[T Resource] struct {
+	connector       managed.TypedExternalConnector[T]
+	kind            kind
+	kube            *patchingClient
+	policiesEnabled bool
+}
+
+// Connect implements managed.TypedExternalConnector.
+func (c *trackedConnector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
+	state := stateFrom(ctx)
+	if state.deleted {
+		return NothingToDelete[T](), nil // Every server confirmed the deletion in the first run.
+	}
+	external, err := c.connector.Connect(ctx, mg)
+	if isConfigMissing(err) && meta.WasDeleted(mg) && !c.kind.isUser(mg) {
+		return NothingToDelete[T](), nil // The ProviderConfig did not have to wait for this resource.
+	}
+	if err != nil {
+		return nil, state.track(err)
+	}
+	return &trackedClient[T]{trackedConnector: c, external: external, state: state}, nil
+}
+
+// NothingToDelete returns the external client of a deleted resource that has no object in Kea. The
+// client observes nothing, so the runtime removes the finalizer.
+func NothingToDelete[T Resource]() managed.TypedExternalClient[T] {
+	return managed.TypedExternalClientFns[T]{
+		ObserveFn: func(context.Context, T) (managed.ExternalObservation, error) {
+			return managed.ExternalObservation{}, nil
+		},
+		DisconnectFn: func(context.Context) error { return nil },
+	}
+}
+
+// trackedClient records the results of an external client in the reconcile state, and makes sure
+// that the stored resource knows about every change in Kea.
+type trackedClient[T Resource] struct {
+	*trackedConnector[T]
+
+	external managed.TypedExternalClient[T]
+	state    *reconcileState
+}
+
+// Observe implements managed.TypedExternalClient.
+func (c *trackedClient[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
+	o, err := c.external.Observe(ctx, mg)
+	if err != nil || meta.WasDeleted(mg) {
+		return o, c.state.track(err)
+	}
+	policy := managed.NewManagementPoliciesResolver(c.policiesEnabled, mg.GetManagementPolicies())
+	creates := !o.ResourceExists && policy.ShouldCreate()
+	updates := o.ResourceExists && !o.ResourceUpToDate && policy.ShouldUpdate()
+	if creates || updates {
+		c.prepareWrite(mg)
+	}
+	return o, nil
+}
+
+// prepareWrite makes the finalizer's patch record that the resource may have an object in Kea. An
+// Update needs the record as much as a Create does, because adoption starts with an Update.
+func (c *trackedClient[T]) prepareWrite(mg T) {
+	// The stored object decides: the status that was just observed is lost if the provider is killed.
+	if c.kind.creationState(c.state.stored) < CreationStarted && meta.GetExternalCreatePending(mg).IsZero() {
+		meta.SetExternalCreatePending(mg, time.Now())
+	}
+	// A NotAllowed condition from before access was granted would suppress the finalizer.
+	if isDenied(mg) {
+		mg.SetConditions(xpv2.Creating().WithObservedGeneration(mg.GetGeneration()))
+	}
+}
+
+// Create implements managed.TypedExternalClient.
+func (c *trackedClient[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
+	creation, err := c.external.Create(ctx, mg)
+	err = errors.Join(err, c.saveSpec(ctx, mg))
+	ready := mg.GetCondition(xpv2.TypeReady)
+	inconclusive := ready.Reason == xpv2.ReasonUnavailable || ready.Reason == xpv2.ReasonCreating
+	if ready.ObservedGeneration == mg.GetGeneration() && !inconclusive {
+		c.state.createdReady, c.state.rerun = &ready, err == nil
+	}
+	return creation, c.state.track(err)
+}
+
+// Update implements managed.TypedExternalClient.
+func (c *trackedClient[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
+	update, err := c.external.Update(ctx, mg)
+	err = errors.Join(err, c.saveSpec(ctx, mg))
+	c.state.rerun = err == nil && isReady(mg) && !isReady(c.state.stored)
+	return update, c.state.track(err)
+}
+
+// saveSpec saves what Create or Update changed in the spec, which the runtime would drop. It does so
+// even during shutdown: a late-initialized value that stayed behind would look like user input.
+func (c *trackedClient[T]) saveSpec(ctx context.Context, mg T) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
+	defer cancel()
+	return c.kube.save(ctx, mg)
+}
+
+// Delete implements managed.TypedExternalClient.
+func (c *trackedClient[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
+	deletion, err := c.external.Delete(ctx, mg)
+	c.state.deleted, c.state.rerun = err == nil, err == nil
+	return deletion, c.state.track(err)
+}
+
+// Disconnect implements managed.TypedExternalClient.
+func (c *trackedClient[T]) Disconnect(ctx context.Context) error { return c.external.Disconnect(ctx) }
+
+func isReady(r Resource) bool { return r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue }

@@ -11,16 +11,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
 
-// newLogger returns a logger that writes JSON. Of lines with the same message it writes the first hundred in a second, and a
-// sample of the others. With debug it writes all, so that one resource among many can be followed.
+// newLogger returns a JSON logger that drops no line. The provider summarizes its own repetitions.
 func newLogger(w io.Writer, debug bool) klog.Logger {
-	lazy := uberzap.WrapCore(newLazyCore)
-	if !debug {
-		return zap.New(zap.WriteTo(w), zap.UseDevMode(false), zap.RawZapOpts(lazy))
+	level := zapcore.InfoLevel
+	if debug {
+		level = zapcore.DebugLevel
 	}
-	// controller-runtime samples lines unless the level is below that of debugging.
-	all := zapcore.DebugLevel - 1
-	return zap.New(zap.WriteTo(w), zap.UseDevMode(false), zap.Level(all), zap.RawZapOpts(lazy, uberzap.IncreaseLevel(zapcore.DebugLevel)))
+	// controller-runtime samples lines unless its level is below the debug level.
+	unsampled := zap.Level(zapcore.DebugLevel - 1)
+	return zap.New(zap.WriteTo(w), unsampled, zap.RawZapOpts(uberzap.WrapCore(newLazyCore), uberzap.IncreaseLevel(level)))
+}
+
+// newLibraryLogger returns the logger for controller-runtime and client-go. Without debug, it writes
+// the first 100 lines per second with the same message, and a sample of the rest.
+func newLibraryLogger(w io.Writer, debug bool) klog.Logger {
+	if debug {
+		return newLogger(w, debug)
+	}
+	return zap.New(zap.WriteTo(w), zap.RawZapOpts(uberzap.WrapCore(newLazyCore)))
 }
 
 // lazyCore encodes the fields of a logger when it logs for the first time. controller-runtime makes a logger with fields for

@@ -59,3 +59,16 @@ func TestDebugLosesNothing(t *testing.T) {
 		t.Error("logged what is below the level of debugging")
 	}
 }
+
+// TestChangesAreNotSampled checks that a burst of changes is logged completely.
+func TestChangesAreNotSampled(t *testing.T) {
+	out := &bytes.Buffer{}
+	log := newLogger(out, false)
+	const changes = 300
+	for i := range changes {
+		log.Info("Changed Kea", "resource", i)
+	}
+	if n := strings.Count(out.String(), "\n"); n != changes {
+		t.Errorf("logged %d of %d changes", n, changes)
+	}
+}

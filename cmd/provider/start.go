@@ -75,10 +75,10 @@ type startCommand struct {
 // Run the controllers until the context ends.
 func (c *startCommand) Run(ctx context.Context) error {
 	limitGarbage()
-	zl := newLogger(os.Stderr, c.Debug)
-	ctrl.SetLogger(zl)
-	klog.SetLogger(zl)
-	log := logging.NewLogrLogger(zl.WithName("provider-kea"))
+	libraries := newLibraryLogger(os.Stderr, c.Debug)
+	ctrl.SetLogger(libraries)
+	klog.SetLogger(libraries)
+	log := logging.NewLogrLogger(newLogger(os.Stderr, c.Debug).WithName("provider-kea"))
 
 	defaultConfig, err := connection.ParseRef(c.DefaultProviderConfig)
 	if err != nil {
@@ -205,7 +205,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	}
 	o.Sets, o.Shard, o.Usage = sets, shard, lifecycle.NewUsageTracker()
 	lister := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
-	providerconfig.Setup(ctx, mgr, g, sets, shard, network, o.Usage)
+	providerconfig.Setup(ctx, mgr, g, log, sets, shard, network, o.Usage)
 	providerconfig.SetupOldUsages(mgr, g)
 	o.Namespaces = lifecycle.NewNamespaces(mgr, g)
 	subnets := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)

@@ -18,7 +18,7 @@ import (
 
 // sources are the folders whose types and constants the documentation has.
 var sources = []string{
-	"apis/v1alpha1", "cmd/provider", "internal/controller/keareservation", "internal/controller/networkconfiguration", "internal/controller/networknamespace", "internal/controller/providerconfig", "internal/vitistack",
+	"apis/v1alpha1", "cmd/provider", "internal/controller/keareservation", "internal/controller/networkconfiguration", "internal/controller/networknamespace", "internal/controller/providerconfig", "internal/lifecycle", "internal/vitistack",
 }
 
 // A source has the types and the groups of constants of the code, with their comments.

@@ -71,3 +71,6 @@ func (r Ref) Key() string { return r.Kind + "/" + r.Namespace + "/" + r.Name }
 
 // String returns the kind and the name, for messages.
 func (r Ref) String() string { return fmt.Sprintf("%s %q", r.Kind, r.Name) }
+
+// Path returns Kind/name or Kind/namespace/name, for logs.
+func (r Ref) Path() string { return strings.Replace(r.Key(), "//", "/", 1) }

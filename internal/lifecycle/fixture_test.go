@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -27,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -170,6 +170,7 @@ type fixture struct {
 	kea     *keatest.Server
 	r       *scheduler
 	metrics *Metrics
+	log     logstest.Recorder
 	// statusErr is the API server's response to status writes.
 	statusErr error
 	writes    []string
@@ -209,7 +210,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	o := Options{Logger: logging.NewNopLogger(), Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Sets: p.sets, Usage: NewUsageTracker()}
+	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Sets: p.sets, Usage: NewUsageTracker()}
 	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t).lister, things(l).untyped()), things(l), p)
 	p.metrics = o.Metrics
 	return p

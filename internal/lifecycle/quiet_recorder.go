@@ -21,14 +21,15 @@ const (
 // quietRecorder drops or rate-limits routine events, because every event is an API write. Warnings
 // always pass.
 type quietRecorder struct {
-	recorder event.Recorder
-	updates  *rate.Limiter
+	recorder           event.Recorder
+	updates, adoptions *rate.Limiter
 }
 
 func newQuietRecorder(r event.Recorder) quietRecorder {
 	return quietRecorder{
-		recorder: r,
-		updates:  rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
+		recorder:  r,
+		updates:   rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
+		adoptions: rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
 	}
 }
 
@@ -46,6 +47,8 @@ func (r quietRecorder) allows(mg Resource, reason event.Reason) bool {
 		return false // The Ready condition reports the creation.
 	case "UpdatedExternalResource":
 		return r.updates.Allow() // A restart of Kea can cause an update of every resource.
+	case reasonAdopted:
+		return r.adoptions.Allow()
 	case "ReconciliationPaused":
 		return mg.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcilePaused
 	default:

@@ -64,7 +64,7 @@ func newReconciler[T Resource](kube client.Client, o Options, c *kindController,
 		options = append(options, managed.WithChangeLogger(o.ChangeLogger))
 	}
 	return &scheduler{
-		kindController: c, written: patching.written, poll: o.Poll,
+		kindController: c, written: patching.written, poll: o.Poll, failures: newFailureLog(o.Logger, of.GVK.Kind),
 		reconciler: managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(of.GVK), options...),
 	}
 }

@@ -24,6 +24,7 @@ type scheduler struct {
 	reconciler *managed.Reconciler
 	written    *cached.Writes
 	poll       time.Duration
+	failures   failureLog
 	// finalized maps the name of a resource whose finalizer was removed to its UID, until the cache
 	// drops the resource. The write that deletes an object yields no new version to wait for.
 	finalized sync.Map
@@ -88,13 +89,10 @@ func (s *scheduler) isFinalized(r Resource) bool {
 func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resource) (reconcile.Result, error) {
 	state := &reconcileState{}
 	state.setStored(stored)
-	result, err := s.reconciler.Reconcile(withState(ctx, state), req)
+	result, err := s.runOnce(ctx, req, state)
 	if state.rerun {
 		state = &reconcileState{stored: state.stored, deleted: state.deleted}
-		result, err = s.reconciler.Reconcile(withState(ctx, state), req)
-	}
-	if state.finalized {
-		s.finalized.Store(req.NamespacedName, stored.GetUID())
+		result, err = s.runOnce(ctx, req, state)
 	}
 	switch {
 	case err != nil:
@@ -104,4 +102,18 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 	default:
 		return result, nil
 	}
+}
+
+// runOnce runs the managed reconciler and records its outcome.
+func (s *scheduler) runOnce(ctx context.Context, req reconcile.Request, state *reconcileState) (reconcile.Result, error) {
+	before := state.stored
+	result, err := s.reconciler.Reconcile(withState(ctx, state), req)
+	switch {
+	case state.finalized:
+		s.finalized.Store(req.NamespacedName, before.GetUID())
+		s.failures.finalized(before)
+	case state.statusStored:
+		s.failures.reconciled(before, state.stored)
+	}
+	return result, err
 }

@@ -8,41 +8,60 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/logs"
 )
 
-// A Recorder records each event of an object once, and again only after its cause was gone: an event is a write too, and a
-// reconcile that changes nothing writes nothing. It is for objects of one kind. Its methods may be called by several
-// goroutines at once, and do not block.
+// A Recorder records and logs each warning about an object once, and logs when the warning ends.
+// Repeating an event would cost an API write per reconcile. A Recorder serves one kind and is safe
+// for concurrent use.
 type Recorder struct {
+	kind     string
 	recorder event.Recorder
+	log      *logs.Summarizer
 
-	mu sync.Mutex
-	// recorded has the current events of each object. mu guards it.
-	recorded map[types.NamespacedName]map[string]bool
+	mu sync.Mutex // guards recorded
+	// recorded contains the current warnings of each object that has any.
+	recorded map[types.NamespacedName]map[warning]bool
 }
 
-// NewRecorder returns a Recorder that has recorded nothing.
-func NewRecorder(r event.Recorder) *Recorder {
-	return &Recorder{recorder: r, recorded: map[types.NamespacedName]map[string]bool{}}
+type warning struct{ reason, message string }
+
+// NewRecorder returns a Recorder for a kind.
+func NewRecorder(kind string, r event.Recorder, log logs.Logger) *Recorder {
+	return &Recorder{
+		kind: kind, recorder: r, log: logs.NewSummarizer(log, logs.DefaultBurst, logs.DefaultPeriod),
+		recorded: map[types.NamespacedName]map[warning]bool{},
+	}
 }
 
-// Record records those of an object's current events that are new, and remembers all of them.
+// Record takes all current warnings of an object and reports the differences from the previous call.
 func (a *Recorder) Record(o client.Object, events []event.Event) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	name := client.ObjectKeyFromObject(o)
 	before := a.recorded[name]
-	delete(a.recorded, name) // Most have none.
+	delete(a.recorded, name)
 	if len(events) > 0 {
-		a.recorded[name] = map[string]bool{}
+		a.recorded[name] = map[warning]bool{}
 	}
 	for _, e := range events {
-		key := string(e.Reason) + "\n" + e.Message
-		if !before[key] && !a.recorded[name][key] {
-			a.recorder.Event(o, e) // It does not wait for the API server.
+		w := warning{string(e.Reason), e.Message}
+		if !before[w] && !a.recorded[name][w] {
+			a.recorder.Event(o, e) // Event does not wait for the API server.
+			a.logWarning("Warning raised", name, w)
 		}
-		a.recorded[name][key] = true
+		a.recorded[name][w] = true
 	}
+	for w := range before {
+		if !a.recorded[name][w] {
+			a.logWarning("Warning cleared", name, w)
+		}
+	}
+}
+
+func (a *Recorder) logWarning(msg string, name types.NamespacedName, w warning) {
+	a.log.Log(name.Namespace+" "+w.message, msg, "kind", a.kind, "resource", name.String(), "reason", w.reason, "warning", w.message)
 }
 
 // Forget drops the events of an object that is gone.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -29,7 +30,8 @@ func TestRecorder(t *testing.T) {
 	a := event.Warning("A", errors.New("a"))
 	b := event.Warning("B", errors.New("b"))
 	r := &recorder{}
-	once := NewRecorder(r)
+	log := &logstest.Recorder{}
+	once := NewRecorder(vitistack.NetworkConfigurationKind, r, log)
 	vm := &vitistack.NetworkConfiguration{}
 	vm.Namespace, vm.Name = "ns", "vm"
 
@@ -51,6 +53,13 @@ func TestRecorder(t *testing.T) {
 			t.Errorf("\n%s\nRecord(...): -want, +got:\n%s", s.reason, diff)
 		}
 	}
+	const object = " kind=NetworkConfiguration resource=ns/vm "
+	log.Expect(t,
+		"Warning raised"+object+"reason=A warning=a",
+		"Warning raised"+object+"reason=B warning=b",
+		"Warning cleared"+object+"reason=B warning=b",
+		"Warning raised"+object+"reason=B warning=b",
+	)
 	once.Forget(client.ObjectKeyFromObject(vm))
 	if len(once.recorded) > 0 {
 		t.Error("Forget(...): the events of an object that is gone are still there")

@@ -74,6 +74,9 @@ func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	if another {
 		return true, errSeveralProcesses
 	}
+	if restarted && !last.asked.IsZero() {
+		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)
+	}
 	return restarted, nil
 }
 

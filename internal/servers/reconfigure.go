@@ -10,7 +10,7 @@ import (
 
 // Reconfigure has the servers used with another configuration. The mirror keeps the content of servers that remain,
 // under the same name and URL. All resources are woken for a server that is added, and those that waited for it for
-// one that is removed. An error if a server cannot be used at all; they are used as before then. Cluster and Notify
+// one that is removed. An error if a server cannot be used at all; they are used as before then. Cluster, Notify and Log
 // cannot be changed. It returns the servers that are no longer used.
 func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	departed, changes, err := set.reconfigure(c)

@@ -111,6 +111,7 @@ func (s *Server) save(ctx context.Context) {
 	s.mu.Unlock()
 	s.updateStatus(func(st *ServerStatus) { st.SaveErr = err })
 	if err == nil {
+		s.set.log.Info("Saved Kea's configuration file", "server", s.Name)
 		s.subnetsSaved(subnets)
 	}
 }
@@ -136,6 +137,7 @@ func (s *Server) removeAgain(ctx context.Context, snapshot *mirror.Snapshot) err
 		if err := s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot remove a reservation that has come back: %w", err)
 		}
+		s.set.LogChange(ReservationChange(OperationDelete, owner.Resource, *got, s.Name))
 		s.MarkUnsaved(at.Place, k, &owner)
 		s.Notify(s.mirror.PutHost(at, k, nil, ""))
 	}

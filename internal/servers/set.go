@@ -5,12 +5,14 @@ package servers
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
@@ -55,6 +57,8 @@ type Config struct {
 	Cluster string
 	// Notify is called with changes in Kea, by several goroutines at once. It must not block.
 	Notify func(mirror.Changes)
+	// Log receives the changes that the provider makes in Kea. It may be nil.
+	Log logs.Logger
 }
 
 // Set is the Kea servers of one provider configuration. Its methods may be called by several
@@ -67,7 +71,9 @@ type Set struct {
 	// changingSubnets is held while subnets are changed: see ChangeSubnets.
 	changingSubnets sync.Mutex
 
-	notify func(mirror.Changes)
+	notify   func(mirror.Changes)
+	log      logs.Logger
+	restores *logs.Summarizer
 	// begun is when the servers were first asked.
 	begun time.Time
 
@@ -82,6 +88,10 @@ type Set struct {
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
 	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), notify: c.Notify, shared: c.Shared, begun: time.Now()}
+	if set.log = c.Log; c.Log == nil {
+		set.log = slog.New(slog.DiscardHandler)
+	}
+	set.restores = logs.NewSummarizer(set.log, logs.DefaultBurst, logs.DefaultPeriod)
 	for _, sc := range c.Servers {
 		s, err := newServer(sc, c, set)
 		if err != nil {
@@ -102,6 +112,7 @@ func (set *Set) Run(ctx context.Context) {
 	set.mu.Unlock()
 	<-ctx.Done()
 	set.loops.Wait()
+	set.restores.Flush()
 }
 
 // errEnded is that of commands which callers would send after the set has ended: its servers may

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // managedSubnets are the subnets of a server that resources manage. Kea has what it is told in memory only: after a restart, the
@@ -35,6 +36,10 @@ type ManagedSubnet struct {
 }
 
 func (m ManagedSubnet) topic() mirror.Topic { return mirror.ConfigTopic(m.Config.Prefix) }
+
+func (m ManagedSubnet) matches(sub kea.Subnet) bool {
+	return sub.ID == m.Config.ID && sub.Prefix == m.Config.Prefix
+}
 
 // ChangeSubnets calls a function that changes subnets on some of the servers. Only one runs at a time: Kea takes subnets that
 // overlap, so that what was looked at before a write must still be so.
@@ -142,6 +147,7 @@ func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed [
 		if err := s.Client().DissolveTemporaryNetwork(ctx); err != nil {
 			return nil, fmt.Errorf("cannot part subnets that were restored: %w", err)
 		}
+		s.set.log.Info("Removed the temporary shared network of an interrupted restore", "server", s.Name)
 	}
 	lost := s.lostSubnets(expected, listed)
 	if len(lost) == 0 {
@@ -171,7 +177,17 @@ func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed [
 	if listed, err = s.Client().Subnets(ctx); err != nil {
 		return nil, fmt.Errorf("cannot list subnets: %w", err)
 	}
+	for _, m := range lost {
+		if slices.ContainsFunc(listed, m.matches) {
+			s.logSubnet(OperationRestore, m)
+		}
+	}
 	return s.deleteAgain(ctx, lost, listed)
+}
+
+func (s *Server) logSubnet(op Operation, m ManagedSubnet) {
+	owner, _ := ownership.MarkOf(m.Config.UserContext)
+	s.set.LogChange(SubnetChange(op, owner.Resource, m.Config.Prefix, s.Name))
 }
 
 // setUnsaved records that Kea's configuration file lacks subnets, unless they were deleted meanwhile.
@@ -192,13 +208,14 @@ func (s *Server) deleteAgain(ctx context.Context, restored []ManagedSubnet, list
 	deleted := maps.Clone(s.subnets.deleted)
 	s.mu.RUnlock()
 	for _, m := range restored {
-		i := slices.IndexFunc(listed, func(sub kea.Subnet) bool { return sub.ID == m.Config.ID && sub.Prefix == m.Config.Prefix })
+		i := slices.IndexFunc(listed, m.matches)
 		if i < 0 || !deleted[m.Config.ID] {
 			continue
 		}
 		if err := s.Client().DeleteSubnet(ctx, m.Config.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return nil, fmt.Errorf("cannot delete a restored subnet: %w", err)
 		}
+		s.logSubnet(OperationDelete, m)
 		listed = slices.Delete(listed, i, i+1)
 	}
 	return listed, nil

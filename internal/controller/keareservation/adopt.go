@@ -16,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // desiredInScope returns the intent of a KeaReservation with the rights that a scope gives it.
@@ -100,4 +101,19 @@ func sameSubnet(a, b *v1alpha1.KeaReservation) bool {
 	x, errX := subnetOf(a.Spec.ForProvider)
 	y, errY := subnetOf(b.Spec.ForProvider)
 	return errX == nil && errY == nil && x == y
+}
+
+// reportUnmarkedAdoption reports the adoption of a reservation that gets no ownership marker, because
+// the write would erase an option or the management policies forbid updates. Deleting the resource
+// still deletes the reservation. The adoption is reported once per generation.
+func (e *external) reportUnmarkedAdoption(mg *v1alpha1.KeaReservation, o apply.Observation) {
+	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
+	reported := e.last.reserved && previous.GetCondition(xpv2.TypeReady).ObservedGeneration == mg.Generation
+	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
+	if reported || updates || !lastKnownOf(mg).reserved || !lifecycle.Allows(mg, xpv2.ManagementActionDelete) {
+		return
+	}
+	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {
+		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
+	}
 }

@@ -94,6 +94,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaReservation) (ma
 	}
 	o.Servers = lastSeen(mg, o.Servers)
 	setStatus(mg, o, time.Now(), beforeWrite)
+	e.reportUnmarkedAdoption(mg, o)
 	e.pinned = pin(mg, o)
 	return managed.ExternalObservation{
 		ResourceExists:          found,
@@ -176,8 +177,11 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 	desired := e.desired
 	desired.Address, _ = netip.ParseAddr(mg.Spec.ForProvider.IPAddress)
 	desired.LateInitialized = e.pinned
-	warnings, err := apply.Reserve(ctx, e.scope.Servers, desired)
-	for _, text := range warnings {
+	result, err := apply.Reserve(ctx, e.scope.Servers, desired)
+	if result.Adopted {
+		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
+	}
+	for _, text := range result.Warnings {
 		e.recorder.Event(mg, event.Warning(reasonContentLost, errors.New(text)))
 	}
 	if e.unpins(err, creating) {

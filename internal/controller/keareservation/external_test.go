@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -54,6 +55,51 @@ func connect(t *testing.T, s *shared, scope lifecycle.Scope, recorder event.Reco
 	return e.(*external)
 }
 
+// observeAndUpdate calls the client as the managed reconciler does for an existing reservation.
+func observeAndUpdate(t *testing.T, e *external, mg *v1alpha1.KeaReservation) {
+	t.Helper()
+	o, err := e.Observe(t.Context(), mg)
+	if err == nil && !o.ResourceUpToDate && lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+		_, err = e.Update(t.Context(), mg)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestAdoptionEvent checks that there is one event whenever deleting the resource would delete a
+// hand-made reservation.
+func TestAdoptionEvent(t *testing.T) {
+	all, adopted := policies(xpv2.ManagementActionAll), eventLog{"AdoptedExternalResource"}
+	for name, tc := range map[string]struct {
+		change  func(*v1alpha1.KeaReservation)
+		options []kea.OptionData
+		want    eventLog
+	}{
+		"Marked":       {change: all, want: adopted},
+		"OpaqueOption": {change: all, options: []kea.OptionData{{Code: 43, Data: "0104", CSVFormat: new(false)}}, want: adopted},
+		"NoUpdates":    {change: policies(xpv2.ManagementActionObserve, xpv2.ManagementActionDelete), want: adopted},
+		"ObserveOnly":  {change: policies(xpv2.ManagementActionObserve)},
+		"OtherAddress": {change: address("10.123.0.51")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k := keatest.NewOffline(t, keatest.Options{})
+				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, OptionData: tc.options})
+				sets, set := setOf(t, k)
+				mg := wanted(tc.change)
+				var events eventLog
+				for range 2 {
+					observeAndUpdate(t, connect(t, &shared{sets: sets, all: cacheOf(t, mg)}, lifecycle.Scope{Servers: set}, &events, mg), mg)
+				}
+				if diff := cmp.Diff(tc.want, events); diff != "" {
+					t.Errorf("events: -want, +got:\n%s", diff)
+				}
+			})
+		})
+	}
+}
+
 // TestContentLost: a reservation that Kea has lost comes back without an option whose content Kea had not
 // returned, and a warning says so.
 func TestContentLost(t *testing.T) {
@@ -66,21 +112,11 @@ func TestContentLost(t *testing.T) {
 		mg := wanted(address(ip50.String()))
 		var events eventLog
 		all := &shared{sets: sets, all: cacheOf(t, mg)}
-		reconcile := func() {
-			e := connect(t, all, lifecycle.Scope{Servers: set}, &events, mg)
-			o, err := e.Observe(t.Context(), mg)
-			if err == nil && !o.ResourceUpToDate {
-				_, err = e.Update(t.Context(), mg)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		reconcile()
+		observeAndUpdate(t, connect(t, all, lifecycle.Scope{Servers: set}, &events, mg), mg)
 		k.Restart()
 		time.Sleep(10 * time.Second)
-		reconcile()
-		if diff := cmp.Diff(eventLog{reasonContentLost}, events); diff != "" {
+		observeAndUpdate(t, connect(t, all, lifecycle.Scope{Servers: set}, &events, mg), mg)
+		if diff := cmp.Diff(eventLog{"AdoptedExternalResource", reasonContentLost}, events); diff != "" {
 			t.Errorf("events: -want, +got:\n%s", diff)
 		}
 		if got := k.Reservations(kea.TargetMemory); len(got) != 1 || len(got[0].OptionData) != 0 {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -21,6 +22,7 @@ import (
 // connector creates the external client of a KeaSubnet.
 type connector struct {
 	openScope lifecycle.ScopeOpener
+	recorder  event.Recorder
 	subnets   *lifecycle.Lister[*v1alpha1.KeaSubnet]
 }
 
@@ -42,13 +44,14 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (manage
 		rivals := c.subnets.With(mirror.PrefixTopic(desired.Prefix))
 		return !slices.ContainsFunc(rivals, func(s *v1alpha1.KeaSubnet) bool { return lifecycle.Name(s) == name })
 	}
-	return &external{scope: scope, desired: desired}, nil
+	return &external{scope: scope, desired: desired, recorder: c.recorder}, nil
 }
 
 // external manages one subnet in Kea during one reconcile.
 type external struct {
-	scope   lifecycle.Scope
-	desired subnet.Desired
+	scope    lifecycle.Scope
+	desired  subnet.Desired
+	recorder event.Recorder
 }
 
 // Observe compares the subnet in Kea with the spec. A blocked subnet is reported as existing and up
@@ -117,7 +120,10 @@ func (e *external) plan(ctx context.Context, mg *v1alpha1.KeaSubnet) (subnet.Pla
 
 // ensure writes the subnet and reads it back into the status, even if the write fails.
 func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
-	err := apply.Ensure(ctx, e.scope.Servers, e.desired)
+	adopted, err := apply.Ensure(ctx, e.scope.Servers, e.desired)
+	if adopted {
+		e.recorder.Event(mg, lifecycle.Adopted(mg, "subnet"))
+	}
 	if p, readErr := apply.Observe(ctx, e.scope.Servers, e.desired); readErr == nil {
 		e.setStatus(mg, p)
 	}

@@ -40,8 +40,8 @@ func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.K
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
 		IsBlocked:     func(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) },
-		Connector: func(openScope lifecycle.ScopeOpener, _ event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaSubnet] {
-			return &connector{openScope: openScope, subnets: all}
+		Connector: func(openScope lifecycle.ScopeOpener, recorder event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaSubnet] {
+			return &connector{openScope: openScope, recorder: recorder, subnets: all}
 		},
 		SetExternalName: setExternalName,
 		Allows:          func(a v1alpha1.Access) bool { return a.ManageSubnets },

@@ -34,7 +34,7 @@ func testReconcileBehind(t *testing.T) {
 	// Another process handles it, so that a reconcile ends there.
 	r := &reconciler{
 		vitistack: kube, kube: kube, shard: shardOf(t, "shard=other"), written: cached.NewWrites(),
-		guard: newGuard(100), events: network.NewRecorder(nil), log: logging.NewNopLogger(),
+		guard: newGuard(100), events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
 	}
 	request := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)}
 	old, later := vm.DeepCopy(), vm.DeepCopy()

@@ -58,6 +58,7 @@ type reconciler struct {
 	guard    *guard
 	events   *network.Recorder
 	log      logging.Logger
+	skipped  skipLog
 
 	// allocation is true if the CRD of NetworkConfigurations has the fields that
 	// vitistack/common added.
@@ -151,6 +152,7 @@ func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Du
 		// component removes kea-operator's finalizers, whoever serves it now.
 		return 0, r.removeFinalizers(ctx, s.nc)
 	case !p.assignment.ours:
+		r.skipped.record(r.log, s)
 		return 0, r.release(ctx, s, p)
 	}
 

@@ -99,7 +99,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		options: o,
 		guard:   newGuard(o.MaxRemovalPercent),
 		log:     o.Logger.WithValues("controller", controllerName),
-		events:  network.NewRecorder(event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName))), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	}
 	// With Crossplane's activation policies our own CRD too may come later.
 	ours := gate.KeaReservations

@@ -19,6 +19,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -30,7 +31,7 @@ func TestStarting(t *testing.T) {
 	plane := testenv.StartControlPlane(t, ownCRDs()...)
 	kube := newClient(t, plane.Config, v035.networkNamespaces)
 	user := restrictedUser(t, plane, kube)
-	log := newLineLog()
+	log := &logstest.Recorder{}
 	w := startManager(t, user, Options{Logger: log})
 	fx := newFixture(t, kube)
 	const notInstalled = "CustomResourceDefinition networkconfigurations.vitistack.io, networknamespaces.vitistack.io is missing: install VitiStack's CRDs"
@@ -62,7 +63,7 @@ func TestStarting(t *testing.T) {
 
 	followVersions(fx, plane, log, nn, nc)
 
-	before := log.count("Not serving NetworkConfigurations") // our own CRDs may come a moment late, too
+	before := len(log.Lines("Not serving NetworkConfigurations")) // our own CRDs may come a moment late, too
 	// Nothing keeps the CRDs from going. Without them the provider lives on, and with them again it
 	// serves.
 	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
@@ -204,11 +205,11 @@ func (fx *fixture) remain(want int) {
 }
 
 // says waits until a text was logged a number of times.
-func (fx *fixture) says(log *lineLog, text string, times int) {
+func (fx *fixture) says(log *logstest.Recorder, text string, times int) {
 	fx.Helper()
 	fx.eventually("the log line "+text, func() error {
-		if log.count(text) != times {
-			return fmt.Errorf("the log is %q", log.all())
+		if len(log.Lines(text)) != times {
+			return fmt.Errorf("the log is %q", log.Lines(""))
 		}
 		return nil
 	})

@@ -16,13 +16,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // followVersions changes the versions of NetworkNamespaces under a running controller, and then
 // breaks the conversion between them.
-func followVersions(fx *fixture, plane *testenv.ControlPlane, log *lineLog, nn *vitistack.NetworkNamespace, nc *vitistack.NetworkConfiguration) {
+func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Recorder, nn *vitistack.NetworkNamespace, nc *vitistack.NetworkConfiguration) {
 	fx.Helper()
 	child := fx.child(nc, "02:00:00:00:50:01")
 	hook := newConversionWebhook(fx.T)

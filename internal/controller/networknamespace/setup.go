@@ -58,7 +58,7 @@ type Options struct {
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
 	s := &starter{
 		Options: o, mgr: mgr, unread: newUnread(o.Sets),
-		events: network.NewRecorder(event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName))), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		events: network.NewRecorder(vitistack.NetworkNamespaceKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	}
 	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), gate.KeaSubnets
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.

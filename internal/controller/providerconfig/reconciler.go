@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +44,8 @@ type reconciler struct {
 	running  context.Context
 	cluster  *cluster
 	recorder event.Recorder
+	log      logging.Logger
+	health   healthLog
 	// gone has the time.Time at which the provider configuration of a running group was first missing, by
 	// connection.Ref.
 	gone sync.Map
@@ -60,6 +63,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.gone.Delete(ref)
 	if !r.shard.Has(pc.GetLabels()) {
 		r.sets.Release(ref)
+		r.health.forget(ref)
 		return ctrl.Result{}, nil
 	}
 	a, err := r.open(ctx, ref, pc)
@@ -71,6 +75,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		res.RequeueAfter = permissionDelay
 	}
 	if a.set == nil {
+		r.health.record(ref, nil, a.err)
 		return res, r.writeStatus(ctx, pc, unusable(pc, a.reason, a.err))
 	}
 	statuses := a.set.Servers()
@@ -91,6 +96,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if a.err != nil {
 		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
 	}
+	r.health.record(ref, st.servers, a.err)
 	return res, r.writeStatus(ctx, pc, st)
 }
 
@@ -109,6 +115,7 @@ func (r *reconciler) close(ref connection.Ref, now time.Time) time.Duration {
 	}
 	r.gone.Delete(ref)
 	r.sets.Close(ref)
+	r.health.forget(ref)
 	return 0
 }
 
@@ -155,7 +162,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 		}
 	}
 	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), pc.GetSpec(), found)
-	cfg.Cluster = id
+	cfg.Cluster, cfg.Log = id, r.log.WithValues("providerConfig", ref.Path())
 	r.network.Apply(ref, &cfg)
 	a := attempt{reason: v1alpha1.ReasonInvalid, servers: cfg.Servers, forbidden: forbidden}
 	var departed []servers.Departure

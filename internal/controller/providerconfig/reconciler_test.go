@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -156,6 +157,7 @@ func newReconciler(t *testing.T, pc client.Object, faults interceptor.Funcs, mor
 	}
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(more...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &reconciler{
+		log: logging.NewNopLogger(), health: healthLog{log: logging.NewNopLogger()},
 		configs: newConfigs(c, clusterWide), reader: c, sets: connection.NewSets(), usage: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	xpconfig "github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -37,12 +38,13 @@ const bySecret = "secret"
 // Setup adds the controllers of both kinds of provider configuration to the manager once their kind is served. They stay
 // there if the CRD is deleted. Provider configurations outside the shard are neither opened nor written to. The groups run
 // until ctx ends.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)
 		r := &reconciler{
 			configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, running: ctx, cluster: cluster,
+			log: log, health: healthLog{log: log},
 			recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor("connection/" + k.name)), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 		}
 		g.AddOnce(gate.Part{

@@ -26,12 +26,26 @@ func (e *BlockedError) Error() string { return e.Message }
 // update where someone else has just added the host.
 const attempts = 2
 
-// Reserve carries out an intent on all servers at once, and reads the results back. The warnings name fields that could
-// not be restored with a reservation that had been lost. The error is a *BlockedError if something in Kea is in the
-// way: nothing is written to any server then. A server that does not answer is no error while another one does: it is
-// brought up to date when it returns.
-func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired) (warnings []string, err error) {
+// Result describes what Reserve did. It is valid even after an error.
+type Result struct {
+	// Adopted is true if the resource took over an existing reservation.
+	Adopted bool
+	// Warnings name the fields that could not be restored with a lost reservation.
+	Warnings []string
+}
+
+// Reserve writes the desired reservation to all servers in parallel and reads it back. If something
+// in Kea blocks the reservation, Reserve writes nothing and returns a *BlockedError. An unavailable
+// server causes no error as long as another server answers; it is updated when it returns.
+func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired) (Result, error) {
 	e := newExecutor(set, desired)
+	warnings, err := e.reserve(ctx)
+	op := e.operation()
+	e.logChange(op)
+	return Result{Adopted: op == servers.OperationAdopt, Warnings: warnings}, err
+}
+
+func (e *executor) reserve(ctx context.Context) (warnings []string, err error) {
 	for attempt := range attempts {
 		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {
@@ -94,6 +108,7 @@ func (s server) executeAll(ctx context.Context, steps []reservation.Step, after 
 		if err := s.take(ctx, step); err != nil {
 			return err
 		}
+		s.accept(step)
 	}
 	return nil
 }

@@ -299,8 +299,8 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	r.desired.Accepted = accepted // As the status had it before this reconcile.
 	r.desired.LateInitialized = unpinned && r.desired.Address.IsValid()
 	r.begun = true // As crossplane-runtime notes before a create.
-	warnings, err := apply.Reserve(ctx, fx.set, r.desired)
-	for _, warning := range warnings {
+	result, err := apply.Reserve(ctx, fx.set, r.desired)
+	for _, warning := range result.Warnings {
 		fx.printf("%s warning: %s", name, warning)
 	}
 	again := false

@@ -72,12 +72,15 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		s := server{one, e}
 		left, err := s.leftovers(ctx, wasReserved)
 		for _, c := range left {
-			if err := s.remove(ctx, reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}); err != nil {
+			step := reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}
+			if err := s.remove(ctx, step); err != nil {
 				return err
 			}
+			s.accept(step)
 		}
 		return err
 	})
+	e.logChange(servers.OperationDelete)
 	waiting := &WaitingError{}
 	var errs []error
 	for _, r := range results {

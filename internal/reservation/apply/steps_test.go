@@ -29,7 +29,7 @@ func (fx *fixture) step(line string) string {
 	}
 	steps := map[string]func([]string){
 		"config": fx.stepConfig, "start": func([]string) { fx.start() }, "provider": fx.stepProvider, "kea": func(words []string) { fx.stepKea(fx.kea, words) }, "kea2": func(words []string) { fx.stepKea(fx.keas[1], words) },
-		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "look": fx.stepLook, "facts": func([]string) { clear(fx.serverStatus) },
+		"want": fx.stepWant, "expect": fx.stepExpect, "delete": fx.stepDelete, "tick": fx.stepTick, "look": fx.stepLook, "status": func([]string) { clear(fx.serverStatus) },
 		"routine": fx.stepRoutine, "meanwhile": fx.stepMeanwhile,
 		"configure": fx.stepConfigure, "add": func([]string) { fx.addServer() }, "remove": fx.stepRemove, "set": fx.stepSet,
 	}

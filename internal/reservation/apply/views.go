@@ -22,6 +22,8 @@ type executor struct {
 	desired reservation.Desired
 	// owner is the one that the reservations of the intent are marked with.
 	owner ownership.Owner
+
+	accepted acceptedSteps
 }
 
 func newExecutor(set *servers.Set, desired reservation.Desired) *executor {

@@ -55,6 +55,9 @@ func (s server) add(ctx context.Context, step reservation.Step) error {
 	if kea.IsUnreadable(err) && werr == nil {
 		return s.takeBack(ctx, step, err)
 	}
+	if werr == nil {
+		s.accept(step) // Kea has changed, even if the read-back fails.
+	}
 	if err != nil {
 		return errors.Join(werr, wrap("cannot read the reservation back", err))
 	}
@@ -78,6 +81,9 @@ func (s server) update(ctx context.Context, step reservation.Step) error {
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if kea.IsUnreadable(err) && werr == nil {
 		return s.takeBack(ctx, step, err)
+	}
+	if werr == nil {
+		s.accept(step) // Kea has changed, even if the read-back fails.
 	}
 	if err != nil {
 		return errors.Join(werr, wrap("cannot read the reservation back", err))

@@ -59,11 +59,12 @@ func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (sub
 }
 
 // Ensure makes the subnet as wanted on all servers that can be asked, one after the other. If one refuses, those before it are
-// put back. The error is a *BlockedError if something is in the way.
-func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) error {
+// put back. The error is a *BlockedError if something is in the way. Even after an error, adopted
+// reports whether the resource took over an existing subnet.
+func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
-	return set.ChangeSubnets(func() error {
+	err = set.ChangeSubnets(func() error {
 		views, err := e.views(ctx, true)
 		if err != nil {
 			return err
@@ -72,8 +73,14 @@ func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) error
 		if p.State != subnet.Served && p.State != subnet.Pending {
 			return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
 		}
-		return e.execute(ctx, p.Steps)
+		op := e.operation(p.Steps)
+		changed, reverted, err := e.execute(ctx, p.Steps)
+		e.logChange(op, changed)
+		e.logChange(servers.OperationRollBack, reverted)
+		adopted = op == servers.OperationAdopt && len(changed) > len(reverted)
+		return err
 	})
+	return adopted, err
 }
 
 // notify passes on what has changed. Reservations that wait for the subnet hear of it when all servers have it.
@@ -83,8 +90,9 @@ func (e *executor) notify() {
 	}
 }
 
-// execute takes the steps, in order.
-func (e *executor) execute(ctx context.Context, steps []subnet.Step) error {
+// execute takes the steps, in order. It returns the server of each step that succeeded, and of each
+// of those steps that was reverted.
+func (e *executor) execute(ctx context.Context, steps []subnet.Step) (changed, reverted []string, _ error) {
 	for i, step := range steps {
 		s := e.server(step.Server)
 		if s == nil {
@@ -95,21 +103,26 @@ func (e *executor) execute(ctx context.Context, steps []subnet.Step) error {
 		}
 		err := e.take(ctx, s, step)
 		if err == nil {
+			changed = append(changed, s.Name)
 			continue
 		}
 		err = fmt.Errorf("cannot write the subnet to server %s: %w", s.Name, err)
 		if servers.IsUnavailable(err) {
 			s.EnqueueOnReturn(e.topic())
-			return err
+			return changed, reverted, err
 		}
-		for _, done := range slices.Backward(steps[:i+1]) {
+		for j, done := range slices.Backward(steps[:i+1]) {
 			if s := e.server(done.Server); s != nil {
-				err = errors.Join(err, e.undo(context.WithoutCancel(ctx), s, done))
+				undoErr := e.undo(context.WithoutCancel(ctx), s, done)
+				if undoErr == nil && j < i {
+					reverted = append(reverted, s.Name)
+				}
+				err = errors.Join(err, undoErr)
 			}
 		}
-		return err
+		return changed, reverted, err
 	}
-	return nil
+	return changed, nil, nil
 }
 
 func (e *executor) server(name string) *servers.Server {

@@ -56,6 +56,8 @@ type pair struct {
 	// plan and err are of the last reconcile.
 	plan subnet.Plan
 	err  error
+	// adopted is the result of the last Ensure.
+	adopted bool
 
 	mu      sync.Mutex // guards what follows
 	changes mirror.Changes
@@ -168,7 +170,7 @@ func (p *pair) reconcile() {
 	if p.err != nil || p.plan.State != subnet.Pending && !subnet.InfoOf(p.plan.State).Retried {
 		return
 	}
-	p.err = apply.Ensure(p.t.Context(), p.set, p.desired)
+	p.adopted, p.err = apply.Ensure(p.t.Context(), p.set, p.desired)
 	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
 		p.plan = after
 	}
@@ -310,7 +312,7 @@ func TestAddedWhileListed(t *testing.T) {
 		defer stop()
 		p.mu.Lock()
 		p.listed = func() {
-			if err := apply.Ensure(t.Context(), p.set, p.desired); err != nil {
+			if _, err := apply.Ensure(t.Context(), p.set, p.desired); err != nil {
 				t.Errorf("Ensure(...): %v", err)
 			}
 		}

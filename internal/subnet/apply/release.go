@@ -60,11 +60,14 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 				}
 			}
 		}
+		var deleted []string
+		defer func() { e.logChange(servers.OperationDelete, deleted) }()
 		// The server that serves comes first: it must not give an address that its partner refuses.
 		for _, o := range slices.Backward(own) {
 			if err := e.remove(ctx, o.server, o.subnet); err != nil {
 				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 			}
+			deleted = append(deleted, o.server.Name)
 		}
 		return nil
 	})

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"fmt"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+)
+
+// Reasons of events about any managed resource, in addition to crossplane-runtime's reasons.
+const (
+	// reasonAdopted means that the resource took over a reservation or subnet that already existed in
+	// Kea, so deleting the resource deletes that object. To keep the object, set
+	// spec.managementPolicies to ["Observe"] before you delete the resource.
+	reasonAdopted event.Reason = "AdoptedExternalResource"
+)
+
+// Adopted returns the event for a resource that took over an existing object, such as a "subnet".
+func Adopted(r Resource, object string) event.Event {
+	message := fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r))
+	if Allows(r, xpv2.ManagementActionDelete) {
+		message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)
+	}
+	return event.Normal(reasonAdopted, message)
+}

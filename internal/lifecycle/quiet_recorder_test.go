@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/google/go-cmp/cmp"
+)
+
+// TestEventLimits checks that updates and adoptions have separate limits, and warnings have none.
+func TestEventLimits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, r := &fixture{}, newThing()
+		recorder := newQuietRecorder(p)
+		for _, e := range []event.Event{event.Normal("UpdatedExternalResource", ""), Adopted(r, "subnet"), event.Warning("Failed", errors.New("boom"))} {
+			for range 100 {
+				recorder.WithAnnotations().Event(r, e)
+			}
+		}
+		got := map[event.Reason]int{}
+		for _, reason := range p.events {
+			got[reason]++
+		}
+		want := map[event.Reason]int{"UpdatedExternalResource": eventBurst, reasonAdopted: eventBurst, "Failed": 100}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("events: -want, +got:\n%s", diff)
+		}
+	})
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// An Operation is a type of change in Kea.
+type Operation string
+
+// Operations, as the log names them.
+const (
+	OperationCreate Operation = "create"
+	OperationUpdate Operation = "update"
+	OperationDelete Operation = "delete"
+	// OperationAdopt puts the resource's ownership marker on an existing object.
+	OperationAdopt Operation = "adopt"
+	// OperationRestore writes an object to a server that has lost or missed it.
+	OperationRestore Operation = "restore"
+	// OperationRollBack reverts a change that another server refused.
+	OperationRollBack Operation = "rollback"
+)
+
+// A Change describes what the provider changed in Kea for one resource.
+type Change struct {
+	// Kind and Resource identify the resource. Resource has the form "namespace/name".
+	Kind, Resource string
+	Operation      Operation
+	// Servers are the servers that accepted the change. Their order and duplicates do not matter.
+	Servers []string
+	// Address is the reserved address or the subnet's prefix.
+	Address string
+	// HWAddress is set for a reservation.
+	HWAddress string
+}
+
+// ReservationChange describes a change of a host reservation.
+func ReservationChange(op Operation, resource string, r kea.Reservation, servers ...string) Change {
+	c := Change{Kind: "KeaReservation", Resource: resource, Operation: op, Servers: servers, HWAddress: r.Identifier.Value}
+	if r.IPAddress.IsValid() {
+		c.Address = r.IPAddress.String()
+	}
+	return c
+}
+
+// SubnetChange describes a change of a subnet.
+func SubnetChange(op Operation, resource string, prefix netip.Prefix, servers ...string) Change {
+	return Change{Kind: "KeaSubnet", Resource: resource, Operation: op, Servers: servers, Address: prefix.String()}
+}
+
+// LogChange logs a change if any server accepted it. Restores are summarized, because a restart of
+// Kea can cause one for every resource.
+func (set *Set) LogChange(c Change) {
+	const msg = "Changed Kea"
+	if len(c.Servers) == 0 {
+		return
+	}
+	if c.Operation == OperationRestore {
+		set.restores.Log(fmt.Sprint(c.Kind, c.serverNames()), msg, c.fields()...)
+		return
+	}
+	set.log.Info(msg, c.fields()...)
+}
+
+// LogUnmarkedAdoption logs an adoption that wrote nothing to Kea.
+func (set *Set) LogUnmarkedAdoption(c Change) {
+	set.log.Info("Adopted without an ownership marker", c.fields()...)
+}
+
+func (c Change) serverNames() []string {
+	return slices.Compact(slices.Sorted(slices.Values(c.Servers)))
+}
+
+func (c Change) fields() []any {
+	fields := []any{"kind", c.Kind, "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
+	if c.HWAddress != "" {
+		fields = append(fields, "hwAddress", c.HWAddress)
+	}
+	return fields
+}

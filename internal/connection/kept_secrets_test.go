@@ -197,11 +197,11 @@ func TestKeptSecrets(t *testing.T) {
 			}
 			opened, reached, err := open(tc.uid, tc.change)
 			if diff := cmp.Diff(tc.want, reached); diff != "" || opened != before || !hasText(err, tc.err) {
-				t.Errorf("%s\nthe group is the same: %t; error %v, want %q; credentials: -want, +got:\n%s", tc.reason, opened == before, err, tc.err, diff)
+				t.Errorf("%s\nthe set is the same: %t; error %v, want %q; credentials: -want, +got:\n%s", tc.reason, opened == before, err, tc.err, diff)
 			}
 			opened, reached, err = open("", unchanged)
 			if diff := cmp.Diff([]string{first, second}, reached); diff != "" || opened != before || err != nil {
-				t.Errorf("%s\nthen all is as it was, and the group is the same: %t; error %v; credentials: -want, +got:\n%s", tc.reason, opened == before, err, diff)
+				t.Errorf("%s\nthen all is as it was, and the set is the same: %t; error %v; credentials: -want, +got:\n%s", tc.reason, opened == before, err, diff)
 			}
 		})
 	}

@@ -188,8 +188,8 @@ func metricName(ref Ref) string {
 	return ref.Namespace + "/" + ref.Name
 }
 
-// countCommands makes the clients of a group count their commands. A command that ends after its server was removed
-// does not count, as it would leave a metric behind.
+// countCommands makes the clients of a set count their commands. A command that ends after its
+// server was removed does not count, as it would leave a metric behind.
 func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
 	name := metricName(ref)
 	cfg.Servers = slices.Clone(cfg.Servers)

@@ -56,9 +56,10 @@ func SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.Na
 	return out
 }
 
-// Resolve turns a provider configuration and its Secrets, see SecretNames, into the configuration of a group and a
-// fingerprint of both. Cluster and Notify are left to the caller. The namespace is empty for a ClusterProviderConfig. A
-// server whose credentials or TLS settings cannot be used has a SecretError as Err.
+// Resolve turns a provider configuration and its Secrets, see SecretNames, into the configuration
+// of a set and a fingerprint of both. Cluster and Notify are left to the caller. The namespace is
+// empty for a ClusterProviderConfig. A server whose credentials or TLS settings cannot be used has
+// a SecretError as Err.
 func Resolve(spec *v1alpha1.ProviderConfigSpec, namespace string, s Secrets) (servers.Config, string) {
 	return (&resolver{namespace: namespace, secrets: s}).resolve(spec)
 }

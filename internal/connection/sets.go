@@ -16,8 +16,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// Sets has the group of Kea servers of each provider configuration. Its methods may be called by several goroutines
-// at once, except Resolve, Open, Fail, Close and Release of the same provider configuration.
+// Sets holds the set of Kea servers of each provider configuration. Its methods may be called by
+// several goroutines at once, except Resolve, Open, Fail, Close and Release of the same provider
+// configuration.
 type Sets struct {
 	mu      sync.Mutex // guards all fields except running
 	entries map[Ref]entry
@@ -30,15 +31,15 @@ type Sets struct {
 	running    sync.WaitGroup
 }
 
-// entry is a running group, or the reason why there is none.
+// entry is a running set, or the reason why there is none.
 type entry struct {
 	set  *servers.Set // nil if there is none
 	stop context.CancelFunc
-	// fingerprint and servers are those of the group's present configuration.
+	// fingerprint and servers describe the set's current configuration.
 	fingerprint string
 	servers     []servers.ServerConfig
-	// err is why there is no group, or why the running group reserves nothing new; nil as a rule. refused has the
-	// topics for which CheckNew has returned it.
+	// err is why there is no set, or why the running set reserves nothing new; it is usually nil.
+	// refused has the topics for which CheckNew has returned it.
 	err     error
 	refused mirror.Changes
 }
@@ -56,8 +57,8 @@ func NewSets() *Sets {
 	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{})}
 }
 
-// Wait blocks until all groups have ended. A group ends some time after its context, since it may have reservations to
-// save.
+// Wait blocks until all sets have stopped. A set stops some time after its context ends, since it
+// may have reservations to save.
 func (sets *Sets) Wait() { sets.running.Wait() }
 
 // Listen registers a function that is called with each change in Kea and its provider configuration. It must not
@@ -77,7 +78,7 @@ func (sets *Sets) notify(ref Ref, c mirror.Changes) {
 	}
 }
 
-// Get returns the group of a provider configuration, or the reason why there is none. It blocks until the
+// Get returns the set of a provider configuration, or the reason why there is none. It blocks until the
 // configuration has been reconciled, or ctx ends. Call CheckNew, too, before something new is reserved.
 func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
 	for {
@@ -99,8 +100,9 @@ func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
 	}
 }
 
-// CheckNew returns an error while a running group must not reserve anything new. Existing reservations are kept and can
-// be removed. Listeners are called with the topic when the error changes. It does not block.
+// CheckNew returns an error while a running set must not reserve anything new. Existing
+// reservations are kept and can be removed. Listeners are called with the topic when the error
+// changes. It does not block.
 func (sets *Sets) CheckNew(ref Ref, topic mirror.Topic) error {
 	sets.mu.Lock()
 	defer sets.mu.Unlock()
@@ -113,7 +115,7 @@ func (sets *Sets) CheckNew(ref Ref, topic mirror.Topic) error {
 	return fmt.Errorf("cannot use %s for anything new: %w", ref, e.err)
 }
 
-// Running returns the group of a provider configuration, and whether there is one. It does not block.
+// Running returns the set of a provider configuration, and whether there is one. It does not block.
 func (sets *Sets) Running(ref Ref) (*servers.Set, bool) {
 	e, _ := sets.entry(ref)
 	return e.set, e.set != nil
@@ -148,10 +150,11 @@ func (sets *Sets) entry(ref Ref) (entry, bool) {
 	return e, ok
 }
 
-// Resolve is like the function Resolve, but keeps the former credentials or TLS settings of a server if their Secrets
-// cannot be used now. The Secrets may be back in a moment, or may have been deleted together with reservations that
-// cannot be removed without them. A part is kept only while the group runs and the provider configuration has the same
-// settings for it. The server's Err is then a SecretError with Kept, and Open uses the server nevertheless.
+// Resolve is like the function Resolve, but keeps the former credentials or TLS settings of a
+// server if their Secrets cannot be used now. The Secrets may be back in a moment, or may have been
+// deleted together with reservations that cannot be removed without them. A part is kept only while
+// the set runs and the provider configuration has the same settings for it. The server's Err is
+// then a SecretError with Kept, and Open uses the server nevertheless.
 func (sets *Sets) Resolve(ref Ref, uid types.UID, spec *v1alpha1.ProviderConfigSpec, s Secrets) (servers.Config, string) {
 	r := resolver{namespace: ref.Namespace, secrets: s}
 	sets.mu.Lock()
@@ -166,12 +169,12 @@ func (sets *Sets) Resolve(ref Ref, uid types.UID, spec *v1alpha1.ProviderConfigS
 	return cfg, fingerprint
 }
 
-// Open returns the running group of a provider configuration, and the servers that it no longer uses. It starts the group
-// if there is none. If the fingerprint is another one, it reconfigures the group, which keeps its knowledge of the
-// remaining servers. The group runs until Close, or until ctx ends.
+// Open returns the running set of a provider configuration, and the servers that it no longer uses.
+// It starts the set if there is none. If the fingerprint has changed, it reconfigures the set,
+// which keeps its knowledge of the remaining servers. The set runs until Close, or until ctx ends.
 //
-// The error is a *SecretError if no server has usable Secrets, even if the group goes on with former ones. Users of the
-// configuration get the error as after Fail.
+// The error is a *SecretError if no server has usable Secrets, even if the set keeps running with
+// the former Secrets. Users of the configuration get the error as after Fail.
 func (sets *Sets) Open(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, []servers.Departure, error) {
 	sets.countCommands(&cfg, ref) // cfg.Servers is a copy from here on.
 	cfg.Notify = func(c mirror.Changes) { sets.notify(ref, c) }
@@ -213,7 +216,7 @@ func checkSecrets(servers []servers.ServerConfig) error {
 	return first
 }
 
-// start creates a group and runs it.
+// start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
 	made, err := servers.New(cfg)
 	if err != nil {
@@ -225,11 +228,12 @@ func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, finger
 	return made, nil
 }
 
-// reconfigure changes the configuration of a running group. After an error the group goes on as before.
+// reconfigure changes the configuration of a running set. After an error the set keeps its previous
+// configuration.
 func (sets *Sets) reconfigure(ref Ref, before entry, cfg servers.Config, fingerprint string) ([]servers.Departure, error) {
 	// The entry comes first, since commands to a new server count at once.
 	sets.update(ref, func(e *entry) { e.fingerprint, e.servers = fingerprint, cfg.Servers })
-	departed, err := before.set.Reconfigure(cfg) // Servers that are added run as long as the group.
+	departed, err := before.set.Reconfigure(cfg) // Servers that are added run as long as the set.
 	if err != nil {
 		sets.update(ref, func(e *entry) { e.fingerprint, e.servers = before.fingerprint, before.servers })
 		return nil, err
@@ -247,8 +251,9 @@ func (sets *Sets) update(ref Ref, change func(*entry)) {
 	sets.entries[ref] = e
 }
 
-// Fail records why a provider configuration cannot be used. A running group goes on, and CheckNew returns the reason.
-// Without a group, Group returns it, and listeners are called if it has changed.
+// Fail records why a provider configuration cannot be used. A running set keeps running, and
+// CheckNew returns the reason. Without a set, Get returns the reason, and listeners are called if
+// the reason has changed.
 func (sets *Sets) Fail(ref Ref, err error) {
 	e, ok := sets.entry(ref)
 	switch {
@@ -259,7 +264,7 @@ func (sets *Sets) Fail(ref Ref, err error) {
 	}
 }
 
-// refuseNew sets the error that CheckNew returns for a running group.
+// refuseNew sets the error that CheckNew returns for a running set.
 func (sets *Sets) refuseNew(ref Ref, err error) {
 	var refused mirror.Changes
 	sets.update(ref, func(e *entry) {
@@ -273,21 +278,21 @@ func (sets *Sets) refuseNew(ref Ref, err error) {
 	}
 }
 
-// Close ends the group of a provider configuration that is gone, and removes its metrics.
+// Close stops the set of a deleted provider configuration and removes its metrics.
 func (sets *Sets) Close(ref Ref) {
 	sets.replace(ref, nil)
 	forgetCommands(ref)
 }
 
-// Release ends the group of a provider configuration that another process serves from now on.
+// Release stops the set of a provider configuration that another process serves from now on.
 func (sets *Sets) Release(ref Ref) {
 	if _, ok := sets.entry(ref); ok {
 		sets.Close(ref)
 	}
 }
 
-// replace replaces an entry, or removes it if e is nil, and ends the old group. Listeners are called for all users of the
-// provider configuration.
+// replace replaces an entry, or removes it if e is nil, and stops the old set. Listeners are called
+// for all users of the provider configuration.
 func (sets *Sets) replace(ref Ref, e *entry) {
 	sets.mu.Lock()
 	old := sets.entries[ref]

@@ -29,7 +29,7 @@ import (
 )
 
 var (
-	benchSets  = flag.Int("groups", 20, "provider configurations that BenchmarkGroups opens")
+	benchSets  = flag.Int("groups", 20, "provider configurations that BenchmarkSets opens")
 	benchHosts = flag.Int("hosts", 50_000, "host reservations, and leases, that each of them has")
 	benchRest  = flag.Duration("rest", 5*time.Minute, "how long they are watched at rest")
 )
@@ -37,8 +37,8 @@ var (
 // benchInterval is the snapshot interval that provider configurations have by default.
 const benchInterval = 30 * time.Second
 
-// fleetPages are the pages of hosts and leases that Kea answers with, encoded once: all servers of the
-// benchmark send the same bytes, so that what they hold is not counted as the groups'.
+// fleetPages are the pages of hosts and leases that Kea answers with, encoded once. All servers of the
+// benchmark send the same bytes, so that their content does not count as memory used by the sets.
 type fleetPages struct{ hosts, leases [][]byte }
 
 const benchPage = 1000
@@ -202,9 +202,9 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	after := usageNow()
 	reservations := len(keas) * *benchHosts
 	report := func(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
-	report("%d groups of %d host reservations and as many leases: %d reservations, %d cores, Go %s", len(keas), *benchHosts, reservations, runtime.NumCPU(), strings.TrimPrefix(runtime.Version(), "go"))
-	report("all read after %.1f s, %.1f s of CPU: %.2f s for each group", took.Seconds(), cpu.Seconds(), cpu.Seconds()/float64(len(keas)))
-	report("heap of the groups %.0f MB: %.0f bytes for each reservation", mb(after.heap-before.heap), float64(after.heap-before.heap)/float64(reservations))
+	report("%d sets of %d host reservations and as many leases: %d reservations, %d cores, Go %s", len(keas), *benchHosts, reservations, runtime.NumCPU(), strings.TrimPrefix(runtime.Version(), "go"))
+	report("all read after %.1f s, %.1f s of CPU: %.2f s for each set", took.Seconds(), cpu.Seconds(), cpu.Seconds()/float64(len(keas)))
+	report("heap of the sets %.0f MB: %.0f bytes for each reservation", mb(after.heap-before.heap), float64(after.heap-before.heap)/float64(reservations))
 	report("resident: %.0f MB before (%.0f MB of it the pages that the servers send), %.0f MB after, at most %.0f MB", rss, pages(keas), resident("VmRSS"), resident("VmHWM"))
 
 	sent := sentBy(keas)
@@ -222,15 +222,15 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	for _, name := range slices.Sorted(maps.Keys(commands)) {
 		if n := commands[name]; n > 0 {
 			total += n
-			report("  %-22s %8.0f commands an hour, %7.0f for each group", name, float64(n)/hours, float64(n)/hours/float64(len(keas)))
+			report("  %-22s %8.0f commands an hour, %7.0f for each set", name, float64(n)/hours, float64(n)/hours/float64(len(keas)))
 		}
 	}
 	report("  all %.0f commands an hour: %.3f for each reservation", float64(total)/hours, float64(total)/hours/float64(reservations))
 	end := usageNow()
-	report("at the end, while some are read: heap of the groups %.0f MB, resident %.0f MB, at most %.0f MB", mb(end.heap-before.heap), resident("VmRSS"), resident("VmHWM"))
+	report("at the end, while some are read: heap of the sets %.0f MB, resident %.0f MB, at most %.0f MB", mb(end.heap-before.heap), resident("VmRSS"), resident("VmHWM"))
 }
 
-// isRead reports whether all servers of a group have been read, with all that they have.
+// isRead reports whether all servers of a set have been read completely.
 func isRead(b *testing.B, sets *Sets, ref Ref) bool {
 	b.Helper()
 	running, ok := sets.Running(ref)

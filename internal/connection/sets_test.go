@@ -88,7 +88,7 @@ func TestSetsWait(t *testing.T) {
 		t.Errorf("got %v, want %v", err, want)
 	}
 	if _, ok := sets.Running(ref); ok || sets.Usable(ref) {
-		t.Error("there is a group that can be used")
+		t.Error("there is a set that can be used")
 	}
 }
 
@@ -114,8 +114,8 @@ func newHanging(t *testing.T) *hanging {
 	return h
 }
 
-// TestSetsOpen: a group survives a change of its configuration, also one that fails, and users are not
-// notified of it. When it ends, it ends at once, in the midst of a command.
+// TestSetsOpen: a set survives a change of its configuration, even a change that fails, and its
+// users are not notified. A set that is closed stops at once, even in the middle of a command.
 func TestSetsOpen(t *testing.T) {
 	t.Parallel()
 	h := newHanging(t)
@@ -139,17 +139,17 @@ func TestSetsOpen(t *testing.T) {
 	<-h.asked
 	for _, fingerprint := range []string{"a", "b", "b"} {
 		if again := open(fingerprint); again != first || notified.Load() != 1 {
-			t.Errorf("with the fingerprint %s it is another group, or users were notified: %d times", fingerprint, notified.Load())
+			t.Errorf("with the fingerprint %s the set was replaced, or users were notified: %d times", fingerprint, notified.Load())
 		}
 	}
 	sets.Fail(ref, errors.New("no permission"))
 	if again := open("b"); again != first || notified.Load() != 1 {
-		t.Errorf("after a failure it is another group, or users were notified: %d times", notified.Load())
+		t.Errorf("after a failure the set was replaced, or users were notified: %d times", notified.Load())
 	}
 	sets.Close(ref)
 	<-h.left
 	if second := open("b"); second == first {
-		t.Error("a group that has ended was opened again")
+		t.Error("a stopped set was opened again")
 	}
 	<-h.asked
 	cancel() // as the manager stops
@@ -182,8 +182,8 @@ func TestSetsReadAgain(t *testing.T) {
 	})
 }
 
-// TestSetsInvalid: a configuration that no client can be made of is an error to its users. A group that
-// runs goes on with the last one.
+// TestSetsInvalid: a configuration that no client can be made of is an error to its users. A
+// running set keeps its last valid configuration.
 func TestSetsInvalid(t *testing.T) {
 	t.Parallel()
 	sets, want := NewSets(), "cannot use the URL of the Kea server"
@@ -205,7 +205,7 @@ func TestSetsInvalid(t *testing.T) {
 	}
 	first := open("http://kea.invalid", "b", "")
 	if again := open("ftp://kea", "a", want); again != first || sets.entries[ref].servers[0].Kea.URL != "http://kea.invalid" {
-		t.Errorf("the group does not go on as before: %+v", sets.entries[ref])
+		t.Errorf("the set does not keep running as before: %+v", sets.entries[ref])
 	}
 	open("http://kea.invalid", "b", "")
 }
@@ -225,7 +225,7 @@ func TestCheckNew(t *testing.T) {
 		if c.Everything {
 			t.Error("all are notified")
 		}
-		// A group also notifies of its servers, from goroutines of its own.
+		// A set also sends notifications about its servers, from its own goroutines.
 		if len(c.Topics) > 0 {
 			heard = slices.Sorted(maps.Keys(c.Topics))
 		}
@@ -363,7 +363,7 @@ func TestGauges(t *testing.T) {
 
 	sets.Fail(ref, errors.New("no Secret"))
 	if up := gauges(t, sets)["provider_kea_config_up config=a"]; up != 0 {
-		t.Error("a configuration whose Secret is gone should not be up, although its group runs")
+		t.Error("a configuration whose Secret is gone should not be up, although its set runs")
 	}
 	sets.Close(ref)
 	sets.Close(broken)
@@ -373,7 +373,7 @@ func TestGauges(t *testing.T) {
 	}
 }
 
-// gauges returns the metrics of the groups, by name and labels.
+// gauges returns the metrics of the sets, by name and labels.
 func gauges(t *testing.T, sets *Sets) map[string]float64 {
 	t.Helper()
 	r := prometheus.NewRegistry()
@@ -446,7 +446,7 @@ func TestSetsSharing(t *testing.T) {
 		"Default":  {reason: "A port that is left out is the scheme's.", of: named("plain"), want: []string{"plain", "written"}},
 		"OtherOne": {reason: "Another host is another server.", of: named("other"), want: []string{"other"}},
 		"Path":     {reason: "So is another path of a proxy.", of: named("path"), want: []string{"path"}},
-		"Failed":   {reason: "A configuration without a group reaches none.", of: named("failed"), want: []string{"failed"}},
+		"Failed":   {reason: "A configuration without a set reaches none.", of: named("failed"), want: []string{"failed"}},
 		"Unknown":  {reason: "So does one that is not there.", of: named("unknown"), want: []string{"unknown"}},
 	}
 	for name, tc := range cases {

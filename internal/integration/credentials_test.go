@@ -79,7 +79,7 @@ func (fx *fixture) secret(name string, data map[string]string) *corev1.Secret {
 	return o
 }
 
-// credentials lets a configuration read the site's Secret "login".
+// credentials makes a configuration read the fixture's Secret "login".
 func (fx *fixture) credentials(pc interface {
 	GetSpec() *v1alpha1.ProviderConfigSpec
 }) {

@@ -23,7 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// subnet is the subnet that every site's Kea has, with subnet-id 1.
+// subnet is the subnet that every fixture's Kea has, with subnet-id 1.
 const subnet = "10.123.0.0/24"
 
 // fixture is what a test has to itself: a Kea, a namespace, and a
@@ -38,8 +38,8 @@ type fixture struct {
 	at *kea.Client
 }
 
-// newFixture makes a site with a Kea as wanted, and with a configuration that is
-// changed as wanted.
+// newFixture creates a fixture with a Kea that has the given options, and a provider configuration
+// with the given changes.
 func newFixture(t testing.TB, o testenv.KeaOptions, change ...func(*v1alpha1.ClusterProviderConfig)) *fixture {
 	t.Helper()
 	fx := shared.newFixture(t, testenv.StartKea(t, o))
@@ -52,13 +52,14 @@ func newFixture(t testing.TB, o testenv.KeaOptions, change ...func(*v1alpha1.Clu
 	return fx
 }
 
-// bareFixture is a site without a Kea and a configuration: its config() leads to the URL.
+// bareFixture creates a fixture with neither a Kea nor a provider configuration. Its config()
+// points to the URL.
 func bareFixture(t testing.TB, url string) *fixture {
 	t.Helper()
 	return shared.newFixture(t, &testenv.Kea{URL: url})
 }
 
-// newFixture makes a site with a namespace, and without a configuration.
+// newFixture creates a fixture with a namespace but no provider configuration.
 func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
 	t.Helper()
 	fx := &fixture{environment: env, t: t, kea: k}
@@ -80,8 +81,8 @@ func (fx *fixture) look(k *testenv.Kea, username, password string) {
 	fx.t.Cleanup(at.Close)
 }
 
-// abandon lets the provider forget the site while its Kea is there: another Kea
-// may get its port.
+// abandon makes the provider forget the fixture while its Kea still runs, because another Kea may
+// get the same port.
 func (fx *fixture) abandon(config client.Object) {
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
@@ -95,8 +96,8 @@ func (fx *fixture) abandon(config client.Object) {
 	}
 }
 
-// config is the site's ClusterProviderConfig as it is made. The snapshots are as
-// frequent as the API allows.
+// config returns the fixture's initial ClusterProviderConfig. The snapshots are as frequent as the
+// API allows.
 func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{
 		ObjectMeta: metav1.ObjectMeta{Name: fx.namespace},
@@ -110,7 +111,7 @@ func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
 	}
 }
 
-// reservation is a KeaReservation on the site's Kea, not created yet.
+// reservation is a KeaReservation on the fixture's Kea, not created yet.
 func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters) *v1alpha1.KeaReservation {
 	if p.Subnet == "" && p.SubnetID == nil {
 		p.Subnet = subnet
@@ -128,7 +129,7 @@ func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
 
 func macOf(n int) string { return fmt.Sprintf("00:02:12:34:57:%02x", n) }
 
-// clusterConfig names the site's ClusterProviderConfig.
+// clusterConfig names the fixture's ClusterProviderConfig.
 func (fx *fixture) clusterConfig() *v1alpha1.ClusterProviderConfig {
 	return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}
 }
@@ -282,7 +283,7 @@ func (fx *fixture) command(name string, arguments map[string]any) {
 // addr is an address of a test.
 func addr(s string) netip.Addr { return netip.MustParseAddr(s) }
 
-// key names an object of the site's namespace.
+// key names an object of the fixture's namespace.
 func (fx *fixture) key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: fx.namespace, Name: name}
 }

@@ -20,10 +20,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// This file reads KeaReservations: one, or all of a site at once.
+// This file reads KeaReservations, either singly or all of a fixture's at once.
 
-// versions returns KeaReservations as they are, with their resourceVersion, by name: all of the site, or
-// those named.
+// versions returns the current KeaReservations, with their resourceVersion, by name. It returns
+// either the named KeaReservations or all of the fixture's.
 func (fx *fixture) versions(of ...*v1alpha1.KeaReservation) map[string]string {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}
@@ -116,8 +116,8 @@ func (fx *fixture) awaitFollowUps(rs ...*v1alpha1.KeaReservation) {
 	})
 }
 
-// settle waits until nothing is due for the KeaReservations of the site, and none is written to any more: a change
-// may wake a resource once more, and a write to Kea is reported a moment later.
+// settle waits until nothing is due for the KeaReservations of the fixture, and none is written to any
+// more: a change may enqueue a resource once more, and a write to Kea is reported a moment later.
 func (fx *fixture) settle() {
 	fx.t.Helper()
 	l := &v1alpha1.KeaReservationList{}

@@ -21,8 +21,8 @@ import (
 
 const reasonNoSubnets = "NoSubnets"
 
-// losses watches the site's objects of a kind and records each state of one that a check finds
-// fault with. The function that is returned ends the watch and returns them.
+// losses watches the fixture's objects of a kind and records each state of an object that fails a
+// check. The function that is returned ends the watch and returns them.
 func losses[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
 	fx.t.Helper()
 	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))

@@ -22,9 +22,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestMonitoring: a Prometheus that scrapes the provider has data for every expression of monitoring/. The
-// site has something of all that they ask for: a machine that waits for a lease, one that has another
-// address, a conflict, and a server that is down, so that its partner serves alone.
+// TestMonitoring: a Prometheus that scrapes the provider has data for every expression of
+// monitoring/. The fixture has an example of everything that the expressions query: a machine that
+// waits for a lease, one that has another address, a conflict, and a server that is down, so that
+// its partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -58,8 +59,8 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// scrapeConfig writes the configuration of a Prometheus that has the provider's metrics of the site alone:
-// those of other tests must not stand in for them.
+// scrapeConfig writes the configuration of a Prometheus that keeps only the provider's metrics for
+// this fixture, so that the metrics of other tests cannot stand in for them.
 func (fx *fixture) scrapeConfig() string {
 	fx.t.Helper()
 	file := filepath.Join(fx.t.TempDir(), "prometheus.yaml")

@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// networkNamespace is a NetworkNamespace whose reservations are made on the site's Kea.
+// networkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
 func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
 	fx.t.Helper()
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{

@@ -52,7 +52,7 @@ func TestOrphans(t *testing.T) {
 	fx.awaitNotInKea(mac)
 }
 
-// orphans runs the provider's command that lists the orphans of the site's configuration.
+// orphans runs the provider's command that lists the orphans of the fixture's configuration.
 func (fx *fixture) orphans() string {
 	fx.t.Helper()
 	file := filepath.Join(fx.t.TempDir(), "kubeconfig")

@@ -18,8 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// pair is a site with two Kea servers in high availability, which keep reservations in memory. Both are in
-// the site's configuration, and each has a subnet-id of its own for the site's subnet.
+// pair is a fixture with two Kea servers in high availability, which keep reservations in memory.
+// Both are in the fixture's configuration, and each has its own subnet-id for the fixture's subnet.
 type pair struct {
 	*fixture
 
@@ -34,7 +34,7 @@ type member struct {
 	name string
 	// at talks to the server outside the provider.
 	at *kea.Client
-	// subnetID is what the server calls the site's subnet.
+	// subnetID is the ID of the fixture's subnet on the server.
 	subnetID uint32
 	// target is where the server keeps reservations.
 	target kea.Target
@@ -63,7 +63,7 @@ func pairOf(t *testing.T, env *environment, mode string, first, second testenv.K
 	return p
 }
 
-// subnetWithID returns the options of a Kea that has the site's subnet under an id.
+// subnetWithID returns the options of a Kea that has the fixture's subnet under an id.
 func subnetWithID(id int) testenv.KeaOptions {
 	s := testenv.DefaultSubnet()
 	s.ID = id

@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// sent counts the commands of a kind that the provider has sent to the site's
-// servers, as its metrics tell.
+// sent counts the commands of a kind that the provider has sent to the fixture's servers, according
+// to its metrics.
 func (fx *fixture) sent(command string) int {
 	fx.t.Helper()
 	n, err := fx.count(fx.t.Context(), command)

@@ -168,7 +168,8 @@ func (fx *fixture) field(kind, name string, path ...string) string {
 	return string(b)
 }
 
-// serverWarnings returns the warnings that the site's provider configuration has about its server.
+// serverWarnings returns the warnings that the fixture's provider configuration reports about its
+// server.
 func (fx *fixture) serverWarnings() string {
 	fx.t.Helper()
 	var servers []struct {
@@ -188,7 +189,8 @@ func (fx *fixture) serverWarnings() string {
 	return strings.Join(all, "\n")
 }
 
-// awaitWarning waits until the site's provider configuration warns with these parts in the text.
+// awaitWarning waits until the fixture's provider configuration reports a warning that contains
+// these parts.
 func (fx *fixture) awaitWarning(parts ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("a warning with %q", parts), func(context.Context) error {

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// reconciles counts how often the site's provider has looked at a KeaReservation, as its log tells:
-// controller_runtime_reconcile_total has those of all tests.
+// reconciles counts how often the fixture's provider has reconciled a KeaReservation, according to
+// its log. controller_runtime_reconcile_total includes the reconciles of all tests.
 func (fx *fixture) reconciles(name string) int {
 	fx.t.Helper()
 	n := 0

@@ -24,8 +24,8 @@ func newTenants(t *testing.T) *cluster {
 	return c
 }
 
-// configuredFixture makes a site in a cluster of its own, whose configuration has labels. Its provider is the one that was
-// started last, also when another one is started later.
+// configuredFixture creates a fixture in its own cluster, with labels on its provider configuration.
+// Its provider is the one that was started last, also when another one is started later.
 func (c *cluster) configuredFixture(t *testing.T, namespace string, labels map[string]string) *fixture {
 	t.Helper()
 	fx := &fixture{t: t, environment: &environment{client: c.client, provider: c.provider}, namespace: namespace}
@@ -39,7 +39,7 @@ func (c *cluster) configuredFixture(t *testing.T, namespace string, labels map[s
 	return fx
 }
 
-// sentTo counts the commands that a provider has sent to the Kea of a site.
+// sentTo counts the commands that a provider has sent to the Kea of a fixture.
 func (p *provider) sentTo(t *testing.T, fx *fixture) int {
 	t.Helper()
 	all, err := p.commands(t.Context())

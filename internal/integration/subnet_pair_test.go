@@ -270,8 +270,9 @@ func TestSubnetAdoptedByPair(t *testing.T) {
 	p.checkHA()
 }
 
-// TestSubnetWithoutPartner: the provider cannot reach one server of a pair. It writes nothing as long as the other one works with
-// it, and says so. When that serves alone, it gets new subnets at once, and the one that was away when it returns: nobody polls.
+// TestSubnetWithoutPartner: the provider cannot reach one server of a pair. It writes nothing as
+// long as the other one works with it, and says so. Once the other server serves alone, it gets new
+// subnets at once. The unavailable server gets them when it returns, without polling.
 func TestSubnetWithoutPartner(t *testing.T) {
 	t.Parallel()
 	p, relay := servingPair(t, testenv.HotStandby)

@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// network is a KeaSubnet on the site's servers, not created yet. The site's Kea does not have it.
+// network is a KeaSubnet on the fixture's servers, not created yet. The fixture's Kea does not have it.
 func (fx *fixture) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
 	if p.Subnet == "" {
 		p.Subnet = "10.64.3.0/24"

@@ -57,14 +57,14 @@ func withAddress(ip string) func(*v1alpha1.KeaReservation) {
 	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = ip }
 }
 
-// awaitUsable waits until the site's configuration is Ready.
+// awaitUsable waits until the fixture's configuration is Ready.
 func (fx *fixture) awaitUsable() {
 	fx.t.Helper()
 	fx.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
 }
 
-// awaitMarked waits until Kea's reservation of a device carries the mark of the
-// site's KeaReservation.
+// awaitMarked waits until Kea's reservation of a device carries the mark of the fixture's
+// KeaReservation.
 func (fx *fixture) awaitMarked(hw, name string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "the mark of "+name, func(ctx context.Context) error {

@@ -354,7 +354,8 @@ func contractSubnetsLost(t *testing.T, st stand) {
 	}
 }
 
-// contractSubnetWithoutLeases: while its lease database is away, Kea does what it was told, and answers that it failed.
+// contractSubnetWithoutLeases: while its lease database is unavailable, Kea executes the command
+// but answers that it failed.
 func contractSubnetWithoutLeases(t *testing.T, st stand) {
 	if st.target != kea.TargetDatabase || st.mySQL {
 		return // One lease database is enough.

@@ -346,12 +346,11 @@ func (p ReservationPage) Reservations() []Reservation {
 }
 
 // ReservationPages returns an iterator over all host reservations (reservation-get-page): first
-// those in memory, then those in the database, never both in one page. A page has up to limit hosts,
-// perhaps none, and is asked for when the consumer asks for it, so a consumer paces Kea by taking its time
-// between pages.
-// An error ends the iteration; without one the listing is complete. A host that is updated during the
-// scan can be seen twice, so key what you collect. A listing that has too many pages, or a page with
-// more hosts than were asked for, ends with a *LimitError.
+// those in memory, then those in the database, never both in one page. A page has up to limit
+// hosts, perhaps none, and is asked for when the consumer asks for it, so a consumer paces Kea by
+// taking its time between pages. An error ends the iteration; without one the listing is complete.
+// A host that is updated during the listing can be seen twice, so key what you collect. A listing
+// that has too many pages, or a page with more hosts than were asked for, ends with a *LimitError.
 //
 // A server that lost its database and goes on answers like one without hosts; see ProbeDatabase.
 //

@@ -182,8 +182,9 @@ func bySubnetID(id uint32) map[string]any { return map[string]any{"id": id} }
 // in use. Kea takes one that overlaps with another, and serves clients by the one with the lower id. The subnet is lost on
 // restart and reload unless it is written to the file: see WriteConfig.
 //
-// After any error, read again, as after those of the other methods that change subnets: while its lease database is away, Kea
-// does what it was told and answers with a refusal (contract suite, SubnetWithoutLeases).
+// After any error from this method or the other methods that change subnets, read the subnet again.
+// While its lease database is unavailable, Kea executes the command but answers with a refusal
+// (contract suite, SubnetWithoutLeases).
 func (c *Client) AddSubnet(ctx context.Context, s SubnetConfig) error {
 	return c.writeSubnet(ctx, "subnet4-add", s)
 }

@@ -185,8 +185,8 @@ func isDenied(r Resource) bool {
 	return r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
 }
 
-// namespaceChanged wakes the resources of a namespace whose provider configuration has spec.access: their rights may have
-// changed.
+// namespaceChanged enqueues the resources of a namespace whose provider configuration has
+// spec.access: their rights may have changed.
 func (c *kindController) namespaceChanged(namespace string) {
 	ctx := context.Background() // It reads from caches.
 	externalKeys := map[connection.Ref][]mirror.Topic{}
@@ -202,8 +202,8 @@ func (c *kindController) namespaceChanged(namespace string) {
 	}
 }
 
-// enqueueOnAccess wakes all that use a ClusterProviderConfig when its spec.access or spec.formerClusterUIDs
-// changes.
+// enqueueOnAccess enqueues all resources that use a ClusterProviderConfig when its spec.access or
+// spec.formerClusterUIDs changes.
 func enqueueOnAccess(en *enqueuer) handler.EventHandler {
 	return handler.Funcs{UpdateFunc: func(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 		changed := !equality.Semantic.DeepEqual(accessOf(e.ObjectOld), accessOf(e.ObjectNew)) || !slices.Equal(formerClusters(e.ObjectOld), formerClusters(e.ObjectNew))

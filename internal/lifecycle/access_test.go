@@ -53,8 +53,8 @@ func TestNoLabels(t *testing.T) {
 	}
 }
 
-// TestFormerClusters: the UIDs that the cluster had before hold with and without limits, and a change of them
-// wakes the resources.
+// TestFormerClusters: the cluster's former UIDs apply with and without limits, and changing them
+// enqueues the resources.
 func TestFormerClusters(t *testing.T) {
 	labels := func(context.Context, string) (map[string]string, error) { return map[string]string{}, nil }
 	open, closed := &v1alpha1.ClusterProviderConfig{}, limited()
@@ -68,11 +68,11 @@ func TestFormerClusters(t *testing.T) {
 	update := enqueueOnAccess(en).(handler.Funcs).Update
 	update(t.Context(), event.UpdateEvent{ObjectOld: open, ObjectNew: open.DeepCopy()}, nil)
 	if len(en.pending) > 0 {
-		t.Errorf("without a change, %v are woken", en.pending)
+		t.Errorf("without a change, %v are enqueued", en.pending)
 	}
 	update(t.Context(), event.UpdateEvent{ObjectOld: &v1alpha1.ClusterProviderConfig{}, ObjectNew: open}, nil)
 	if len(en.pending) != 1 {
-		t.Errorf("after a change, %v are woken", en.pending)
+		t.Errorf("after a change, %v are enqueued", en.pending)
 	}
 }
 

@@ -97,7 +97,8 @@ func TestEnqueuerIsPaced(t *testing.T) {
 	})
 }
 
-// TestConcerned: a change wakes the resources that depend on it, but not the one whose own write it was.
+// TestConcerned: a change enqueues the resources that depend on it, but not the resource whose own
+// write caused it.
 func TestConcerned(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
 	other := newThing(func(r *thing) { r.Name, r.Spec.ForProvider.HWAddress = "b", "00:02:12:34:56:79" })
@@ -178,7 +179,7 @@ func TestRivals(t *testing.T) {
 		h := &eventHandler{kindController: p.r.kindController}
 		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing()}, queueOf(t))
 		if len(p.r.enqueuer.pending) > 0 {
-			t.Errorf("without a reason %v are woken", p.r.enqueuer.pending)
+			t.Errorf("without a reason %v are enqueued", p.r.enqueuer.pending)
 		}
 		for name, do := range map[string]func(){
 			"Yields": func() {
@@ -188,7 +189,7 @@ func TestRivals(t *testing.T) {
 		} {
 			do()
 			if due, _ := p.r.enqueuer.take(); len(due) != 1 {
-				t.Errorf("%s: %v are woken", name, due)
+				t.Errorf("%s: %v are enqueued", name, due)
 			}
 		}
 	})

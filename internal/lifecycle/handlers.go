@@ -32,7 +32,8 @@ type eventHandler struct {
 // backoff.
 var enqueues = resource.DesiredStateChanged()
 
-// concerns lets updates pass that concern the resource itself, or others with the same subject.
+// concerns accepts updates that affect the resource itself, or other resources with the same
+// external key.
 func (h *eventHandler) concerns() predicate.Predicate {
 	return predicate.Or(enqueues, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(Resource)
@@ -83,7 +84,8 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 	}
 }
 
-// enqueueRivals enqueues all resources with the subject of one, whatever configuration they reach its servers by.
+// enqueueRivals enqueues all resources that have the same external key as the given resource,
+// whichever provider configuration they use to reach its servers.
 func (h *eventHandler) enqueueRivals(r Resource) {
 	externalKey := h.kind.externalKey(r)
 	if externalKey == "" {
@@ -94,8 +96,9 @@ func (h *eventHandler) enqueueRivals(r Resource) {
 	}
 }
 
-// forget has the servers drop what they remember for a resource. They remember nothing for one that may not use its subnet,
-// but may do so for another one with its subject.
+// forget makes the servers drop what they remember for a resource. They remember nothing for a
+// resource that may not use its subnet, but may remember something for another resource with the
+// same external key.
 func (h *eventHandler) forget(r Resource) {
 	if set, ok := h.sets.Running(connection.RefOf(r)); ok && !isDenied(r) {
 		h.kind.forget(r, set)

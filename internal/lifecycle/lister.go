@@ -40,8 +40,8 @@ type lister struct {
 	store   atomic.Pointer[toolscache.Indexer]
 }
 
-// NewLister returns the fleet of a kind. topics returns what a resource depends on in Kea, beginning with its subject: it is
-// reconciled when one of them changes.
+// NewLister returns the lister of a kind. topics returns the topics in Kea that a resource depends
+// on, beginning with its external key. The resource is reconciled when one of the topics changes.
 func NewLister[T Resource](informers cache.Informers, empty T, topics func(T) []mirror.Topic) *Lister[T] {
 	return &Lister[T]{&lister{
 		informers: informers, empty: empty,

@@ -276,7 +276,7 @@ func TestObservedGeneration(t *testing.T) {
 		ready, synced xpv2.Condition
 		has, want     int64
 	}{
-		"Held":        {reason: "Kea has what this generation wants.", ready: ready(xpv2.Available(), generation), synced: done, has: 2, want: 3},
+		"UpToDate":    {reason: "Kea has what this generation wants.", ready: ready(xpv2.Available(), generation), synced: done, has: 2, want: 3},
 		"First":       {reason: "So it is with one that the provider had not seen.", ready: ready(xpv2.Available(), generation), synced: done, has: -1, want: 3},
 		"Unreachable": {reason: "What Kea has was not compared with this generation.", ready: ready(xpv2.Available(), generation-1), synced: failed, has: 2, want: 2},
 		"NotWritten":  {reason: "It was compared, and could not be brought to Kea: Ready is about the address, which stays.", ready: ready(xpv2.Available(), generation), synced: failed, has: 2, want: 2},

@@ -98,7 +98,7 @@ func (c *kindController) serversOf(ctx context.Context, ref connection.Ref) (*se
 	if err != nil {
 		return nil, err
 	}
-	set.AwaitTried(ctx) // Only where the group was opened just now: see untilTried.
+	set.AwaitTried(ctx) // Waits only if the set was just opened: see untilTried.
 	return set, nil
 }
 

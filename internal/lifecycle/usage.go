@@ -62,7 +62,7 @@ type user struct {
 	types.NamespacedName
 }
 
-// NewUsageTracker returns an empty Users.
+// NewUsageTracker returns an empty UsageTracker.
 func NewUsageTracker() *UsageTracker {
 	return &UsageTracker{
 		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]int64{},

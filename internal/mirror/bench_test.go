@@ -26,7 +26,7 @@ func ipOf(n int) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
-// listerOf returns marked hosts and their leases.
+// fleetOf returns marked hosts and their leases.
 func fleetOf(n int) content {
 	c := content{subnets: []kea.Subnet{wide}}
 	for i := range n {
@@ -40,8 +40,8 @@ func fleetQuery(n int) mirror.Query {
 	return mirror.Query{Device: hwOf(n), Subnet: subnet(kea.SubnetRef{Prefix: wide.Prefix}), Addresses: []netip.Addr{ipOf(n)}}
 }
 
-// BenchmarkSnapshot is a scan of an idle fleet, from pages that have been decoded, and its comparison with the
-// last one.
+// BenchmarkSnapshot measures taking a snapshot of an idle fleet from decoded pages, and comparing
+// it with the previous snapshot.
 func BenchmarkSnapshot(b *testing.B) {
 	c := fleetOf(fleet)
 	page := pageOf(c.memory)

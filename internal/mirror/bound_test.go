@@ -55,8 +55,8 @@ func TestMemoryPerLease(t *testing.T) {
 	t.Logf("%d bytes", got)
 }
 
-// TestIdleAllocations: a scan that finds all as it was allocates nothing for a host, and once for the lease of a
-// device. A view costs the same whatever the size of the fleet.
+// TestIdleAllocations: a snapshot that finds no changes allocates nothing for a host, and once for
+// the lease of a device. A view costs the same whatever the size of the fleet.
 func TestIdleAllocations(t *testing.T) {
 	const n, perSnapshot, perView = 2000, 2000 + 200, 60
 	c := fleetOf(n)
@@ -71,7 +71,7 @@ func TestIdleAllocations(t *testing.T) {
 		}
 	})
 	if got > perSnapshot {
-		t.Errorf("a scan of %d hosts that changes nothing allocates %.0f times, want %d at most", n, got, perSnapshot)
+		t.Errorf("a snapshot of %d hosts that changes nothing allocates %.0f times, want %d at most", n, got, perSnapshot)
 	}
 	names := []string{"kea1"}
 	got = testing.AllocsPerRun(100, func() { m.Views(names, fleetQuery(77), noon) })

@@ -59,7 +59,7 @@ type Changes struct {
 	// Topics are those that have changed. The value is the resource whose own write was the cause, and
 	// which need not hear of it; empty if the cause came from elsewhere.
 	Topics map[Topic]string
-	// Servers is set if the reported facts of a server have changed.
+	// Servers is set if the reported status of a server has changed.
 	Servers bool
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestCommit is about what the difference between two scans concerns.
+// TestCommit checks which topics the difference between two snapshots affects.
 func TestCommit(t *testing.T) {
 	t.Parallel()
 	subnets := []kea.Subnet{subnet1}
@@ -24,7 +24,7 @@ func TestCommit(t *testing.T) {
 		want          changes
 	}{
 		"Idle": {
-			reason: "Two scans that say the same concern nothing, though a lease was renewed.",
+			reason: "Two equal snapshots report no changes, though a lease was renewed.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}, leases: []kea.Lease{lease(mac1, ip(1), noon.Add(time.Minute))}},
 		},
@@ -143,14 +143,14 @@ func TestCommit(t *testing.T) {
 			m := mirror.New(cluster)
 			settings := inMemory
 			if first := takeSnapshot(m, tc.before, settings, noon); !first.Empty() {
-				t.Errorf("Commit(...) of the first scan: %+v, want no changes", first)
+				t.Errorf("Commit(...) of the first snapshot: %+v, want no changes", first)
 			}
 			if tc.settings != nil {
 				tc.settings(&settings)
 			}
 			checkChanges(t, tc.reason, tc.want, takeSnapshot(m, tc.after, settings, noon.Add(30*time.Second)))
 			if again := takeSnapshot(m, tc.after, settings, noon.Add(40*time.Second)); !again.Empty() {
-				t.Errorf("Commit(...) of the same scan again: %+v, want no changes", again)
+				t.Errorf("Commit(...) of the same snapshot again: %+v, want no changes", again)
 			}
 			if diff := cmp.Diff(settings, m.Settings("kea1"), equate()); diff != "" {
 				t.Errorf("Settings(...): -want, +got:\n%s", diff)
@@ -175,7 +175,7 @@ func TestCommitPlaces(t *testing.T) {
 		tombstones map[kea.Identifier]bool
 	}{
 		"GoneInOne": {
-			reason: "A host that is left in the other place has not vanished.", settings: inDatabase,
+			reason: "A host that is left in the other place gets no tombstone.", settings: inDatabase,
 			after:      content{subnets: subnets, database: before.database},
 			want:       enqueued([]kea.Identifier{mac1}, ip(1)),
 			tombstones: map[kea.Identifier]bool{mac1: false, mac2: false},
@@ -199,15 +199,15 @@ func TestCommitPlaces(t *testing.T) {
 			checkChanges(t, tc.reason, tc.want, takeSnapshot(m, tc.after, tc.settings, noon.Add(time.Minute)))
 			for hw, want := range tc.tombstones {
 				if v := viewOf(t, m, hw, noon); (v.Tombstone != nil) != want {
-					t.Errorf("%s\nViews(...) of %s: vanished: %+v, want one: %t", tc.reason, hw, v.Tombstone, want)
+					t.Errorf("%s\nViews(...) of %s: tombstone: %+v, want one: %t", tc.reason, hw, v.Tombstone, want)
 				}
 			}
 		})
 	}
 }
 
-// TestCommitSingleReads is about reads of single hosts while a scan runs, which may have read them
-// before.
+// TestCommitSingleReads covers reads of single hosts during a snapshot that may already have read
+// those hosts.
 func TestCommitSingleReads(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -218,7 +218,7 @@ func TestCommitSingleReads(t *testing.T) {
 		next   changes
 	}{
 		"Added": {
-			reason: "A host that was added meanwhile is known, though the scan lacks it.",
+			reason: "A host that was added meanwhile is known, though the snapshot lacks it.",
 			put:    func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(9))), "ns/a") },
 			want:   "10.1.0.9",
 		},
@@ -229,7 +229,7 @@ func TestCommitSingleReads(t *testing.T) {
 			want:   "10.1.0.9",
 		},
 		"Removed": {
-			reason: "One that was removed is not there, though the scan has it.",
+			reason: "A removed host stays absent, though the snapshot has it.",
 			listed: []kea.Reservation{host(mac1, ip(1))},
 			put:    func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "ns/a") },
 			want:   "none",
@@ -243,7 +243,7 @@ func TestCommitSingleReads(t *testing.T) {
 			want: "10.1.0.9",
 		},
 		"Unconfirmed": {
-			reason: "Of a host whose write is under way, the scan may have read either: what was known stays.",
+			reason: "A snapshot may have read a host before or after a write in progress, so the known host is kept.",
 			listed: nil,
 			put:    func(m *mirror.Mirror) { m.SetUnconfirmed(memory, key(mac1), new(host(mac1, ip(1)))) },
 			want:   "10.1.0.1",
@@ -267,7 +267,7 @@ func TestCommitSingleReads(t *testing.T) {
 	}
 }
 
-// TestAbandon: what a scan that failed has read is not known, and single reads go on.
+// TestAbandon: the content of a failed snapshot is discarded, and single reads continue to work.
 func TestAbandon(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory)
@@ -281,9 +281,9 @@ func TestAbandon(t *testing.T) {
 		}
 	}
 	if got := m.LastSnapshot("kea1"); !got.Equal(noon) {
-		t.Errorf("Scanned(...): %s, want that of the scan before, %s", got, noon)
+		t.Errorf("LastSnapshot(...): %s, want the time of the previous snapshot, %s", got, noon)
 	}
-	// A read before the next scan counts less than that scan.
-	checkChanges(t, "The next scan is compared with all that was known.", enqueued([]kea.Identifier{mac2}, ip(2)),
+	// The next snapshot overrides a read that preceded it.
+	checkChanges(t, "The next snapshot is compared with all that was known.", enqueued([]kea.Identifier{mac2}, ip(2)),
 		takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute)))
 }

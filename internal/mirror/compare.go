@@ -51,9 +51,10 @@ func compareAddresses(c *Changes, before, now *hosts) {
 // leastRoom is how many bytes hosts that have gone may take in any case.
 const leastRoom = 1 << 20
 
-// roomForTombstones returns how many bytes the hosts that a scan lacks may take when they are remembered. With those
-// that are remembered already, that is as many as the server has ever had: all of them can go at once, but a server
-// that lists others each time must not make them more and more. It needs the lock.
+// roomForTombstones returns how many bytes are available for tombstones of the hosts that a
+// snapshot lacks. New and existing tombstones together may take as many bytes as the server has
+// ever held: all hosts can disappear at once, but a server that lists different hosts each time
+// must not make the tombstones grow without bound. The caller must hold the lock.
 func (s *server) roomForTombstones() int {
 	room := max(s.maxSize, leastRoom)
 	for _, st := range s.stores {

@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestConcurrent is for the race detector: scans, single reads and views at the same time. A device
-// whose host is always there is seen in every view, whatever else changes.
+// TestConcurrent is for the race detector: snapshots, single reads and views run at the same time.
+// A device whose host is always there is seen in every view, whatever else changes.
 func TestConcurrent(t *testing.T) {
 	t.Parallel()
 	const rounds, readers = 200, 4
@@ -38,7 +38,7 @@ func TestConcurrent(t *testing.T) {
 			changes := m.Commit(sc, inDatabase, at)
 			changes.Merge(m.PutLeases("kea1", listing(at, c.leases...)))
 			if _, enqueued := changes.Topics[mirror.DeviceTopic(mac1)]; enqueued {
-				t.Errorf("Commit(...): %s is woken, though it has not changed", mac1)
+				t.Errorf("Commit(...): %s is enqueued, though it has not changed", mac1)
 			}
 		}
 	})
@@ -70,6 +70,6 @@ func TestConcurrent(t *testing.T) {
 		t.Errorf("Views(...): %d, want 2", len(v))
 	}
 	if _, ok := mirror.New(cluster).Canary(memory, key(mac1)); ok {
-		t.Error("Witness(...): one of a server that was never read")
+		t.Error("Canary(...): one of a server that was never read")
 	}
 }

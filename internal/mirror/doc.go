@@ -4,28 +4,28 @@
 // leases, as paging has read them and as single reads have corrected them since. Looking at it is a
 // map lookup.
 //
-//	pages of a scan ──▶ Scan ──Commit──┐
+//	pages ──────▶ Snapshot ────Commit──┐
 //	                                   ▼
 //	single reads ───────Put…──▶ Mirror{server → subnets, leases, policies}  ──Views──▶ what a kind wants
-//	                              │    {store  → hosts, vanished, rewrites, refusals}
+//	                              │    {store  → hosts, tombstones, normalized forms, refusals}
 //	                              ▼
 //	                           Changes (topics: devices, addresses and subnets; or everything)
 //
 // A store is the memory of a server, its hosts-database, or the one hosts-database that several servers share: that is
 // read through one of them, and single reads and writes through any of them go into it.
 //
-// There are many hosts, so each is kept as its key, its address and its JSON, which is parsed when a View is made
-// (entry.go).
-// A scan takes over the entries of the hosts that it finds as they were, byte by byte, so that an idle
-// fleet is read without keeping or parsing anything again.
+// There are many hosts, so each is kept as its key, its address and its JSON, which is parsed when
+// a View is made (entry.go). A snapshot reuses the entries of hosts that are unchanged byte for
+// byte, so that an idle fleet is read without keeping or parsing anything again.
 //
 // The package does no I/O, starts no goroutine and has no clock: the time is passed in.
 //
 // Locking:
 //   - Mirror.mu guards everything in a Mirror; every exported method takes it, none is called with it.
 //   - A mutator never calls back. It returns Changes, which the caller passes on after the call.
-//   - A Scan belongs to the goroutine that fills it, until Commit takes it over.
-//   - Entries are never modified, only replaced: scans share them. The hosts of a View are parsed for
-//     its caller; all else in it is shared, and must not be modified.
-//   - Single reads that arrive between BeginSnapshot and Commit win over the scan. Commit alone merges them.
+//   - A Snapshot belongs to the goroutine that fills it, until Commit takes it over.
+//   - Entries are never modified, only replaced: snapshots share them. The hosts of a View are
+//     parsed for its caller; all else in it is shared, and must not be modified.
+//   - Single reads that arrive between BeginSnapshot and Commit win over the snapshot. Commit alone
+//     merges them.
 package mirror

@@ -7,8 +7,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// entry is a host as it is kept. It is never modified, and several lists of hosts have the same one:
-// a scan that finds a host as it was takes over its entry.
+// entry is a host as it is kept. It is never modified, and several lists of hosts share it: a
+// snapshot reuses the entry of an unchanged host.
 type entry struct {
 	kea.Host
 

@@ -68,8 +68,8 @@ func (h *hosts) remove(k Key) {
 	h.byAddress.remove(old)
 }
 
-// putHolders replaces the holders of an address by those that a read returned. A former holder stays in byKey: the
-// next scan finds its new address.
+// putHolders replaces the holders of an address by those that a read returned. A former holder
+// stays in byKey: the next snapshot finds its new address.
 func (h *hosts) putHolders(k addressKey, holders []*entry) Changes {
 	var c Changes
 	h.byAddress.drop(k)
@@ -134,8 +134,8 @@ type store struct {
 	// tombstones are the last known reservations, with a mark of this cluster, of hosts that have
 	// gone without the provider's doing.
 	tombstones map[Key]*entry
-	// withMemory are those of vanished that were there when they were last read, and went with the
-	// server's memory.
+	// withMemory are the tombstones of hosts that existed when they were last read and were lost
+	// with the server's memory.
 	withMemory map[Key]*entry
 	// normalizedForms are hosts that Kea keeps in another form than they were written, and refusals are changes that it
 	// did not accept.
@@ -143,8 +143,9 @@ type store struct {
 	refusals        map[Key]*Refusal
 	// unconfirmed are hosts of which a write's outcome is not known.
 	unconfirmed map[Key]struct{}
-	// putDuringSnapshot are the hosts that were read by themselves while scans run, which may have
-	// read them before; nil while none runs. scans is how many do, and commits how often one has replaced the hosts.
+	// putDuringSnapshot are the hosts that were read individually during snapshots, which may have
+	// read them earlier; nil while no snapshot is in progress. snapshots counts the snapshots in
+	// progress, and commits counts how often a snapshot has replaced the hosts.
 	putDuringSnapshot  map[Key]struct{}
 	snapshots, commits int
 }
@@ -160,15 +161,15 @@ func newStore() *store {
 	}
 }
 
-// forget drops the vanished reservation, rewrite and refusal of a host that no resource wants any longer.
+// forget drops the tombstone, normalized form and refusal of a host that no resource wants any longer.
 func (s *store) forget(k Key) {
 	delete(s.tombstones, k)
 	delete(s.normalizedForms, k)
 	delete(s.refusals, k)
 }
 
-// settle records that a host is read or written now: this is newer than any earlier write to it, and than the scan
-// that may run.
+// settle records that a host is read or written now. The result is newer than any earlier write to
+// the host, and than any snapshot in progress.
 func (s *store) settle(k Key) {
 	if s.putDuringSnapshot != nil {
 		s.putDuringSnapshot[k] = struct{}{}
@@ -176,7 +177,8 @@ func (s *store) settle(k Key) {
 	delete(s.unconfirmed, k)
 }
 
-// noteWithMemory brings withMemory up to date after a scan, before which Kea may have lost its memory.
+// noteWithMemory brings withMemory up to date after a snapshot, before which Kea may have lost its
+// memory.
 func (s *store) noteWithMemory(before *hosts, memoryLost bool) {
 	maps.DeleteFunc(s.withMemory, func(k Key, e *entry) bool { return s.tombstones[k] != e })
 	if !memoryLost {

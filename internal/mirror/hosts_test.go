@@ -44,8 +44,8 @@ func TestPutHost(t *testing.T) {
 		"Moved":        {reason: "An address that is free now concerns those that wait for it.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1))},
 		"TakenOver":    {reason: "Another owner concerns those that share the device.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
 		"Adopted":      {reason: "The first owner as well.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
-		"Removed":      {reason: "A host that was removed concerns both, and has not vanished.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
-		"Gone":         {reason: "One that is gone without a cause has vanished.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
+		"Removed":      {reason: "A host that was removed concerns both, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
+		"Gone":         {reason: "A host that disappears without a cause gets a tombstone.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
 		"GoneUnmarked": {reason: "One without a mark is not missed.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
 		"GoneAbroad":   {reason: "Nor is one of another cluster.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
 		"NeverThere":   {reason: "One that was not there is not missed.", want: changes{}},
@@ -63,7 +63,7 @@ func TestPutHost(t *testing.T) {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
 			}
 			if (v.Tombstone != nil) != tc.tombstone {
-				t.Errorf("%s\nViews(...): vanished: %+v, want one: %t", tc.reason, v.Tombstone, tc.tombstone)
+				t.Errorf("%s\nViews(...): tombstone: %+v, want one: %t", tc.reason, v.Tombstone, tc.tombstone)
 			}
 			after := content{subnets: c.subnets}
 			if tc.read != nil {
@@ -75,7 +75,7 @@ func TestPutHost(t *testing.T) {
 		})
 	}
 	if got := mirror.New(cluster).PutHost(memory, key(mac1), mine(), ""); !got.Empty() {
-		t.Errorf("PutHost(...) before the first scan: %+v, want no changes", got)
+		t.Errorf("PutHost(...) before the first snapshot: %+v, want no changes", got)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestPutHolders(t *testing.T) {
 			want: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"MovedAway": {
-			reason: "The next scan says where one that is not here any more is.",
+			reason: "The next snapshot finds the new address of a host that has moved.",
 			known:  []kea.Reservation{host(mac1, ip(1))},
 			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
@@ -140,7 +140,7 @@ func TestPutHolders(t *testing.T) {
 		})
 	}
 	if got := mirror.New(cluster).PutHolders(memory, 1, ip(1), []kea.Reservation{client}); !got.Empty() {
-		t.Errorf("PutHolders(...) before the first scan: %+v, want no changes", got)
+		t.Errorf("PutHolders(...) before the first snapshot: %+v, want no changes", got)
 	}
 }
 
@@ -182,13 +182,13 @@ func TestCanary(t *testing.T) {
 	t.Parallel()
 	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1))}}, inDatabase)
 	if k, ok := m.Canary(database, key(mac2)); !ok || k != key(mac1) {
-		t.Errorf("Witness(...): %v, %t, want %v", k, ok, key(mac1))
+		t.Errorf("Canary(...): %v, %t, want %v", k, ok, key(mac1))
 	}
 	if k, ok := m.Canary(database, key(mac1)); ok {
-		t.Errorf("Witness(...): %v, want none beside the host itself", k)
+		t.Errorf("Canary(...): %v, want none beside the host itself", k)
 	}
 	if k, ok := m.Canary(memory, key(mac2)); ok {
-		t.Errorf("Witness(...): %v, want none in memory", k)
+		t.Errorf("Canary(...): %v, want none in memory", k)
 	}
 	sc := m.BeginSnapshot("kea1", noon)
 	fill(sc, content{database: []kea.Reservation{host(mac2, ip(2)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}}}}, noon)

@@ -74,7 +74,7 @@ func TestWrittenDifferently(t *testing.T) {
 			checkChanges(t, tc.reason, want, read(first))
 			r := viewOf(t, m, mac1, at).Host
 			checkChanges(t, "A read of it by itself finds it as it was.", changes{}, m.PutHost(memory, key(mac1), r, ""))
-			checkChanges(t, "So does the next scan.", changes{}, read(first))
+			checkChanges(t, "So does the next snapshot.", changes{}, read(first))
 		})
 	}
 }

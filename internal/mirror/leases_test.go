@@ -70,8 +70,8 @@ func listing(asked time.Time, all ...kea.Lease) *mirror.LeaseListing {
 	return l
 }
 
-// TestPutLeases is about readings of leases that overtake each other. Each case begins with the
-// lease .1, asked for at noon.
+// TestPutLeases covers lease reads that overtake each other. Each case begins with the lease .1,
+// asked for at noon.
 func TestPutLeases(t *testing.T) {
 	t.Parallel()
 	all := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
@@ -132,14 +132,14 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"PagesByPages": {
-			reason: "Of two readings of pages, the one that was asked for later counts.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "Of two paged reads, the read that was requested later wins.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				all(m, 10*time.Second, second)
 				return all(m, 5*time.Second, first)
 			},
 		},
-		"ScanByPages": {
-			reason: "So do those of a scan.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+		"SnapshotByPages": {
+			reason: "So do those of a snapshot.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -154,8 +154,8 @@ func TestPutLeases(t *testing.T) {
 				return all(m, 10*time.Second, first)
 			},
 		},
-		"ScanOvertaken": {
-			reason: "The same holds for the pages of a scan.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+		"SnapshotOvertaken": {
+			reason: "The same holds for the pages of a snapshot.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -168,7 +168,7 @@ func TestPutLeases(t *testing.T) {
 			do: func(m *mirror.Mirror) mirror.Changes { of(m, 10*time.Second); return all(m, 5*time.Second, first) },
 		},
 		"OtherServer": {
-			reason: "A server that was never scanned has no leases.", age: time.Minute, leases: []string{"10.1.0.1"},
+			reason: "A server without a snapshot has no leases.", age: time.Minute, leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				c := m.PutLeases("kea2", listing(noon, second))
 				c.Merge(m.PutLeasesOf("kea2", mac1, []kea.Lease{second}, noon))
@@ -189,7 +189,7 @@ func TestPutLeases(t *testing.T) {
 		})
 	}
 	if age := mirror.New(cluster).AgeOfLeases("kea1", mac1, noon); age < 1000*time.Hour {
-		t.Errorf("AgeOfLeases(...) of a server that was never scanned: %s, want a long time", age)
+		t.Errorf("AgeOfLeases(...) of a server without a snapshot: %s, want a long time", age)
 	}
 }
 

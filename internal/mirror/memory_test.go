@@ -25,8 +25,9 @@ func hostile(round, n int, subnetID uint32) []kea.Reservation {
 	return out
 }
 
-// TestMemoryOfHostile: a server that lists other hosts each time has no more remembered of it than
-// it ever had at once, though each of them has vanished without the provider's doing.
+// TestMemoryOfHostile: if a server lists different hosts each time, the mirror remembers no more
+// hosts than the server ever held at once, although each host disappeared without the provider's
+// doing and so qualifies for a tombstone.
 func TestMemoryOfHostile(t *testing.T) {
 	const hosts, rounds = 300, 5
 	m := mirror.New(cluster)
@@ -80,7 +81,7 @@ func TestManyHolders(t *testing.T) {
 	}
 }
 
-// TestRepeated: a scan counts the hosts that are listed again.
+// TestRepeated: a snapshot counts the hosts that are listed again.
 func TestRepeated(t *testing.T) {
 	s := mirror.New(cluster).BeginSnapshot("kea1", noon)
 	for range 3 {

@@ -24,7 +24,7 @@ type Mirror struct {
 	shared *store
 }
 
-// server is the last known content of a server that has been scanned at least once.
+// server is the last known content of a server that has at least one snapshot.
 type server struct {
 	settings Settings
 	subnets  []kea.Subnet
@@ -32,7 +32,8 @@ type server struct {
 	index subnetIndex
 	// missing are subnets that the server listed before and does not list now, and since when.
 	missing map[kea.Subnet]time.Time
-	// putSubnets has the subnets that were put since a scan began, by id; nil for one that was removed.
+	// putSubnets has the subnets that were put since a snapshot began, by id; nil for one that was
+	// removed.
 	putSubnets map[uint32]*kea.Subnet
 	// options are those of the subnets that were asked for. There are none if the settings have the policies of
 	// the subnets.
@@ -40,7 +41,7 @@ type server struct {
 	stores       map[kea.Target]*store
 	leases       *leases
 	lastSnapshot time.Time
-	// maxSize is how many bytes the largest scan took.
+	// maxSize is how many bytes the largest snapshot took.
 	maxSize int
 }
 
@@ -84,7 +85,8 @@ func New(cluster string) *Mirror {
 	return &Mirror{cluster: cluster, servers: map[string]*server{}}
 }
 
-// LastSnapshot returns when the last scan of a server began; the zero time if it has never been scanned.
+// LastSnapshot returns when the last snapshot of a server began; the zero time if the server has no
+// snapshot.
 func (m *Mirror) LastSnapshot(name string) time.Time {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -94,7 +96,7 @@ func (m *Mirror) LastSnapshot(name string) time.Time {
 	return time.Time{}
 }
 
-// Settings returns the settings that the last scan of a server was committed with.
+// Settings returns the settings that the last snapshot of a server was committed with.
 func (m *Mirror) Settings(name string) Settings {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -190,8 +192,9 @@ func (m *Mirror) dropShared() {
 	m.shared = nil
 }
 
-// Forget drops the vanished reservation, rewrite and refusal of a device that an owner no longer wants to have one. A
-// vanished reservation with another owner's mark stays: that owner may restore it.
+// Forget drops the tombstone, normalized form and refusal of a device for which an owner no longer
+// wants a reservation. A tombstone with another owner's mark stays: that owner may restore the
+// reservation.
 func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

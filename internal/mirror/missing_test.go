@@ -113,6 +113,6 @@ func TestDoubtful(t *testing.T) {
 		})
 	}
 	if got := mirror.New(cluster).Doubtful(mirror.New(cluster).BeginSnapshot("kea1", noon), false); got != nil {
-		t.Errorf("Doubtful(...) of the first scan: %v, want none", got)
+		t.Errorf("Doubtful(...) of the first snapshot: %v, want none", got)
 	}
 }

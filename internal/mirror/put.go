@@ -34,8 +34,9 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 	return changesOfMove(old, now, cause)
 }
 
-// PutBack records a host that was restored after a restart of Kea. It returns false if Kea may have stored it
-// differently, or if it has vanished again; the caller must read it then. It concerns no other device.
+// PutBack records a host that was restored after a restart of Kea. It returns false if Kea may have
+// stored it differently, or if the host has disappeared again; the caller must then read the host.
+// The change affects no other device.
 func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	accepted := kea.HostOf(&added)
 	m.mu.Lock()
@@ -221,8 +222,8 @@ func (m *Mirror) PutLeasesOf(name string, id kea.Identifier, all []kea.Lease, as
 	return c
 }
 
-// KeepHost keeps a host as it is known, whatever the scan that runs has read of it. Unreadable means that
-// Kea itself cannot read it.
+// KeepHost keeps the known state of a host, whatever the snapshot in progress has read. Unreadable
+// means that Kea itself cannot read the host.
 func (m *Mirror) KeepHost(at kea.Store, k Key, unreadable bool) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()

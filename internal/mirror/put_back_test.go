@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// snapshotAfterStart is scan for a Kea that has been started since the last one.
+// snapshotAfterStart is like takeSnapshot, for a Kea that has restarted since the last snapshot.
 func snapshotAfterStart(m *mirror.Mirror, c content, at time.Time) {
 	sc := m.BeginSnapshot("kea1", at)
 	sc.SetMemoryLost()
@@ -83,11 +83,11 @@ func TestPutBack(t *testing.T) {
 			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), &had, "ns/a") }, goes}, added: had,
 		},
 		"ListedAndGone": {
-			reason: "So it is with what a scan has found after the start.",
+			reason: "The same applies to what a snapshot finds after the start.",
 			before: []func(*mirror.Mirror){start, listed, goes}, added: had,
 		},
-		"ScanFailed": {
-			reason: "A scan that fails after the start is repeated.",
+		"SnapshotFailed": {
+			reason: "A snapshot that fails after the start is repeated.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				sc.SetMemoryLost()
@@ -100,8 +100,8 @@ func TestPutBack(t *testing.T) {
 				takeSnapshot(m, content{subnets: full.subnets, database: full.memory}, inDatabase, noon.Add(time.Minute))
 			}, startAgain}, added: had,
 		},
-		"ScannedAgain": {
-			reason: "Putting many back takes longer than a scan.",
+		"SecondSnapshot": {
+			reason: "Restoring many hosts takes longer than a snapshot.",
 			before: []func(*mirror.Mirror){start, goes}, added: had, want: true,
 		},
 		"Forgotten": {
@@ -131,14 +131,14 @@ func TestPutBack(t *testing.T) {
 			}
 			v := viewOf(t, m, mac1, noon)
 			if tc.want && (v.Host == nil || v.Host.Hostname != "vm1" || v.Tombstone != nil) {
-				t.Errorf("%s\nViews(...): %+v, want the host, and none that vanished", tc.reason, v)
+				t.Errorf("%s\nViews(...): %+v, want the host, and no tombstone", tc.reason, v)
 			}
 		})
 	}
 }
 
-// TestPutBackDuringSnapshot: a scan that has read the place of a host before it was put back says nothing
-// about it.
+// TestPutBackDuringSnapshot: a snapshot that read a host's store before the host was restored does
+// not affect that host.
 func TestPutBackDuringSnapshot(t *testing.T) {
 	t.Parallel()
 	had := host(mac1, ip(1), ownedBy(me))
@@ -153,6 +153,6 @@ func TestPutBackDuringSnapshot(t *testing.T) {
 	}
 	m.Commit(sc, inMemory, noon.Add(2*time.Minute))
 	if !m.Holds(memory, key(mac1)) {
-		t.Error("the host is gone after the scan, want it there")
+		t.Error("the host is gone after the snapshot, want it there")
 	}
 }

@@ -51,7 +51,8 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 	return c
 }
 
-// withPut returns the subnets that a scan has listed, with what was put since it began.
+// withPut returns the subnets that a snapshot has listed, merged with the subnets that were put
+// since the snapshot began.
 func (s *server) withPut(listed []kea.Subnet) []kea.Subnet {
 	for id, put := range s.putSubnets {
 		listed = withSubnet(listed, id, put)

@@ -52,17 +52,17 @@ func TestSharedDatabase(t *testing.T) {
 	if c := m.Commit(skips, settings, later); !c.Empty() {
 		t.Errorf("Commit(...) without the database: %+v, want no changes", c)
 	}
-	hosts("after a scan that did not read the database", "new")
+	hosts("after a snapshot that did not read the database", "new")
 	changed := content{subnets: full.subnets, database: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("changed"))}}
 	checkChanges(t, "What others change is reported once.", enqueued([]kea.Identifier{mac1}, ip(1)), m.Commit(begin("kea1", changed, later), settings, later))
-	hosts("after a scan of kea1", "changed")
+	hosts("after a snapshot of kea1", "changed")
 
-	// Two scans at once: what the first brings stays, with the single reads since.
+	// Two concurrent snapshots: the content of the first is kept, together with later single reads.
 	first, second = begin("kea1", changed, later), begin("kea2", full, later)
 	m.Commit(first, settings, later)
 	m.PutHost(database, key(mac1), new(host(mac1, ip(1), ownedBy(me), named("newest"))), "ns/a")
 	m.Commit(second, settings, later)
-	hosts("after two scans at once", "newest")
+	hosts("after two snapshots at once", "newest")
 
 	orphans, err := m.Orphans(func(string, kea.Identifier) (bool, error) { return false, nil })
 	if err != nil || len(orphans) != 1 || orphans[0].Store != database {

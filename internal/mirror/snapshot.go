@@ -11,8 +11,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Snapshot is one reading of all that a server holds. It belongs to one goroutine until it is
-// committed, and is not visible before.
+// Snapshot is one complete read of everything that a server holds. It belongs to one goroutine
+// until it is committed, and is not visible before.
 type Snapshot struct {
 	mirror *Mirror
 	server string
@@ -25,16 +25,17 @@ type Snapshot struct {
 	leases *leases
 	// listed counts the hosts that were added, repeated ones included.
 	listed int
-	// memoryLost is set if Kea has been started or reloaded since the last scan.
+	// memoryLost is set if Kea has been started or reloaded since the last snapshot.
 	memoryLost bool
-	// stores are those that remember single reads for the scan, with their commits when it began.
+	// stores are the stores that remember single reads for the snapshot, each with its commit count
+	// from when the snapshot began.
 	stores map[*store]int
 	// elsewhere is how many hosts are known of a shared database that is read through another server.
 	elsewhere int
 }
 
-// BeginSnapshot begins a reading of a server. From now on single reads of its hosts are remembered,
-// until Commit or Abandon.
+// BeginSnapshot begins a snapshot of a server. From now on single reads of its hosts are
+// remembered, until Commit or Abandon.
 func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -54,7 +55,7 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	return snapshot
 }
 
-// Abandon ends a scan that failed. The mirror stays as it was.
+// Abandon ends a snapshot that failed. The mirror stays as it was.
 func (m *Mirror) Abandon(snapshot *Snapshot) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -64,7 +65,7 @@ func (m *Mirror) Abandon(snapshot *Snapshot) {
 	}
 }
 
-// end has the stores no longer remember single reads for the scan. It needs the lock.
+// end stops the stores from remembering single reads for the snapshot. The caller must hold the lock.
 func (s *Snapshot) end() {
 	for st := range s.stores {
 		if st.snapshots--; st.snapshots == 0 {
@@ -73,8 +74,8 @@ func (s *Snapshot) end() {
 	}
 }
 
-// SetMemoryLost says that Kea has been started or reloaded since the last scan, which costs it the
-// reservations in memory that its configuration file does not have.
+// SetMemoryLost records that Kea has been started or reloaded since the last snapshot, and so has
+// lost the reservations in memory that are not in its configuration file.
 func (s *Snapshot) SetMemoryLost() { s.memoryLost = true }
 
 // SetSubnets sets the subnets that the server lists.
@@ -117,7 +118,8 @@ func (m *Mirror) unchanged(at kea.Store, page []kea.Host) []*entry {
 	return out
 }
 
-// SkipDatabase says that the scan does not read the server's database, which is shared and read through another server.
+// SkipDatabase records that the snapshot does not read the server's database, which is shared and
+// read through another server.
 func (m *Mirror) SkipDatabase(snapshot *Snapshot) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -138,8 +140,8 @@ func (s *Snapshot) Count(place kea.Target) int {
 // Lists reports whether a host of a place has been added.
 func (s *Snapshot) Lists(place kea.Target, k Key) bool { return s.hosts[place].byKey[k] != nil }
 
-// Repeated returns how many of the hosts that have been added were in the scan already. A host that
-// is updated while it runs is seen twice; a listing that goes in a circle repeats all of them.
+// Repeated returns how many of the added hosts were already in the snapshot. A host that is updated
+// during the snapshot is seen twice; a listing that goes in a circle repeats all hosts.
 func (s *Snapshot) Repeated() int {
 	return s.listed - s.Total()
 }
@@ -156,7 +158,7 @@ func (s *Snapshot) Total() int {
 // subnetMemory is about how many bytes a subnet takes.
 const subnetMemory = 128
 
-// Memory returns about how many bytes the scan takes.
+// Memory returns approximately how many bytes the snapshot takes.
 func (s *Snapshot) Memory() int {
 	n := s.leases.memory + len(s.subnets)*subnetMemory
 	for _, h := range s.hosts {
@@ -172,9 +174,9 @@ func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
 	return l
 }
 
-// Doubtful returns the hosts of this cluster's resources that a scan lacks although they were known
-// before, for each place. A listing can be incomplete, so each is to be read by itself before
-// Commit. Hosts of subnets that the scan lacks are not among them. With unreadable, rows of the database were
+// Doubtful returns the previously known hosts of this cluster's resources that a snapshot lacks,
+// for each place. A listing can be incomplete, so each is to be read by itself before Commit. Hosts
+// of subnets that the snapshot lacks are not among them. With unreadable, rows of the database were
 // passed over, which can be any host's.
 func (m *Mirror) Doubtful(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
 	m.mu.RLock()
@@ -206,8 +208,8 @@ func (s *Snapshot) has(subnetID uint32) bool {
 	return ok
 }
 
-// Commit replaces the content of a server by that of a scan, and returns the differences: none for the first scan.
-// It takes the scan over.
+// Commit replaces the content of a server with the content of a snapshot, and returns the
+// differences: none for the first snapshot. Commit takes ownership of the snapshot.
 func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -282,8 +284,8 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	return s
 }
 
-// commitStore brings the hosts of a scan into the store that a server has at a place, and returns that. The last one is nil
-// if the server had none. It needs the lock.
+// commitStore merges the hosts of a snapshot into the store that a server has at a place, and
+// returns that store. The last one is nil if the server had none. It needs the lock.
 func (m *Mirror) commitStore(snapshot *Snapshot, place kea.Target, last *store, s *server) *store {
 	read, isRead := snapshot.hosts[place]
 	shared := place == kea.TargetDatabase && s.settings.Shared
@@ -298,7 +300,8 @@ func (m *Mirror) commitStore(snapshot *Snapshot, place kea.Target, last *store, 
 	if shared {
 		m.shared = st
 	}
-	// Another server may have been asked for the same since the scan began: then the store is as new as the scan.
+	// The same store may have been read through another server since the snapshot began. In that
+	// case the store is as recent as the snapshot.
 	if commits, own := snapshot.stores[st]; isRead && own && commits == st.commits {
 		st.replaceHosts(read, s)
 	}
@@ -344,9 +347,10 @@ func comparePolicies(c *Changes, before, now *server) {
 	}
 }
 
-// replaceHosts replaces the hosts by those of a scan. Those that were read by themselves while the scan ran stay as they
-// are, and so do the hosts of subnets that are missing for a short time. The latter take twice the memory of the largest
-// scan at most: a server could list other subnets each time.
+// replaceHosts replaces the hosts with the hosts of a snapshot. Hosts that were read individually
+// during the snapshot are kept, and so are the hosts of subnets that are missing for a short time.
+// The latter take at most twice the memory of the largest snapshot, because a server could list
+// different subnets each time.
 func (st *store) replaceHosts(lastSnapshot *hosts, s *server) {
 	last := st.hosts
 	st.hosts = lastSnapshot
@@ -364,7 +368,7 @@ func (st *store) replaceHosts(lastSnapshot *hosts, s *server) {
 			}
 		}
 	}
-	// Writes that began before the scan have been settled by it; of those since then, the single
-	// reads say more.
+	// The snapshot settles writes that began before it. For later writes, the single reads are more
+	// reliable.
 	maps.DeleteFunc(st.unconfirmed, func(k Key, _ struct{}) bool { _, again := st.putDuringSnapshot[k]; return !again })
 }

@@ -83,8 +83,8 @@ func (s *server) checkMissing(ref kea.SubnetRef) error {
 	return nil
 }
 
-// updateMissing records which subnets the next reading lacks, and adds those that have come or gone
-// to the changes: one that is missing for a short time has not gone.
+// updateMissing records which subnets the next snapshot lacks, and adds the subnets that were added
+// or removed to the changes. A subnet that is missing for a short time does not count as removed.
 func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
 	before, after := set(s.subnets), set(next)
 	ids, prefixes := map[uint32]struct{}{}, map[netip.Prefix]struct{}{}

@@ -47,7 +47,7 @@ func TestSubnetOptions(t *testing.T) {
 	}
 
 	takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}}, inMemory, noon.Add(time.Minute))
-	check("A scan changes nothing.", kea.SubnetOptions{Routers: none, DNSServers: router}, true)
+	check("A snapshot changes nothing.", kea.SubnetOptions{Routers: none, DNSServers: router}, true)
 	if left := m.SubnetsToReread("kea1", 10); len(left) != 1 {
 		t.Errorf("SubnetsToReread(...) without a subnet: %v, want the other one", left)
 	}

@@ -21,7 +21,7 @@ func TestTombstones(t *testing.T) {
 		want   string
 	}{
 		"Remembered": {
-			reason: "It is remembered over later scans.",
+			reason: "The tombstone survives later snapshots.",
 			then:   func(m *mirror.Mirror) { takeSnapshot(m, gone, inMemory, noon.Add(2*time.Minute)) },
 			want:   "theirs",
 		},
@@ -79,7 +79,7 @@ func TestTombstones(t *testing.T) {
 				got = v.Tombstone.Hostname
 			}
 			if got != tc.want {
-				t.Errorf("%s\nViews(...): vanished %q, want %q", tc.reason, got, tc.want)
+				t.Errorf("%s\nViews(...): tombstone %q, want %q", tc.reason, got, tc.want)
 			}
 		})
 	}
@@ -93,6 +93,6 @@ func TestTombstonesInDatabase(t *testing.T) {
 	m.PutHost(memory, key(mac1), nil, "")
 	views, _ := m.Views([]string{"kea1"}, about(mac1), noon)
 	if len(views) != 2 || views[0].Tombstone == nil || views[1].Tombstone != nil {
-		t.Errorf("Views(...): %+v, want it vanished in the first, which is the database", views)
+		t.Errorf("Views(...): %+v, want a tombstone in the first view, which is the database", views)
 	}
 }

@@ -30,11 +30,11 @@ func TestUnconfirmed(t *testing.T) {
 			reason: "If the host turns out to be gone, what it was before the write is remembered.",
 			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), nil, "ns/a") }, tombstone: "before",
 		},
-		"Scanned": {
-			reason: "A scan that began after it settles it.",
+		"Snapshot": {
+			reason: "A snapshot that began after the write settles the write.",
 			do:     func(m *mirror.Mirror) { mark(m); takeSnapshot(m, full, inMemory, noon.Add(time.Minute)) },
 		},
-		"ScannedAndGone": {
+		"GoneInSnapshot": {
 			reason: "Also where the host is gone: the last that was known of it is remembered.",
 			do: func(m *mirror.Mirror) {
 				mark(m)
@@ -42,8 +42,8 @@ func TestUnconfirmed(t *testing.T) {
 			},
 			tombstone: "known",
 		},
-		"DuringScan": {
-			reason: "A scan that runs meanwhile does not.", want: true,
+		"DuringSnapshot": {
+			reason: "A snapshot that runs meanwhile does not.", want: true,
 			do: func(m *mirror.Mirror) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				fill(sc, full, noon.Add(time.Minute))
@@ -51,7 +51,7 @@ func TestUnconfirmed(t *testing.T) {
 				m.Commit(sc, inMemory, noon.Add(time.Minute))
 			},
 		},
-		"DuringFailedScan": {
+		"DuringFailedSnapshot": {
 			reason: "Nor does one that fails.", want: true,
 			do: func(m *mirror.Mirror) { sc := m.BeginSnapshot("kea1", noon.Add(time.Minute)); mark(m); m.Abandon(sc) },
 		},
@@ -75,7 +75,7 @@ func TestUnconfirmed(t *testing.T) {
 				got = v.Tombstone.Hostname
 			}
 			if got != tc.tombstone {
-				t.Errorf("%s\nViews(...): vanished %q, want %q", tc.reason, got, tc.tombstone)
+				t.Errorf("%s\nViews(...): tombstone %q, want %q", tc.reason, got, tc.tombstone)
 			}
 		})
 	}

@@ -88,7 +88,7 @@ type content struct {
 	leases           []kea.Lease
 }
 
-// fill reads what a server holds into a scan. The leases are asked for at the same time.
+// fill reads the content of a server into a snapshot. The leases are asked for at the same time.
 func fill(snapshot *mirror.Snapshot, c content, at time.Time) {
 	snapshot.SetSubnets(c.subnets)
 	for place, hosts := range map[kea.Target][]kea.Reservation{kea.TargetMemory: c.memory, kea.TargetDatabase: c.database} {
@@ -113,7 +113,7 @@ func takeSnapshot(m *mirror.Mirror, c content, s mirror.Settings, at time.Time) 
 	return m.Commit(sc, s, at)
 }
 
-// snapshotPage is scan for hosts that have been decoded.
+// snapshotPage is like takeSnapshot, for hosts that are already decoded.
 func snapshotPage(m *mirror.Mirror, c content, page []kea.Host, at time.Time) mirror.Changes {
 	sc := m.BeginSnapshot("kea1", at)
 	sc.SetSubnets(c.subnets)
@@ -122,7 +122,7 @@ func snapshotPage(m *mirror.Mirror, c content, page []kea.Host, at time.Time) mi
 	return m.Commit(sc, inMemory, at)
 }
 
-// withSnapshot returns a mirror that has scanned kea1 once, at noon.
+// withSnapshot returns a mirror with one snapshot of kea1, taken at noon.
 func withSnapshot(c content, s mirror.Settings) *mirror.Mirror {
 	m := mirror.New(cluster)
 	takeSnapshot(m, c, s, noon)

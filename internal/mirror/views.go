@@ -183,7 +183,7 @@ func (m *Mirror) Copies(name string, id kea.Identifier) []Copy {
 	return out
 }
 
-// Resolve returns the subnet that an intent names on a server.
+// Resolve returns the subnet that a desired state names on a server.
 func (m *Mirror) Resolve(name string, ref kea.SubnetRef) (kea.Subnet, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -194,7 +194,7 @@ func (m *Mirror) Resolve(name string, ref kea.SubnetRef) (kea.Subnet, bool) {
 	return s.resolve(ref)
 }
 
-// Stores returns the stores of a server, the primary one first; none if it has never been scanned.
+// Stores returns the stores of a server, the primary one first; none if the server has no snapshot.
 func (m *Mirror) Stores(name string) []kea.Store {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -242,6 +242,6 @@ func (m *Mirror) Canary(at kea.Store, k Key) (Key, bool) {
 	return canary, seen > 0
 }
 
-// maxCanaries bounds how many hosts are considered as a witness. The least of them is taken, so that
-// which one it is does not depend on chance where there are few.
+// maxCanaries bounds how many hosts are considered as a canary. The least of them is chosen, so
+// that the choice is deterministic if there are few hosts.
 const maxCanaries = 8

@@ -10,9 +10,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// WithoutSuboptions returns the options of a reservation without the data that Kea adds itself: with the first DHCP exchange of a
-// device, a Kea with the host in memory puts sub-options into the data of the option that they belong to, beside those
-// that are there (seen on 3.0.3: written 05, read 05010107). That is no difference from the intent.
+// WithoutSuboptions returns the options of a reservation without the data that Kea adds itself:
+// with the first DHCP exchange of a device, a Kea with the host in memory puts sub-options into the
+// data of the option that they belong to, beside those that are there (seen on 3.0.3: written 05,
+// read 05010107). That data does not count as a difference from the desired state.
 func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 	isSuboption := func(o kea.OptionData) bool { return space(o) != kea.DefaultSpace }
 	if !slices.ContainsFunc(observed, isSuboption) || !slices.ContainsFunc(want, inBytes) {

@@ -23,10 +23,10 @@ type decided struct {
 
 func decidedCases() []decided {
 	leased := func(v *reservation.View) { v.Leases = append(v.Leases, lease(ip(50), noon)) }
-	held := has(host(ip(50), ownedBy(me)))
+	observed := has(host(ip(50), ownedBy(me)))
 	return []decided{
-		{"Reserved", []reservation.View{view("memory@kea1", held, leased)}, in(ip(50)), reservation.Reserved, 22},
-		{"ReservedOnPair", []reservation.View{view("memory@kea1", held, leased), view("memory@kea2", held, leased)}, in(ip(50)), reservation.Reserved, 38},
+		{"Reserved", []reservation.View{view("memory@kea1", observed, leased)}, in(ip(50)), reservation.Reserved, 22},
+		{"ReservedOnPair", []reservation.View{view("memory@kea1", observed, leased), view("memory@kea2", observed, leased)}, in(ip(50)), reservation.Reserved, 38},
 		{"New", []reservation.View{view("memory@kea1", leased)}, in(none), reservation.Pending, 25},
 	}
 }

@@ -110,9 +110,10 @@ func (s *situation) addMove(c *change) {
 	}
 }
 
-// lost returns the former reservation of a device on a server that has none now; nil if there was none. It is the
-// first of these: the one under the subnet-id that the network had before, the one that the mirror has seen go, the one
-// of another server, since all are to have the same, and the one that was last accepted for the intent.
+// lost returns the former reservation of a device on a server that has none now; nil if there was
+// none. It uses the first of these that exists: the reservation under the network's former
+// subnet-id, the mirror's tombstone, the reservation on another server (all servers should have the
+// same), and the reservation that was last accepted for the desired state.
 func (s *situation) lost(server serverViews) *kea.Reservation {
 	if v := server.primary; v.Former != nil || v.Tombstone != nil {
 		return cmp.Or(v.Former, v.Tombstone)

@@ -93,14 +93,14 @@ func TestDecideConflict(t *testing.T) {
 			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to a KeaReservation of another cluster"+choose,
 				nil, "kea1 AddressConflict"),
 		},
-		"Vanished": {
+		"Tombstone": {
 			reason:  "A reservation that has gone comes back with its former address meanwhile.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, []string{"add memory@kea1 10.123.0.51"},
 				"kea1 AddressConflict"),
 		},
-		"VanishedOnBoth": {
+		"TombstoneOnBoth": {
 			reason: "It comes back on every server that has lost it, wherever the conflict is.",
 			views: []reservation.View{
 				view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder()), view("memory@kea2", lost(host(ip(51), ownedBy(me)))),
@@ -109,13 +109,13 @@ func TestDecideConflict(t *testing.T) {
 			want: conflict("on server kea1: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose,
 				[]string{"add memory@kea1 10.123.0.51", "add memory@kea2 10.123.0.51"}, "kea1 AddressConflict", "kea2 Pending"),
 		},
-		"VanishedWithoutAddress": {
+		"TombstoneWithoutAddress": {
 			reason:  "One that had no address helps the device nothing.",
 			views:   []reservation.View{view("memory@kea1", lost(host(none, ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
-		"VanishedAndTaken": {
+		"TombstoneAndTaken": {
 			reason: "It does not come back if its former address is another's by now.",
 			views: []reservation.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), observedOn(
 				kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)},
@@ -124,7 +124,7 @@ func TestDecideConflict(t *testing.T) {
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
-		"VanishedItself": {
+		"OwnTombstone": {
 			reason:  "The address that it had and should have is another's by now.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), holder())},
 			desired: in(ip(50)),

@@ -79,7 +79,7 @@ func checkUnmarked(s *situation) *finding {
 	return nil
 }
 
-// checkPromised finds that the device has been promised another address. The address of the intent was
+// checkPromised finds that the device has been promised another address. The desired address was
 // filled in before that was known, and gives way.
 func checkPromised(s *situation) *finding {
 	if !s.desired.LateInitialized || !s.promised.IsValid() || s.promised == s.address {
@@ -110,8 +110,8 @@ func (s *situation) holdsOne() bool {
 	})
 }
 
-// withoutOthersLosses returns views without the vanished reservations that the resource could not
-// have taken over while they were there: it is not the one to restore them.
+// withoutOthersLosses returns views without the tombstones of reservations that the resource could
+// not have taken over while they existed. The resource must not restore those reservations.
 func (s *situation) withoutOthersLosses(views []View) []View {
 	others := func(v View) bool { return v.Tombstone != nil && s.othersLoss(v.Tombstone) }
 	if !slices.ContainsFunc(views, others) {

@@ -69,7 +69,7 @@ func TestDecideTakeover(t *testing.T) {
 			views:  []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2", has(host(ip(51))))}, desired: in(ip(50), lateInitialized),
 			want: plan{State: reservation.Pending, Message: moved, Address: "10.123.0.50", Steps: []string{"update memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"}},
 		},
-		"LateVanished": {
+		"LateTombstone": {
 			reason: "One that has just gone counts as well.", views: []reservation.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))))}, desired: in(ip(50), lateInitialized),
 			want: blocked(reservation.AddressDiffers, promised),
 		},
@@ -94,12 +94,12 @@ func TestDecideTakeover(t *testing.T) {
 			reason: "That of another cluster's resource of the same name is another one.", views: one(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: vm02.Resource}))),
 			desired: in(ip(50), adopt, spare), want: update(mark),
 		},
-		"VanishedOthers": {
+		"ForeignTombstone": {
 			reason: "What was another's, and may not be taken over, is not restored as the resource's.",
 			views:  []reservation.View{view("memory@kea1", lost(host(ip(51), ownedBy(vm02))))}, desired: in(none, adopt, unmarked),
 			want: plan{State: reservation.AwaitingLease, Message: "00:02:12:34:56:78 has no active lease in 10.123.0.0/24", Address: "none", Servers: []string{"kea1 AwaitingLease"}},
 		},
-		"VanishedUnmarked": {
+		"TombstoneUnmarked": {
 			reason: "Nor is an unmarked one that was not moved, while the wanted address is another's.",
 			views:  []reservation.View{view("memory@kea1", lost(host(ip(51))), observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)}))}, desired: in(ip(50)),
 			want: blocked(reservation.AddressConflict, "10.123.0.50 is reserved for 00:02:12:34:56:79: choose another spec.forProvider.ipAddress, or remove that reservation"),

@@ -168,7 +168,7 @@ func TestDecidePending(t *testing.T) {
 			desired: in(none),
 			want:    pending("ip-address none, wanted 10.123.0.50", "update memory@kea1 10.123.0.50"),
 		},
-		"Vanished": {
+		"Tombstone": {
 			reason:  "A reservation that has gone comes back with its address.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), leased(lease(ip(60), noon)))},
 			desired: in(none),

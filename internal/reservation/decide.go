@@ -66,8 +66,8 @@ var checks = []func(*situation) *finding{
 	checkHonored,
 }
 
-// Decide returns the plan for an intent, given the views of all stores. At least one view
-// must be of the primary store of a server that can be reached.
+// Decide returns the plan for a desired reservation, given the views of all stores. At least one
+// view must be of the primary store of a server that can be reached.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	s := &situation{desired: desired, owner: owner}
 	if s.takeover, s.allowed = takeover(views, desired); !s.allowed {
@@ -188,9 +188,9 @@ func checkConflict(s *situation) *finding {
 	return nil
 }
 
-// restoreFromTombstone returns steps that bring a vanished reservation back as it was, on every server
-// that has lost it. While the wanted one cannot be made, the device is better off with its former
-// one than with none.
+// restoreFromTombstone returns steps that restore a reservation from its tombstone, unchanged, on
+// every server that has lost it. While the desired reservation cannot be created, the device is
+// better off with its former reservation than with none.
 func (s *situation) restoreFromTombstone() []Step {
 	var steps []Step
 	for _, server := range s.servers {

@@ -9,7 +9,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// SubnetOn returns how to find the intent's subnet on a server.
+// SubnetOn returns how to find the desired reservation's subnet on a server.
 func (desired Desired) SubnetOn(server string) kea.SubnetRef {
 	ref := desired.Subnet
 	if id, ok := desired.SubnetIDs[server]; ok && ref.Prefix.IsValid() {
@@ -18,8 +18,8 @@ func (desired Desired) SubnetOn(server string) kea.SubnetRef {
 	return ref
 }
 
-// setsMore reports whether the intent sets more than the address. The device gets that also before it has
-// one: a boot file is for its very first boot.
+// setsMore reports whether the desired reservation sets more than the address. The device gets
+// those fields even before it has an address: a boot file is for its very first boot.
 func (desired Desired) setsMore() bool {
 	for _, text := range desired.Texts {
 		if text != nil && *text != "" {
@@ -70,9 +70,9 @@ type Desired struct {
 	// Abandon names servers that a deletion does not wait for.
 	Abandon []string
 
-	// Accepted is the reservation that Kea had for exactly this intent when it was last found to be as
-	// wanted; nil if that is not known. Kea writes some values in its own way ("0xcafe" becomes
-	// "CAFE"): a managed field that still is as it was accepted has not drifted.
+	// Accepted is the reservation that Kea had for exactly this desired state when it was last
+	// found up to date; nil if that is not known. Kea writes some values in its own way ("0xcafe"
+	// becomes "CAFE"): a managed field that still is as it was accepted has not drifted.
 	Accepted *kea.Reservation
 }
 

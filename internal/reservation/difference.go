@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Difference is a field in which Kea differs from the intent.
+// Difference is a field in which Kea differs from the desired reservation.
 type Difference struct {
 	Field string
 	// Observed and Want are for people; empty for a field that has no value.

@@ -4,7 +4,7 @@
 // owns the reservation, and which steps bring Kea there. It is pure: functions from values to values,
 // without clock, goroutine, lock or I/O.
 //
-//	Desired ──────────────┐
+//	Desired ─────────────┐
 //	Owner ───────────────┤
 //	                     ├──▶ Decide ──▶ Plan{State, Message, Address, Steps}
 //	View  memory@kea1 ───┤                              │

@@ -10,13 +10,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Allowed reports whether an intent may use its subnet, given the views of all stores.
+// Allowed reports whether a desired reservation may use its subnet, given the views of all stores.
 func Allowed(views []View, desired Desired) bool {
 	_, allowed := takeover(views, desired)
 	return allowed
 }
 
-// takeover returns the Takeover of an intent in its subnet, and whether it may use the subnet at all.
+// takeover returns the Takeover of a desired reservation in its subnet, and whether it may use the
+// subnet at all.
 func takeover(views []View, desired Desired) (ownership.Takeover, bool) {
 	if desired.Subnet.Prefix.IsValid() || !desired.Grant.Limited {
 		return desired.Grant.Allows(desired.Subnet.Prefix) // As nearly always: nothing is collected for it.

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// limit limits an intent to what the rules allow.
+// limit restricts a desired reservation to what the rules allow.
 func limit(rules ...ownership.Rule) func(*reservation.Desired) {
 	return func(i *reservation.Desired) { i.Grant = ownership.Grant{Limited: true, Rules: rules} }
 }
@@ -111,10 +111,10 @@ func TestDesiredDenied(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if got := tc.desired.Grant.Denies(tc.desired.Subnet); got != tc.denied {
-				t.Errorf("%s\nDenied(): %t", tc.reason, got)
+				t.Errorf("%s\nDenies(...): %t", tc.reason, got)
 			}
 			if got := tc.desired.Grant.NeedsPrefix(tc.desired.Subnet); got != tc.depends {
-				t.Errorf("%s\nDependsOnPrefix(): %t", tc.reason, got)
+				t.Errorf("%s\nNeedsPrefix(...): %t", tc.reason, got)
 			}
 		})
 	}

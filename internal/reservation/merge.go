@@ -18,9 +18,9 @@ const (
 	fieldClientClasses = "client-classes"
 )
 
-// merged returns the reservation that the intent makes of base, which is the zero value where Kea
-// has none: managed fields as wanted, fields that were managed and no longer are back at Kea's
-// defaults, all else as it was.
+// merged returns base with the desired state applied. base is the zero value if Kea has no
+// reservation. Managed fields get their desired values, fields that are no longer managed revert to
+// Kea's defaults, and all other fields are unchanged.
 func merged(base kea.Reservation, subnetID uint32, address netip.Addr, desired Desired, owner ownership.Owner) kea.Reservation {
 	r := base // Its maps and lists are replaced, not changed.
 	r.SubnetID, r.Identifier, r.IPAddress = subnetID, desired.Device, address
@@ -52,9 +52,9 @@ func merged(base kea.Reservation, subnetID uint32, address netip.Addr, desired D
 	return r
 }
 
-// settled returns want with each managed field as Kea has it, where Kea has it as it once answered
-// to the same intent (accepted; nil if not known): such a field has not drifted, though it is
-// spelled in another way than the spec.
+// settled returns want with Kea's value in each managed field that still equals what Kea once
+// returned for the same desired state (accepted; nil if not known). Such a field has not drifted,
+// although it is spelled differently from the spec.
 func settled(want, observed kea.Reservation, accepted *kea.Reservation, desired Desired) kea.Reservation {
 	if accepted == nil {
 		return want
@@ -84,8 +84,8 @@ func withoutOpaque(r kea.Reservation, desired Desired) kea.Reservation {
 	return r
 }
 
-// lostWarnings says which options a restored reservation lacks, since Kea had not returned their
-// content, and the intent does not set them.
+// lostWarnings reports which options a restored reservation lacks because Kea had not returned
+// their content and the desired reservation does not set them.
 func lostWarnings(r kea.Reservation, desired Desired) []string {
 	var out []string
 	for _, o := range r.OptionData {

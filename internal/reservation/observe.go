@@ -7,7 +7,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Observation is the state of an intent, with the reservation that Kea holds for it.
+// Observation is the state of a desired reservation, with the reservation that Kea holds for it.
 type Observation struct {
 	Plan
 
@@ -43,8 +43,8 @@ type ServerLease struct {
 	Server string
 }
 
-// Observe returns the state of an intent, given the views of all stores. Those of servers that can be reached
-// come before the last known ones of others, but for the subnet.
+// Observe returns the state of a desired reservation, given the views of all stores. Those of
+// servers that can be reached come before the last known ones of others, but for the subnet.
 func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {

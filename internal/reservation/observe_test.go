@@ -55,13 +55,13 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: reservation.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"Others": {
-			reason:  "Another's reservation is held, and does not exist for this intent.",
+			reason:  "Another owner's reservation is observed, but the desired reservation does not exist.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
 			desired: in(ip(50)),
 			want:    seen{State: reservation.OwnedByAnother, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"OthersOnOneOfTwo": {
-			reason:  "It exists if one server has one that can be this intent's.",
+			reason:  "The desired reservation exists if one server has a reservation that the resource can own.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02)))), view("memory@kea2", has(host(ip(50))))},
 			desired: in(ip(50)),
 			want:    seen{State: reservation.OwnedByAnother, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
@@ -73,7 +73,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: reservation.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInForce": {
-			reason:  "What is held is what Kea uses: a copy in memory before the one in the database.",
+			reason:  "The observed reservation is what Kea uses: a copy in memory before the one in the database.",
 			views:   []reservation.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
 			desired: in(ip(50)),
 			want:    seen{State: reservation.Pending, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
@@ -90,8 +90,8 @@ func TestObserve(t *testing.T) {
 			desired: in(ip(50)),
 			want:    seen{State: reservation.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
-		"FirstAway": {
-			reason: "The subnet is that of the first server, down or not; what is held is looked for where it can be.",
+		"FirstUnavailable": {
+			reason: "The subnet is that of the first server, down or not; the reservation is observed on an available server.",
 			views: []reservation.View{
 				view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *reservation.View) { v.Unavailable = true }),
 				view("memory@kea2", has(host(ip(51), ownedBy(me))), func(v *reservation.View) { v.Subnet.ID = 7 }),
@@ -114,13 +114,13 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: reservation.Pending, SubnetID: 1},
 		},
 		"Ignored": {
-			reason:  "What is held is ignored by Kea.",
+			reason:  "The observed reservation is ignored by Kea.",
 			views:   []reservation.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
 			desired: in(ip(50)),
 			want:    seen{State: reservation.IgnoredByKea, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
 		},
 		"IgnoredNow": {
-			reason:  "What is held is judged, not what is wanted instead.",
+			reason:  "The observed reservation is judged, not the desired one.",
 			views:   []reservation.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
 			desired: in(ip(49)),
 			want:    seen{State: reservation.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
@@ -177,13 +177,13 @@ func TestAddress(t *testing.T) {
 			desired: in(none),
 			want:    found{Address: "10.123.0.51"},
 		},
-		"BeforeVanished": {
+		"BeforeTombstone": {
 			reason:  "One that is there comes before one that was.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(52)))), view("memory@kea2", has(host(ip(51))))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.51"},
 		},
-		"Vanished": {
+		"Tombstone": {
 			reason:  "One that was comes before a lease.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(52))), leased(lease(ip(60), noon)))},
 			desired: in(none),

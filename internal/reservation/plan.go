@@ -33,16 +33,18 @@ type Step struct {
 	Restore bool
 }
 
-// Plan has the steps for an intent, over all stores.
+// Plan has the steps for a desired reservation, over all stores.
 type Plan struct {
 	State State
 	// Message is the reason for a State other than Reserved. With Reserved it is a remark for users, or empty.
 	Message string
 	// Address that is reserved, or is to be; the zero Addr if there is none.
 	Address netip.Addr
-	// Steps bring Kea to the intent, in order for each server. There are none if any store refuses.
+	// Steps bring Kea to the desired state, in order for each server. There are none if any store
+	// refuses.
 	Steps []Step
-	// Differences between Kea and the intent, on the first server that has any.
+	// Differences lists the differences between Kea and the desired reservation, on the first
+	// server that has any.
 	Differences []Difference
 	// Servers is how each server that has the subnet, or could not be asked about it, stands.
 	Servers []ServerPlan
@@ -50,8 +52,9 @@ type Plan struct {
 	Warnings []string
 }
 
-// Difference returns in words how Kea differs from the intent, for example "hostname a, wanted b"; "" if it does
-// not. The mark of ownership, which says nothing to users, is named only if nothing else differs.
+// Difference describes how Kea differs from the desired reservation, for example "hostname a,
+// wanted b"; "" if it does not. The mark of ownership, which says nothing to users, is named only
+// if nothing else differs.
 func (p Plan) Difference() string {
 	if onlyMark(p.Differences) {
 		return describeAll(p.Differences)

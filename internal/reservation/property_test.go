@@ -52,7 +52,7 @@ func TestDecideConverges(t *testing.T) {
 			t.Fatalf("two rounds were not enough: %+v (%s), after %+v\n%s", planOf(p), p.Difference(), planOf(started), m)
 		}
 		if !reservation.InfoOf(p.State).UpToDate && !reservation.InfoOf(p.State).Blocked {
-			t.Fatalf("the plan has no steps, but is neither held nor blocked: %+v", planOf(p))
+			t.Fatalf("the plan has no steps, but is neither up to date nor blocked: %+v", planOf(p))
 		}
 		checkUnharmed(t, before, m, i)
 		if p.State == reservation.Reserved {
@@ -84,8 +84,8 @@ func (m *model) checkStep(t *rapid.T, step reservation.Step, i reservation.Desir
 	}
 }
 
-// leftAlone reports whether an intent has to leave a reservation of its device as it is, where none
-// has its own mark. One that is hidden gives the device no address.
+// leftAlone reports whether an existing reservation of the desired device must stay unchanged if no
+// reservation has the resource's own mark. A hidden reservation gives the device no address.
 func leftAlone(r *kea.Reservation, hidden bool, i reservation.Desired) bool {
 	take, allowed := i.Grant.Allows(subnet.Prefix)
 	_, marked := ownership.OwnerOf(r)
@@ -101,7 +101,7 @@ func leftAlone(r *kea.Reservation, hidden bool, i reservation.Desired) bool {
 	return take == ownership.TakeNothing || differs && !i.Adopt
 }
 
-// holdsOne reports whether a reservation has the mark of the intent's resource.
+// holdsOne reports whether a reservation has the mark of the desired reservation's resource.
 func (m *model) holdsOne() bool {
 	for _, st := range m.stores {
 		for _, r := range st.hosts {
@@ -118,7 +118,7 @@ func ownedByOther(r *kea.Reservation) bool {
 	return marked && owner != me
 }
 
-// checkUnharmed checks that what the intent has no say in is as it was.
+// checkUnharmed checks that everything outside the control of the desired reservation is unchanged.
 func checkUnharmed(t *rapid.T, before, after *model, i reservation.Desired) {
 	for at, was := range before.stores {
 		is := after.stores[at]
@@ -129,7 +129,7 @@ func checkUnharmed(t *rapid.T, before, after *model, i reservation.Desired) {
 			alone := leftAlone(r, hidden, i) && (ownedByOther(r) || !before.holdsOne())
 			if _, allowed := i.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
 				if diff := cmp.Diff(r, now, equate()); diff != "" {
-					t.Fatalf("%s: a reservation that is not the intent's has changed: -before, +after:\n%s", at, diff)
+					t.Fatalf("%s: a reservation that does not belong to the resource has changed: -before, +after:\n%s", at, diff)
 				}
 				continue
 			}

@@ -47,8 +47,8 @@ func PutBack(old, want kea.Reservation) kea.Reservation {
 // Same reports whether a reservation that was read back is the one that was written.
 func Same(want, got kea.Reservation) bool { return len(differences(got, want)) == 0 }
 
-// NotKept names a field of the intent that Kea did not keep, though it accepted the write; "" if it kept
-// all, be it in another spelling.
+// NotKept names a field of the desired reservation that Kea did not keep, though it accepted the
+// write; "" if it kept every field, even if in a different spelling.
 func NotKept(want, got kea.Reservation, desired Desired) string {
 	has := got.TextFields()
 	for i, f := range want.TextFields() {

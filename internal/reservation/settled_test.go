@@ -37,7 +37,7 @@ func TestDecideSpelling(t *testing.T) {
 			desired: in(ip(50), hostname("vm.example.com")),
 			want:    update("hostname vm.example.com., wanted vm.example.com"),
 		},
-		"HostnameRewritten": {
+		"HostnameNormalized": {
 			reason: "What Kea made of the last write is no difference.",
 			views: []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
 				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
@@ -56,7 +56,7 @@ func TestDecideSpelling(t *testing.T) {
 			desired: in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
 			want:    update("hostname other, wanted vm.example.com"),
 		},
-		"RewriteOfOtherWish": {
+		"NormalizedFormOfOtherWrite": {
 			reason: "What Kea made of another wish says nothing about this one.",
 			views: []reservation.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
 				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
@@ -77,7 +77,7 @@ func TestDecideSpelling(t *testing.T) {
 			desired: in(ip(50), options(raw43)),
 			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false)"),
 		},
-		"HiddenDataRewritten": {
+		"HiddenDataNormalized": {
 			reason: "After its write it is settled: the first write had the option's code alone.",
 			views: []reservation.View{view("memory@kea1", has(with43),
 				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},

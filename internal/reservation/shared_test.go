@@ -27,8 +27,8 @@ func TestSharedStore(t *testing.T) {
 		state  reservation.State
 		steps  []string
 	}{
-		"Missing": {"A reservation is added once.", []reservation.View{shared("kea1"), shared("kea2")}, reservation.Pending, []string{"add shared database through kea1"}},
-		"Away":    {"Through another server if the first is away.", []reservation.View{shared("kea1", unavailable), shared("kea2")}, reservation.Pending, []string{"add shared database through kea2"}},
+		"Missing":     {"A reservation is added once.", []reservation.View{shared("kea1"), shared("kea2")}, reservation.Pending, []string{"add shared database through kea1"}},
+		"Unavailable": {"Through another server if the first is unavailable.", []reservation.View{shared("kea1", unavailable), shared("kea2")}, reservation.Pending, []string{"add shared database through kea2"}},
 		"Copies": {
 			"Each server has a memory of its own.",
 			[]reservation.View{

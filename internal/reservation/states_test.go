@@ -81,7 +81,7 @@ func TestStates(t *testing.T) {
 			t.Errorf("InfoOf(%s): the state %s of a server is not one of the API", s, info.Server)
 		}
 		if info.Blocked && (info.Reason == "" || info.UpToDate) {
-			t.Errorf("InfoOf(%s): %+v, want a reason, and not held, as it is blocked", s, info)
+			t.Errorf("InfoOf(%s): %+v, want a reason, and not up to date, as it is blocked", s, info)
 		}
 	}
 	if diff := cmp.Diff(reservation.Info{}, reservation.InfoOf("Nonsense")); diff != "" {

@@ -79,7 +79,8 @@ func lease(address netip.Addr, cltt time.Time) kea.Lease {
 	return kea.Lease{IPAddress: address, HWAddress: mac, SubnetID: subnet.ID, CLTT: cltt, ValidLifetime: time.Hour}
 }
 
-// in returns an intent for the device; its address is taken from elsewhere if it is not valid.
+// in returns a desired reservation for the device; its address is taken from elsewhere if it is not
+// valid.
 func in(address netip.Addr, change ...func(*reservation.Desired)) reservation.Desired {
 	i := reservation.Desired{
 		Subnet: kea.SubnetRef{Prefix: subnet.Prefix}, Device: mac, Address: address, Resource: me.Resource, Texts: map[string]*string{},

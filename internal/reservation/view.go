@@ -9,8 +9,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// View is the last known content of one store, as one of its servers sees it, as far as it concerns one intent. The fields
-// about the server (subnets, leases, configuration) are the same in each View of that server.
+// View is the last known content of one store, as one of its servers sees it, as far as it concerns
+// one desired reservation. The fields about the server (subnets, leases, configuration) are the
+// same in each View of that server.
 type View struct {
 	Server string
 	// Store of the server. Several servers have the same one if they share a hosts-database.
@@ -26,7 +27,7 @@ type View struct {
 	// DHCPv4, and replaces or removes all of it.
 	MayServeDHCPv6 bool
 
-	// Subnet that the intent names, if SubnetFound.
+	// Subnet is the subnet that the desired reservation names, if SubnetFound.
 	Subnet      kea.Subnet
 	SubnetFound bool
 	// SubnetsKnown is false where the server cannot list its Subnets (hook library missing).
@@ -56,15 +57,15 @@ type View struct {
 	// Refusal is a change that Kea did not accept.
 	Refusal *Refusal
 
-	// Holders are the hosts, other than the device, that have one of the addresses that the intent
-	// may end up with.
+	// Holders are the hosts, other than the device, that have one of the addresses that the desired
+	// reservation may end up with.
 	Holders []kea.Reservation
 
 	// Leases are the device's active leases in the subnet, the newest first.
 	Leases      []kea.Lease
 	LeasesKnown bool
 	// Occupants are the active leases that other devices have of one of the addresses that the
-	// intent may end up with, and the declined leases of these addresses.
+	// desired reservation may end up with, and the declined leases of these addresses.
 	Occupants []kea.Lease
 }
 

@@ -32,9 +32,9 @@ func (s *Server) takeOnReturn() mirror.Changes {
 	return c
 }
 
-// TrackUnavailable has topics notified when a server that is away now has been read, and reports whether some
-// server is away, and whether all are. A caller may rely on being woken by those: one that came back
-// before the topics were on its list is not counted.
+// TrackUnavailable arranges for topics to be notified when a server that is now unavailable has been
+// read. It reports whether any server is unavailable, and whether all are. A caller can rely on being
+// enqueued by those servers: a server that returned before the topics were on its list is not counted.
 func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 	all = true
 	for _, s := range set.All() {
@@ -55,8 +55,8 @@ func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 // one is due.
 const catchUpBeat = 100 * time.Millisecond
 
-// afterSnapshot notifies of the changes that a scan has found, and of those that waited for the server. If it has
-// returned, and others have served meanwhile, it is caught up gradually.
+// afterSnapshot reports the changes that a snapshot has found, and the changes that waited for the
+// server. If the server has returned, and others have served meanwhile, it is caught up gradually.
 func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Changes) {
 	c.Merge(s.takeOnReturn())
 	if !returned || !s.set.servesWithout(s) {
@@ -82,7 +82,7 @@ func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Chan
 		}
 	}
 	s.Notify(mirror.Changes{Servers: c.Servers})
-	// Devices that wait for an address are woken last: most of them hold it already.
+	// Devices that wait for an address are enqueued last: most of them hold it already.
 	c.Servers = false
 	maps.DeleteFunc(c.Topics, func(t mirror.Topic, _ string) bool { return t.IsDevice() })
 	ctx, cancel := context.WithCancel(ctx)
@@ -101,10 +101,10 @@ func (set *Set) servesWithout(one *Server) bool {
 	return slices.ContainsFunc(set.All(), func(s *Server) bool { return s != one && s.CheckUsable() == nil })
 }
 
-// catchUp wakes devices a few at a time, so that Kea has at least half of its time for DHCP, and users do not
-// wait for their changes. The last changes are notified after that. If the context ends, since the server is
-// removed or has come back another time, all others are woken at once. If the server ceases to serve, they
-// are woken when it returns.
+// catchUp enqueues devices a few at a time, so that Kea has at least half of its time for DHCP, and
+// users do not wait for their changes. The last changes are notified after that. If the context
+// ends, since the server is removed or has come back again, all remaining devices are enqueued at
+// once. If the server ceases to serve, they are enqueued when it returns.
 func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirror.Changes) {
 	began, before := time.Now(), s.busy.Load()
 	for n := 4; len(devices) > 0; {

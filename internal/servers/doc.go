@@ -3,23 +3,24 @@
 // Package servers makes the Kea servers of one provider configuration one unit: it reads what they hold into a mirror,
 // and lets others read and write through them. It knows nothing of Kubernetes, nor of any kind of resources.
 //
-//	                           ┌─────────────── Set ───────────────┐
-//	reservation/apply          │ Mirror ◀── pages, single reads    │
-//	  Each, EachForWrite ───────▶│ Server.Client: three turns each   │──▶ Kea   the commands of callers
+//	                              ┌─────────────── Set ───────────────┐
+//	reservation/apply             │ Mirror ◀── pages, single reads    │
+//	  Each, EachForWrite ────────▶│ Server.Client: semaphore of three │──▶ Kea   the commands of callers
 //	  Outcome, EnqueueOnReturn ──▶│ onReturn: who waits for a server  │
-//	                           │                                   │
-//	                           │ Server.run, one goroutine each:   │
-//	                           │   heartbeat, probe, scan, save    │──▶ Kea   at the snapshot interval
-//	                           └────────────────┬──────────────────┘
-//	                                            └──▶ Config.Notify(mirror.Changes)
+//	                              │                                   │
+//	                              │ Server.run, one goroutine each:   │
+//	                              │  heartbeat, probe, snapshot, save │──▶ Kea   at the snapshot interval
+//	                              └────────────────┬──────────────────┘
+//	                                               └──▶ Config.Notify(mirror.Changes)
 //
 // A kind brings its own function for one server, and has it called for each that can be used (each.go).
 //
 // Every server has one goroutine, its loop (loop.go), and another one while it is caught up
-// (catchup.go). The loop alone probes, scans and saves: which of these comes next, and when, is a pure function of the
-// server's state and the time (next.go). Callers send their commands themselves: each server has three
-// turns for these, and the loop needs none, so that the heartbeat never waits for callers. A command's timeout counts
-// from its turn. Leases are looked up by device, or in pages where many devices need theirs (leases.go).
+// (catchup.go). Only the loop probes, takes snapshots and saves. Which of these comes next, and when,
+// is a pure function of the server's state and the time (next.go). Callers send their commands
+// themselves, limited by a semaphore with three slots for each server. The loop needs no slot, so the
+// heartbeat never waits for callers. A command's timeout starts when the command acquires a slot.
+// Leases are looked up by device, or in pages where many devices need theirs (leases.go).
 //
 // The health of a server (health.go), fed by the outcome of callers' commands and by the loop:
 //

@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// What a resource needs is done on every server that can be used: Each and EachForWrite do it, and Outcome says what
-// came of it. Nothing need be done about a server that does not answer: its commands fail at once, and the resource is
-// woken when it returns.
+// What a resource needs is done on every server that can be used: Each and EachForWrite do it, and
+// Outcome says what came of it. Nothing need be done about a server that does not answer: its
+// commands fail at once, and the resource is enqueued when the server returns.
 
 // A Result is what came of a task on one server.
 type Result struct {

@@ -48,8 +48,8 @@ const clockSlack = time.Second
 func (s span) after(o span, slack time.Duration) bool { return s.earliest.After(o.latest.Add(slack)) }
 
 // heartbeat asks the server how it is, and reports whether it was restarted or reloaded since the
-// last time, which costs it its reservations in memory. One failure may be a passing one, and
-// waking 50,000 resources is not free: it asks twice.
+// last time, which costs it its reservations in memory. It asks twice, because a single failure may
+// be transient and enqueuing 50,000 resources is costly.
 func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	asked := time.Now()
 	st, err := s.Client().Status(ctx)

@@ -56,7 +56,7 @@ func (s *Server) readLeasesOf(ctx context.Context, id kea.Identifier) error {
 	return nil
 }
 
-// readAllLeases reads all leases. Callers at the same time share one reading.
+// readAllLeases reads all leases. Concurrent callers share one read.
 func (s *Server) readAllLeases(ctx context.Context) error {
 	return s.once("leases", func() error {
 		all, limit := mirror.NewLeaseListing(time.Now()), s.current.Load().memory

@@ -52,8 +52,8 @@ func (s *Server) requestTick() {
 	}
 }
 
-// setProbed ends the first attempt to read the server, also where it could not be read: its facts are waited for, and so
-// are devices that have been left alone meanwhile.
+// setProbed ends the first attempt to read the server, even if the attempt failed. Listeners are
+// waiting for the server's status, and for the devices that were skipped meanwhile.
 func (s *Server) setProbed() {
 	if !s.isProbed() {
 		close(s.probed)

@@ -24,14 +24,14 @@ type action string
 const (
 	wait                 action = "wait"
 	heartbeat            action = "heartbeat"
-	probeAndReadSnapshot action = "probe and scan"
-	readSnapshot         action = "scan"
-	enqueue              action = "wake"
+	probeAndReadSnapshot action = "probe and read snapshot"
+	readSnapshot         action = "read snapshot"
+	enqueue              action = "enqueue"
 	checkLeases          action = "check leases"
 	save                 action = "save"
 )
 
-// tick is a heartbeat, and what follows from it: reading the server, waking devices, saving.
+// tick is a heartbeat, and what follows from it: reading the server, enqueuing devices, saving.
 type tick struct {
 	phase phase
 	// began and ended are the times of its first and its last action, and took is how long it has kept Kea busy.
@@ -63,7 +63,8 @@ type state struct {
 	lastSnapshot time.Time
 	// refusedAt is when the last attempt to read a server in full began that failed though Kea answered.
 	refusedAt time.Time
-	// waiting means that devices wait for the server, and woken is when such devices were last woken without a scan.
+	// waiting means that devices wait for the server. enqueued is when such devices were last
+	// enqueued without a snapshot.
 	waiting  bool
 	enqueued time.Time
 	// leases is when leases are to be checked, and unsaved when reservations in memory are to be saved.

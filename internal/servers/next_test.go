@@ -64,7 +64,7 @@ func TestNext(t *testing.T) {
 		"SnapshotWas": {reason: "There is one in a tick, however long it takes.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
 		"Waiting":     {reason: "Devices waited for the server while it was Suspect.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: enqueue},
 		"WaitingAgain": {
-			reason: "They are woken once in an interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
+			reason: "They are enqueued once per interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
 		},
 		"Unsaved":      {reason: "Changes are saved.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now }, want: save},
 		"UnsavedRead":  {reason: "Also after the server has been read.", change: func(s *state) { s.tick.phase, s.unsaved = tickRead, now }, want: save},

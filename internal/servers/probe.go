@@ -97,7 +97,7 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 		c, err = s.Client().Configuration(ctx)
 	}
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
-		return err // It says that the server is down. The next scan asks again.
+		return err // It says that the server is down. The next snapshot asks again.
 	}
 	_, malformed := errors.AsType[*kea.MalformedError](err)
 	if malformed && !s.inspection.due {
@@ -124,8 +124,8 @@ func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
 	return &c
 }
 
-// settings returns the mirror's settings of the server, by the probe, the configuration and a scan. An error if it
-// cannot be used as it is configured.
+// settings returns the mirror's settings of the server, based on the probe, the configuration and a
+// snapshot. It returns an error if the server cannot be used as it is configured.
 func (s *Server) settings(ctx context.Context, snapshot *mirror.Snapshot) (mirror.Settings, error) {
 	database, err := s.hasDatabase(ctx, snapshot)
 	if err != nil {

@@ -89,9 +89,9 @@ func (s *Server) DatabaseLost() bool {
 	return s.databaseCheck.err != nil
 }
 
-// CheckUnknownDatabase returns an error if the store is a database that may be lost: while no host is
-// known to be in it, reading cannot tell an empty database from a lost one. The server cannot be used
-// then, until a scan has found its database.
+// CheckUnknownDatabase returns an error if the store is a database that may be lost: while no host
+// is known to be in it, reading cannot tell an empty database from a lost one. The server then
+// cannot be used until a snapshot has found its database.
 func (s *Server) CheckUnknownDatabase(ctx context.Context, at kea.Store) error {
 	if _, known := s.mirror.Canary(at, mirror.Key{}); known || at.Place != kea.TargetDatabase {
 		return nil

@@ -8,10 +8,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// Reconfigure has the servers used with another configuration. The mirror keeps the content of servers that remain,
-// under the same name and URL. All resources are woken for a server that is added, and those that waited for it for
-// one that is removed. An error if a server cannot be used at all; they are used as before then. Cluster, Notify and Log
-// cannot be changed. It returns the servers that are no longer used.
+// Reconfigure has the servers used with another configuration. The mirror keeps the content of
+// servers that remain, under the same name and URL. Adding a server enqueues all resources, and
+// removing a server enqueues the resources that waited for it. An error if a server cannot be used
+// at all; they are used as before then. Cluster, Notify and Log cannot be changed. It returns the
+// servers that are no longer used.
 func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	departed, changes, err := set.reconfigure(c)
 	if set.notify != nil && !changes.Empty() {

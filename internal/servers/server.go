@@ -77,7 +77,7 @@ type Server struct {
 	// addressesUnique is set if Kea's configuration says that it refuses an address which another host of the
 	// store has.
 	addressesUnique atomic.Bool
-	// passedOver is set if Kea refused to read rows of the hosts-database in the last scan.
+	// passedOver is set if Kea refused to read rows of the hosts-database in the last snapshot.
 	passedOver atomic.Bool
 	// sharedDatabase is set once the hosts-database has turned out to be that of another server of the set,
 	// though the configuration does not say so.
@@ -86,7 +86,8 @@ type Server struct {
 	mu     sync.RWMutex // guards what follows, up to loopState
 	health health
 	status ServerStatus
-	// announced are the facts that were last announced, and announcements limits how often they are.
+	// announced is the status that was last announced. announcements limits how often a status is
+	// announced.
 	announced     ServerStatus
 	announcements *rate.Limiter
 	// onReturn has the changes to notify once the server has been read. They concern resources that were
@@ -111,21 +112,22 @@ type loopState struct {
 	// endCatchUp ends the goroutine that catches the server up; nil if there was none yet.
 	endCatchUp context.CancelFunc
 	tick       tick
-	// pagesTook is how long Kea has taken for the pages of the scan that runs, and roundTrip the least time
-	// that a heartbeat has taken, which is the way to Kea and back; 0 before the first.
+	// pagesTook is how long Kea has taken for the pages of the snapshot in progress. roundTrip is
+	// the least time that a heartbeat has taken, which is the time to Kea and back; 0 before the
+	// first heartbeat.
 	pagesTook, roundTrip time.Duration
 	// lastFullRead is when the last attempt to probe the server and read all of it began.
 	lastFullRead time.Time
-	// lastEnqueue is when the devices in onReturn were last woken without a scan.
+	// lastEnqueue is when the devices in onReturn were last enqueued without a snapshot.
 	lastEnqueue time.Time
 	// refusalsTried is when changes that Kea had not accepted were last sent again because of the time alone.
 	refusalsTried time.Time
-	// memoryLost is set from a restart or reload of Kea until a scan has succeeded.
+	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
 	memoryLost bool
-	// snapshotFailed is set if the last scan has failed.
+	// snapshotFailed is set if the last snapshot has failed.
 	snapshotFailed bool
-	// unreadable counts the hosts and leases of the last scan that cannot be parsed, and unreadableRows are the
-	// rows of the hosts-database that Kea refused to read.
+	// unreadable counts the hosts and leases of the last snapshot that cannot be parsed, and
+	// unreadableRows are the rows of the hosts-database that Kea refused to read.
 	unreadable     int
 	unreadableRows []*kea.UnreadableError
 }

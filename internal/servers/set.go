@@ -143,7 +143,7 @@ func (set *Set) All() []*Server {
 	return set.servers
 }
 
-// Servers returns the facts of each server, in the order of the configuration.
+// Servers returns the status of each server, in the order of the configuration.
 func (set *Set) Servers() []ServerStatus {
 	all := set.All()
 	out := make([]ServerStatus, 0, len(all))

@@ -16,7 +16,7 @@ const (
 	// pageSize is how many hosts or leases one command reads. DHCP waits while Kea answers: 1,000
 	// hold it up for 8 to 15 ms, a whole listing of 50,000 for 0.4 s (measured on Kea 3.0.3).
 	pageSize = 1000
-	// rereadsPerSnapshot bounds of how many subnets a scan reads the options again.
+	// rereadsPerSnapshot limits the number of subnets whose options a snapshot reads again.
 	rereadsPerSnapshot = 10
 	// maxPause bounds the pause between pages.
 	maxPause = 50 * time.Millisecond
@@ -56,7 +56,7 @@ func (s *Server) takeSnapshot(ctx context.Context) error {
 	return nil
 }
 
-// readAll fills a scan.
+// readAll fills a snapshot.
 func (s *Server) readAll(ctx context.Context, snapshot *mirror.Snapshot) (mirror.Settings, error) {
 	if err := s.readSubnets(ctx, snapshot); err != nil {
 		return mirror.Settings{}, err
@@ -254,7 +254,7 @@ func (s *Server) checkCanary(ctx context.Context) error {
 	return s.CheckDatabase(ctx)
 }
 
-// addPage records a page of a scan, and how long it took from the command to the answer.
+// addPage records a page of a snapshot, and how long it took from the command to the answer.
 func (s *Server) addPage(took time.Duration) {
 	s.lastPage.Store(time.Now().UnixNano())
 	s.pagesTook += max(0, took-s.roundTrip)
@@ -319,7 +319,7 @@ var errCircular = &LimitError{"it lists the same host reservations again and aga
 // updated while they are listed are seen again.
 const repeatsAllowed = 10 * pageSize
 
-// checkSize returns an error if a scan has become too large, or repeats itself.
+// checkSize returns an error if a snapshot has become too large, or repeats itself.
 func (s *Server) checkSize(snapshot *mirror.Snapshot) error {
 	if limit := s.current.Load().memory; snapshot.Memory() > limit {
 		return errTooMuch(limit)

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// ServerStatus are reported of a server in the status of its provider configuration.
+// ServerStatus is what is reported about a server in the status of its provider configuration.
 type ServerStatus struct {
 	Name    string
 	Version string
@@ -81,7 +81,7 @@ func letters(s string) string {
 	}, s)
 }
 
-// updateStatus changes the facts, and announces them if they differ from those that were last announced.
+// updateStatus changes the status, and announces it if it differs from the last announced status.
 func (s *Server) updateStatus(update func(*ServerStatus)) {
 	s.mu.Lock()
 	before := s.status
@@ -121,8 +121,8 @@ func reported(h Health) Health {
 	return h
 }
 
-// failed records why the server cannot be used. If it has begun or ceased to answer by that, the devices that wait for
-// it are woken. The last known content holds for all others.
+// failed records why the server cannot be used. If this changes whether the server answers, the
+// devices that wait for it are enqueued. The last known content holds for all others.
 func (s *Server) failed(err error) {
 	var before, now *kea.UnreachableError
 	var waited bool

@@ -139,8 +139,9 @@ func (s *Server) subnetsChanged(restarted bool) {
 	}
 }
 
-// restoreSubnets adds the expected subnets that the server does not list. One that is in conflict with another one is left to its
-// resource, which is woken and says so, and so are all if Kea refuses them.
+// restoreSubnets adds the expected subnets that the server does not list. A subnet that conflicts
+// with another subnet is left to its resource, which is enqueued and reports the conflict. If Kea
+// refuses the subnets, all of them are left to their resources.
 func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed []kea.Subnet) ([]kea.Subnet, error) {
 	if slices.ContainsFunc(listed, func(sub kea.Subnet) bool { return sub.SharedNetwork == kea.TemporaryNetwork }) {
 		// The provider was killed while it restored them: they share their addresses now.

@@ -15,7 +15,8 @@ import (
 type Plan struct {
 	State   State
 	Message string
-	// ID that the subnet has or is to get, and Have, what the first server has that can be asked; nil if none has it.
+	// ID is the ID that the subnet has or will get. Observed is the subnet on the first available
+	// server that has it; nil if none has it.
 	ID       uint32
 	Observed *kea.SubnetConfig
 	// Serves means that every server had the subnet when it was last asked, if only in another form than is wanted.
@@ -61,7 +62,7 @@ type Step struct {
 	From, To string
 }
 
-// Decide returns the plan for an intent.
+// Decide returns the plan for a desired subnet.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	s := &situation{desired: desired, owner: owner, views: views, id: ID(views, desired), network: SharedNetwork(views, desired)}
 	for i := range views {

@@ -22,7 +22,7 @@ var (
 
 const id = 172000000 + 3 // any other than the one that follows from the prefix
 
-// newDesired returns one for the prefix with changes.
+// newDesired returns a desired subnet for the prefix, with the given changes.
 func newDesired(change ...func(*subnet.Desired)) subnet.Desired {
 	desired := subnet.Desired{Prefix: prefix, Resource: me.Resource}
 	for _, c := range change {
@@ -97,7 +97,7 @@ func TestDecide(t *testing.T) {
 			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1"},
 			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), unavailable(on("kea2", nil))},
 		},
-		"PartnerAway": {
+		"PartnerUnavailable": {
 			reason:  "Where the partner works with the server, and only the provider cannot reach it, nothing is written.",
 			desired: newDesired(), want: subnet.AwaitingServer, message: "server kea2 cannot be reached",
 			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), unavailable(on("kea2", nil))},
@@ -127,7 +127,7 @@ func TestDecide(t *testing.T) {
 			desired: newDesired(), want: subnet.AwaitingServer, message: "b, the partner of a server, is not in spec.servers",
 			views: []subnet.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b")},
 		},
-		"OtherAway": {
+		"OtherUnavailable": {
 			reason:  "A server that is no partner gets the subnet when it returns.",
 			desired: newDesired(), want: subnet.Pending, steps: []string{"kea1"}, views: []subnet.View{on("kea1", nil), unavailable(on("kea2", nil))},
 		},
@@ -144,7 +144,7 @@ func TestDecide(t *testing.T) {
 			desired: newDesired(), want: subnet.Overlaps, message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
 			views: []subnet.View{on("kea1", nil), on("kea2", nil, other(7, "10.64.0.0/16"))},
 		},
-		"OverlapsAway": {
+		"OverlapsUnavailable": {
 			reason:  "What a server had when it was last read counts as well.",
 			desired: newDesired(), want: subnet.Overlaps, message: "server kea2",
 			views: []subnet.View{on("kea1", nil), unavailable(on("kea2", nil, other(7, "10.64.3.128/25")))},
@@ -362,7 +362,8 @@ func TestFields(t *testing.T) {
 	others.Data = "0105"
 	cases := map[string]struct {
 		reason string
-		// before is the intent by which Kea has got the subnet, and kept changes what it returns of that.
+		// before is the desired state from which Kea got the subnet. kept changes what Kea returns
+		// for that subnet.
 		before subnet.Desired
 		kept   func(*kea.SubnetConfig)
 		now    subnet.Desired

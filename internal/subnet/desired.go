@@ -10,7 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// An Desired is a subnet as a resource wants it.
+// Desired is a subnet as a resource wants it.
 type Desired struct {
 	Prefix netip.Prefix
 	// ID that it is to have; 0 for the one that Kea has given it, or else the one that follows from the prefix.
@@ -49,8 +49,9 @@ func IDOf(p netip.Prefix) uint32 {
 	return binary.BigEndian.Uint32(address[:]) | uint32(1<<31)>>p.Bits()
 }
 
-// Find returns the subnet of an intent among those of a server: the one with its prefix, or the one that it had before it became
-// wider. A restart of Kea brings that back if it is in its configuration file.
+// Find returns the desired subnet among the subnets of a server: the subnet with the desired
+// prefix, or the subnet as it was before it was widened. A restart of Kea brings the narrower
+// subnet back if it is in its configuration file.
 func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
 	var former kea.Subnet
 	for _, s := range subnets {

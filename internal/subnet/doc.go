@@ -4,8 +4,8 @@
 // has no clock.
 //
 //	Desired, a View of each server ──Decide──▶ Plan{State, Message, Steps}
-//	                                 │
-//	                                 └ checks (checks.go), then the wanted configuration of each server (desired.go)
+//	                                  │
+//	                                  └ checks (checks.go), then the desired configuration of each server (merge.go)
 //
 // The servers are decided on together: one obstacle on one of them, and nothing is written to any. Two servers that work as a
 // pair, and of which only one has the subnet, serve nobody in it, and after ten clients give up high availability for all

@@ -63,8 +63,9 @@ var fields = []field{
 	}},
 }
 
-// merged returns the subnet that the intent makes of base, which is the zero value where no server has it: managed fields as
-// wanted, those that were managed and no longer are at Kea's defaults, all else as it was. Pools are divided between sharers.
+// merged returns base with the desired state applied. base is the zero value if no server has the
+// subnet. Managed fields get their desired values, fields that are no longer managed revert to Kea's
+// defaults, and all other fields are unchanged. Pools are divided between load-balancing peers.
 func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, peers []string) kea.SubnetConfig {
 	out := base.Clone()
 	out.ID, out.Prefix = id, desired.Prefix
@@ -120,8 +121,9 @@ func poolsOf(observed, want []kea.PoolConfig, peers []string) []kea.PoolConfig {
 	return out
 }
 
-// divided returns pools with each one that has no classes divided between sharers, if there are any. Each server gives out the
-// addresses of one half: of one pool for both, some addresses go to two devices.
+// divided splits each pool that has no classes between the load-balancing peers, if there are any,
+// and returns the resulting pools. Each server leases the addresses of one half. If both servers
+// used one pool, some addresses would go to two devices.
 func divided(pools []kea.PoolConfig, peers []string) []kea.PoolConfig {
 	var out []kea.PoolConfig
 	for _, p := range pools {

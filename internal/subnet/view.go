@@ -9,7 +9,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A View is what is known of one server, as far as it concerns one intent.
+// A View is what is known of one server, as far as it concerns one desired subnet.
 type View struct {
 	Server string
 	// Unavailable is why the server cannot be asked now; nil if it can. What it had when it was last read is known then.
@@ -21,14 +21,14 @@ type View struct {
 	// Subnets of the server, and Networks, its shared networks, which are known where the subnet Joins one.
 	Subnets  []kea.Subnet
 	Networks []string
-	// Config of the intent's subnet; nil if the server does not have it.
+	// Config is the server's configuration of the desired subnet; nil if the server does not have it.
 	Config *kea.SubnetConfig
 	// Left names what the server has under the subnet-id that the subnet is to get; "" if there is nothing.
 	Left string
 }
 
-// Joins reports whether the subnet of an intent is to be put into a shared network on the server. One that the server has is moved
-// only if its shared network is managed.
+// Joins reports whether the desired subnet is to be put into a shared network on the server. One
+// that the server has is moved only if its shared network is managed.
 func (v *View) Joins(network string, desired Desired) bool {
 	own, _ := Find(v.Subnets, desired)
 	return network != "" && (v.Config == nil || desired.SharedNetwork != nil && own.SharedNetwork != network)
@@ -68,12 +68,12 @@ func inOrder(views []*View, haServer string) []*View {
 	return out
 }
 
-// InOrder returns the views in the order in which the servers get the subnet of an intent.
+// InOrder returns the views in the order in which the servers get the desired subnet.
 func InOrder(views []View, desired Desired) []*View {
 	return inOrder(pointers(views), haServerOf(configOf(views), desired))
 }
 
-// ShareLoad reports whether two servers share the load of the subnet of an intent.
+// ShareLoad reports whether two servers share the load of the desired subnet.
 func ShareLoad(views []View, desired Desired) bool {
 	return len(loadBalancingPeers(pointers(views), haServerOf(configOf(views), desired))) > 0
 }

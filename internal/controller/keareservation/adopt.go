@@ -19,17 +19,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// desiredInScope returns the intent of a KeaReservation with the rights that a scope gives it.
+// desiredInScope returns the desired state of a KeaReservation with the rights that a scope gives it.
 func desiredInScope(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
 	desired, err := desiredOf(mg)
 	desired.Grant = scope.Grant
 	return desired, err
 }
 
-// desiredWithPrecedence returns the intent of a KeaReservation, with its right to take the reservation over.
-// Of several that have the adopt annotation the oldest may, whatever configuration it reaches the
-// servers by: otherwise each would take it from the others forever. One that is blocked does not
-// hold up the others, but keeps the reservations that have its mark.
+// desiredWithPrecedence returns the desired state of a KeaReservation, with its right to take the
+// reservation over. Of several that have the adopt annotation the oldest may, whatever
+// configuration it reaches the servers by: otherwise each would take it from the others forever.
+// One that is blocked does not hold up the others, but keeps the reservations that have its mark.
 func (s *shared) desiredWithPrecedence(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
 	desired, err := desiredInScope(mg, scope)
 	if err != nil {
@@ -69,7 +69,7 @@ const (
 	takesOver
 )
 
-// precedenceOf returns the claim of a KeaReservation.
+// precedenceOf returns the precedence of a KeaReservation.
 func precedenceOf(mg *v1alpha1.KeaReservation) precedence {
 	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
 	switch {

@@ -172,7 +172,7 @@ var apiScripts = []apiScript{
 	}, act: func(fx *apiFixture) { fx.keas[1].ClearFaults() }},
 }
 
-// apiResult is what is there after a story.
+// apiResult is the state after a script has run.
 type apiResult struct {
 	// holdings are what is in Kea, and how the resource stands; wrong is what must not be.
 	holdings, wrong []string
@@ -183,7 +183,7 @@ type apiResult struct {
 	met      bool
 }
 
-// play has a story happen, with a fault at a write; nil for none.
+// play runs a script and injects a fault into one write. A nil fault injects nothing.
 func (s apiScript) play(t *testing.T, servers int, f *apiFault, at int) apiResult {
 	fx := newAPIFixture(t, servers)
 	theirs := fx.reservations()
@@ -239,17 +239,17 @@ func (s apiScript) check(got apiResult, servers int) []string {
 	return out
 }
 
-// TestAPIFaults has every fault meet every write to the API server of a few stories, with the real
-// reconciler between a fake API server and a fake Kea. When the fault is over, Kea and the resource must
-// be as they are without it. As a rule one cell in some is run. The end of docs/design/faults.md lists them; to
-// run all, or to write that:
+// TestAPIFaults injects every fault into every API server write of a few scripts, with the real
+// reconciler between a fake API server and a fake Kea. When the fault is over, Kea and the resource
+// must be as they are without it. As a rule one cell in some is run. The end of
+// docs/design/faults.md lists them; to run all, or to write that:
 //
 //	go test ./internal/controller/keareservation -run TestAPIFaults -every-fault
 //	go test ./internal/controller/keareservation -run TestAPIFaults -update
 func TestAPIFaults(t *testing.T) {
 	var mu sync.Mutex // guards writes and cells
 	writes, cells := map[string][]string{}, 0
-	t.Run("Stories", func(t *testing.T) {
+	t.Run("Scripts", func(t *testing.T) {
 		for _, s := range apiScripts {
 			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()

@@ -19,8 +19,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// desiredOf returns the intent of a KeaReservation. It returns an error for a spec that the API server would
-// refuse.
+// desiredOf returns the desired state of a KeaReservation. It returns an error for a spec that the
+// API server would refuse.
 func desiredOf(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
 	p := mg.Spec.ForProvider
 	desired := reservation.Desired{

@@ -12,7 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// TestDesiredClasses: the names of client classes in an intent are as Kea keeps them, so that nothing differs from it.
+// TestDesiredClasses: the desired state names client classes in the form that Kea stores, so that
+// the names cause no difference.
 func TestDesiredClasses(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
@@ -35,13 +36,14 @@ func TestDesiredClasses(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff([][]string{tc.want, tc.want}, [][]string{desired.ClientClasses, desired.OptionData[0].ClientClasses}); diff != "" {
-				t.Errorf("%s\nintentOf(...): classes of the device and of an option: -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\ndesiredOf(...): classes of the device and of an option: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
 }
 
-// TestDesiredOf: an intent has each field of the spec, a next-server as Kea has it, and all of a text with a comma.
+// TestDesiredOf: the desired state contains every field of the spec, the next-server in Kea's form,
+// and the whole of a text that contains a comma.
 func TestDesiredOf(t *testing.T) {
 	mg := wanted(func(mg *v1alpha1.KeaReservation) {
 		p := &mg.Spec.ForProvider

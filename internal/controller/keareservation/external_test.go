@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// setOf starts the group of the default provider configuration, which ends with the test.
+// setOf starts the set of the default provider configuration. The set stops when the test ends.
 func setOf(t *testing.T, k *keatest.Server) (*connection.Sets, *servers.Set) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())

@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// FuzzDesired: whatever a spec and the annotations say, an intent is in canonical form, or there is an
-// error of one line that is no longer than what it is about.
+// FuzzDesired: any spec and annotations yield either a desired state in canonical form, or a
+// one-line error that is no longer than the input it concerns.
 func FuzzDesired(f *testing.F) {
 	f.Add("10.0.0.9/24", int64(0), "00-02-12-34-56-AB", "10.0.0.5", "kea1, kea2,,", "00:02:12:34:56:ab")
 	f.Add("", int64(1), "0002.1234.5678", "", "", "")

@@ -99,8 +99,9 @@ func (s *shared) inherits(mg *v1alpha1.KeaReservation) bool {
 	return err == nil && len(s.inherited(set, desired)) > 0
 }
 
-// inherited returns the resources, as namespace/name, whose reservation an intent gets: those of the same
-// namespace that are gone or being deleted, and have the device's reservation on a server.
+// inherited returns the resources, as namespace/name, from which a desired reservation inherits.
+// They are in the same namespace, are deleted or being deleted, and own the device's reservation on
+// a server.
 func (s *shared) inherited(set *servers.Set, desired reservation.Desired) []string {
 	if set == nil {
 		return nil

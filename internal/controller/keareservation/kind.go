@@ -22,7 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// kind returns what the shell must know of KeaReservations.
+// kind describes KeaReservations to package lifecycle.
 func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 	return lifecycle.Kind[*v1alpha1.KeaReservation]{
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,

@@ -17,7 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestTopicsOf is about what a resource is woken by, its device first.
+// TestTopicsOf checks the topics that enqueue a resource. The topic of its device comes first.
 func TestTopicsOf(t *testing.T) {
 	const device = "id/hw-address/00:02:12:34:56:78"
 	p := v1alpha1.KeaReservationParameters{HWAddress: "00-02-12-34-56-78", Subnet: "10.1.0.0/24"}
@@ -60,7 +60,7 @@ func TestCreationStateOf(t *testing.T) {
 		"New":       {reason: "One that was never looked at has nothing.", mg: made(), want: lifecycle.NotCreated},
 		"Waits":     {reason: "Nor has one that waits for its lease.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: lifecycle.NotCreated},
 		"Asks":      {reason: "One with an address may have been adopted by an earlier version.", mg: made(address("10.123.0.50")), want: lifecycle.MaybeCreated},
-		"Begun":     {reason: "A create may have ended after the provider had.", mg: made(pending), want: lifecycle.CreationStarted},
+		"Started":   {reason: "A create may have ended after the provider had.", mg: made(pending), want: lifecycle.CreationStarted},
 		"Expecting": {reason: "One that was created with the annotation has not begun to.", mg: made(pending, expecting), want: lifecycle.MaybeCreated},
 		"Reserved":  {reason: "Kea had it.", mg: made(withAddress), want: lifecycle.Created},
 		"Marked":    {reason: "So it had without an address.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: lifecycle.Created},
@@ -69,7 +69,7 @@ func TestCreationStateOf(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			if got := creationStateOf(tc.mg); got != tc.want {
-				t.Errorf("%s\ntraceOf(...): %d, want %d", tc.reason, got, tc.want)
+				t.Errorf("%s\ncreationStateOf(...): %d, want %d", tc.reason, got, tc.want)
 			}
 		})
 	}

@@ -16,20 +16,20 @@ func TestLastKnown(t *testing.T) {
 		return []v1alpha1.ServerObservation{{Name: "kea1", State: s, SubnetID: new(int64(1))}}
 	}
 	cases := map[string]struct {
-		reason        string
-		ip            string
-		ready         xpv2.Condition
-		servers       []v1alpha1.ServerObservation
-		held, removes bool
+		reason          string
+		ip              string
+		ready           xpv2.Condition
+		servers         []v1alpha1.ServerObservation
+		drifts, removes bool
 	}{
-		"Ready":    {reason: "What Kea held as wanted is the resource's.", ip: "10.123.0.50", ready: reserved(""), servers: server(v1alpha1.ServerStateReserved), held: true, removes: true},
+		"Ready":    {reason: "What Kea held as wanted is the resource's.", ip: "10.123.0.50", ready: reserved(""), servers: server(v1alpha1.ServerStateReserved), drifts: true, removes: true},
 		"Observed": {reason: "What was only looked at, and has another address, is not.", ip: "10.123.0.60", ready: reserved("Kea differs"), servers: server(v1alpha1.ServerStateBlocked)},
 		"NoSubnet": {
-			reason: "A server that lacks the subnet says nothing about it.", ip: "10.123.0.50", ready: reserved(""), held: true, removes: true,
+			reason: "A server that lacks the subnet says nothing about it.", ip: "10.123.0.50", ready: reserved(""), drifts: true, removes: true,
 			servers: append(server(v1alpha1.ServerStateReserved), v1alpha1.ServerObservation{Name: "kea2", State: v1alpha1.ServerStateBlocked}),
 		},
-		"Drifted":    {reason: "What could not be restored yet is.", ip: "10.123.0.60", ready: xpv2.Unavailable(), servers: server(v1alpha1.ServerStateOutOfDate), held: true},
-		"Conflict":   {reason: "So is what is in conflict with another host.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), held: true},
+		"Drifted":    {reason: "What could not be restored yet is.", ip: "10.123.0.60", ready: xpv2.Unavailable(), servers: server(v1alpha1.ServerStateOutOfDate), drifts: true},
+		"Conflict":   {reason: "So is what is in conflict with another host.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), drifts: true},
 		"Differs":    {reason: "What was not moved is not.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressDiffers", ""), servers: server(v1alpha1.ServerStateBlocked)},
 		"NotAllowed": {reason: "Nor is what is no longer allowed.", ip: "10.123.0.50", ready: lifecycle.Unavailable("NotAllowed", "")},
 		"Nothing":    {reason: "Nor is nothing.", ready: xpv2.Unavailable()},
@@ -40,7 +40,7 @@ func TestLastKnown(t *testing.T) {
 				mg.Status.AtProvider.IPAddress, mg.Status.AtProvider.Servers = tc.ip, tc.servers
 				mg.SetConditions(tc.ready)
 			})
-			if got := lastKnownOf(mg); got.drifts != tc.held || got.reserved != tc.removes {
+			if got := lastKnownOf(mg); got.drifts != tc.drifts || got.reserved != tc.removes {
 				t.Errorf("%s\nlastKnownOf(...): %+v", tc.reason, got)
 			}
 		})

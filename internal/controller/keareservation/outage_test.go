@@ -36,8 +36,9 @@ func bringBack(keas ...*keatest.Server) {
 	}
 }
 
-// TestWritesWhileUnavailable: a resource that needs no change is not written to when its servers go away, or return
-// and get back their reservations. An error is written once, as its text stays the same.
+// TestWritesWhileUnavailable: a resource that needs no change is not written to when its servers
+// become unavailable, or return and get back their reservations. An error is written once, as its
+// text stays the same.
 func TestWritesWhileUnavailable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -46,7 +47,7 @@ func TestWritesWhileUnavailable(t *testing.T) {
 		happen func(fx *apiFixture)
 	}{
 		"Restarted": {reason: "Nothing has changed for the resource.", happen: func(fx *apiFixture) { bringBack(fx.keas...) }},
-		"OneAway": {reason: "The other server has the reservation, and this one had it.", happen: func(fx *apiFixture) {
+		"OneUnavailable": {reason: "The other server has the reservation, and this one had it.", happen: func(fx *apiFixture) {
 			makeUnavailable(fx.keas[1])
 			fx.pass(5 * time.Minute)
 			bringBack(fx.keas[1])
@@ -91,8 +92,8 @@ func TestWritesWhileUnavailable(t *testing.T) {
 	}
 }
 
-// TestAbandon: a resource that is deleted waits for the server that is away, and names it, until the
-// server is given up.
+// TestAbandon: a deleted resource waits for an unavailable server, and names that server, until the
+// server is abandoned.
 func TestAbandon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newAPIFixture(t, 2)

@@ -17,7 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// shared is what the work for all KeaReservations has in common.
+// shared is the state that the external clients of all KeaReservations share.
 type shared struct {
 	sets   *connection.Sets
 	all    *lifecycle.Lister[*v1alpha1.KeaReservation]

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// cacheOf returns the fleet of some resources.
+// cacheOf returns a lister of the given resources.
 func cacheOf(t *testing.T, mgs ...*v1alpha1.KeaReservation) *lifecycle.Lister[*v1alpha1.KeaReservation] {
 	t.Helper()
 	objects := make([]client.Object, len(mgs))

@@ -16,7 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// desiredOf returns the intent of a KeaSubnet. It returns an error for a spec that the API server would refuse.
+// desiredOf returns the desired state of a KeaSubnet. It returns an error for a spec that the API
+// server would refuse.
 func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	p, last := mg.Spec.ForProvider, mg.Status.AtProvider
 	desired := subnet.Desired{

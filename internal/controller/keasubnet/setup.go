@@ -22,12 +22,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
-// Setup has the gate add the controller of KeaSubnets to the manager. fleet is all of them, by TopicsOf.
+// Setup registers the KeaSubnet controller with the gate, which adds it to the manager. lister
+// lists all KeaSubnets, indexed by TopicsOf.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, lister *lifecycle.Lister[*v1alpha1.KeaSubnet]) {
 	lifecycle.Setup(mgr, g, o, lister, Kind(lister))
 }
 
-// Kind returns what the shell must know of KeaSubnets, which are all in a fleet.
+// Kind describes KeaSubnets to package lifecycle. all lists every KeaSubnet.
 func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
 	return lifecycle.Kind[*v1alpha1.KeaSubnet]{
 		CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind,

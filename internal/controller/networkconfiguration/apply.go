@@ -124,8 +124,8 @@ func newName(s *situation, mac kea.Identifier) string {
 			taken[r.Name] = r.UID
 		}
 	}
-	if have := s.named[first]; have != nil && (meta.WasDeleted(have) || isNamesake(s.nc, have)) {
-		taken[first] = have.UID
+	if observed := s.named[first]; observed != nil && (meta.WasDeleted(observed) || isNamesake(s.nc, observed)) {
+		taken[first] = observed.UID
 	}
 	if taken[first] == "" {
 		return first
@@ -196,8 +196,8 @@ const fieldOwner = "provider-kea-networkconfiguration"
 func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfiguration, p plan) (failures, error) {
 	failed := failures{}
 	var errs []error
-	for _, have := range p.remove {
-		errs = append(errs, r.remove(ctx, have.KeaReservation))
+	for _, observed := range p.remove {
+		errs = append(errs, r.remove(ctx, observed.KeaReservation))
 	}
 	for _, a := range p.apply {
 		if err := r.apply(ctx, nc, p.assignment.target, a); err != nil {
@@ -255,19 +255,19 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, u *unstructured.Uns
 	return unstructured.SetNestedField(u.Object, address.String(), "spec", "forProvider", "ipAddress")
 }
 
-func (r *reconciler) remove(ctx context.Context, have *v1alpha1.KeaReservation) error {
+func (r *reconciler) remove(ctx context.Context, observed *v1alpha1.KeaReservation) error {
 	// Only as it was read: another may have its name by now, or it is the one of several that has got
 	// the address since.
-	err := r.kube.Delete(ctx, have, client.Preconditions{UID: new(have.UID), ResourceVersion: new(have.ResourceVersion)})
+	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.UID), ResourceVersion: new(observed.ResourceVersion)})
 	switch {
 	case kerrors.IsNotFound(err):
 		return nil
 	case kerrors.IsForbidden(err):
 		// Crossplane lets no provider delete its own resources.
-		return fmt.Errorf("cannot delete KeaReservation %s: %s: %w", have.Name, gate.ApplyClusterRole, err)
+		return fmt.Errorf("cannot delete KeaReservation %s: %s: %w", observed.Name, gate.ApplyClusterRole, err)
 	case err != nil:
-		return fmt.Errorf("cannot delete KeaReservation %s: %w", have.Name, err)
+		return fmt.Errorf("cannot delete KeaReservation %s: %w", observed.Name, err)
 	}
-	r.log.Debug("Deleted KeaReservation", "namespace", have.Namespace, "name", have.Name)
+	r.log.Debug("Deleted KeaReservation", "namespace", observed.Namespace, "name", observed.Name)
 	return nil
 }

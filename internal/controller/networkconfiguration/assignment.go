@@ -41,8 +41,8 @@ func (p *target) String() string {
 	return fmt.Sprintf("%s with %s %s", p.subnet, p.config.Kind, p.config.Name)
 }
 
-// A assignment says whether a NetworkConfiguration is the provider's, and where its
-// reservations go.
+// An assignment records whether the provider handles a NetworkConfiguration, and where its
+// reservations belong.
 type assignment struct {
 	// ours is false for one that the provider does not touch. unserved then says why most likely no one
 	// does, if so.
@@ -59,7 +59,7 @@ type assignment struct {
 	guess string
 }
 
-// assignmentOf returns the claim to a NetworkConfiguration whose namespace has the given
+// assignmentOf returns the assignment of a NetworkConfiguration whose namespace has the given
 // NetworkNamespaces.
 func (p policy) assignmentOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) assignment {
 	if servedByOther(nc) {

@@ -281,7 +281,7 @@ func TestAssignmentOf(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := tc.args.policy.assignmentOf(tc.args.nc, tc.args.networks)
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(assignment{}, target{})); diff != "" {
-				t.Errorf("\n%s\nclaimOf(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("\n%s\nassignmentOf(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

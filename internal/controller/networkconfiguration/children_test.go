@@ -38,7 +38,7 @@ func TestInPlace(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := inTarget(kr(nc("vm", nil), at("10.0.0.0/24"), mac1, with(tc.subnet, tc.address)), tc.at); got != tc.want {
-				t.Errorf("%s\ninPlace(...): %t, want %t", tc.reason, got, tc.want)
+				t.Errorf("%s\ninTarget(...): %t, want %t", tc.reason, got, tc.want)
 			}
 		})
 	}

@@ -8,11 +8,11 @@
 //	NetworkNamespace ─────┼──────▶ queue ──▶ Reconcile (reconciler.go)
 //	KeaReservation ───────┤                    │
 //	provider configuration┘                    ▼
-//	  caches ───▶ situation ───▶ plan ───▶ guard ───▶ KeaReservations   (apply.go)
-//	  Kea's marks  situation.go   assignment.go  guard.go     and
-//	                              children.go            status, events   (status.go, recorder.go)
-//	                              duplicates.go
-//	                              plan.go
+//	  caches ───▶ situation ───▶ plan ───────▶ guard ───▶ KeaReservations   (apply.go)
+//	  Kea's marks  situation.go  assignment.go guard.go   and
+//	                             children.go              status, events   (status.go, recorder.go)
+//	                             duplicates.go
+//	                             plan.go
 //
 // A KeaReservation is changed as long as the API lets it, so that a network that becomes wider or narrower costs
 // no address. For another network or provider configuration there is a second one, and the first goes when that

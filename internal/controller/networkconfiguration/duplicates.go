@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A rival is another NetworkConfiguration that names one of the same hardware
-// addresses, and the provider's claim to it.
+// A rival is another NetworkConfiguration that names one of the same hardware addresses, together
+// with its assignment.
 type rival struct {
 	nc         *vitistack.NetworkConfiguration
 	assignment assignment

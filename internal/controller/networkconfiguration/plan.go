@@ -141,9 +141,9 @@ func (out *plan) decideFor(mac kea.Identifier, s *situation) {
 // it, and leaves it the address.
 func (out *plan) create(mac kea.Identifier, s *situation) {
 	name := newName(s, mac)
-	if have := s.named[name]; have != nil {
+	if observed := s.named[name]; observed != nil {
 		out.blocked[mac] = blocker{reason: reasonForeign, message: fmt.Sprintf(
-			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it, so that it can be made here", have.Name)}
+			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it, so that it can be made here", observed.Name)}
 		return
 	}
 	out.apply = append(out.apply, application{mac: mac, name: name, isNew: true})
@@ -182,7 +182,7 @@ func (out *plan) prune(s *situation, macs []kea.Identifier) {
 // address: the guard does not count it.
 func (out *plan) drop(r *v1alpha1.KeaReservation, read bool) {
 	read = read && holds(r)
-	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.remove, func(have removal) bool { return have.KeaReservation == r }) {
+	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.remove, func(observed removal) bool { return observed.KeaReservation == r }) {
 		out.remove = append(out.remove, removal{r, read})
 	}
 }

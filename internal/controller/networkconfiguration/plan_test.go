@@ -236,16 +236,16 @@ func TestDecide(t *testing.T) {
 func TestArrivesWhileRead(t *testing.T) {
 	here, there := at("10.0.0.0/24"), at("10.1.0.0/24")
 	vm := nc("vm", []string{mac1})
-	have, adopted := kr(vm, here, mac1), kr(vm, here, mac1, orphaned)
+	observed, adopted := kr(vm, here, mac1), kr(vm, here, mac1, orphaned)
 	cases := map[string]struct {
-		reason string
-		named  map[string]*v1alpha1.KeaReservation
-		have   *v1alpha1.KeaReservation
-		apply  int
+		reason   string
+		named    map[string]*v1alpha1.KeaReservation
+		observed *v1alpha1.KeaReservation
+		apply    int
 	}{
-		"Created":      {"It came before its name was looked up.", named(have), have, 0},
-		"CreatedLater": {"It came after its name was looked up.", nil, have, 0},
-		"Adopted":      {"It was adopted after its name was looked up.", named(adopted), have, 0},
+		"Created":      {"It came before its name was looked up.", named(observed), observed, 0},
+		"CreatedLater": {"It came after its name was looked up.", nil, observed, 0},
+		"Adopted":      {"It was adopted after its name was looked up.", named(adopted), observed, 0},
 		"Moved":        {"It has another name.", nil, kr(vm, here, mac1, moved), 0},
 		"Elsewhere":    {"It is in another place, which it leaves once there is an address here.", named(kr(vm, there, mac1, holding)), kr(vm, there, mac1, holding), 1},
 	}
@@ -253,7 +253,7 @@ func TestArrivesWhileRead(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := &situation{nc: vm, networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}, named: tc.named}
 			for range 2 {
-				if !s.addOwn(tc.have) || len(s.owned) != 1 {
+				if !s.addOwn(tc.observed) || len(s.owned) != 1 {
 					t.Fatalf("%s\n%d are owned, want 1", tc.reason, len(s.owned))
 				}
 			}

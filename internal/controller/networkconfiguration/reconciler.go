@@ -90,7 +90,7 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, fmt.Errorf("cannot get NetworkConfiguration: %w", err)
 	}
 
-	// The shard and the plan follow from one reading of the networks.
+	// The shard and the plan follow from a single read of the networks.
 	networks := newNetworksOf(r.vitistack)
 	has, err := r.serves(ctx, nc, networks)
 	switch {

@@ -9,8 +9,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// ordered returns two sites with a network each. Of two machines that are made in the same second,
-// that of the first site counts as the older one.
+// ordered returns two fixtures with a network each. If two machines are created in the same second,
+// the machine of the first fixture counts as older.
 func ordered(fx *fixture, prefix string) (older, younger *fixture) {
 	other := newFixture(fx.T, fx.kube)
 	other.allocation, other.writes = fx.allocation, fx.writes

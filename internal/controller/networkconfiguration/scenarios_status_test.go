@@ -88,8 +88,8 @@ func quiet(fx *fixture) {
 	version := nc.ResourceVersion
 	writes := fx.writes.in(fx.namespace).Load()
 
-	// A missing label comes back, which shows that there was a pass, and that the
-	// one before has ended.
+	// A missing label is restored, which shows that a reconcile has run and that the previous
+	// reconcile has finished.
 	const passes = 3
 	for range passes {
 		fx.change(nn, func() { nn.SetLabels(map[string]string{"pass": child.ResourceVersion}) })

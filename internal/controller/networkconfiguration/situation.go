@@ -31,7 +31,7 @@ func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfi
 	}
 	s.owned = r.reservations.ControlledBy(nc.Namespace, nc.UID)
 	at := r.policy.assignmentOf(nc, s.networks).target
-	moves := at != nil && slices.ContainsFunc(s.owned, func(have *v1alpha1.KeaReservation) bool { return !inTarget(have, at) })
+	moves := at != nil && slices.ContainsFunc(s.owned, func(observed *v1alpha1.KeaReservation) bool { return !inTarget(observed, at) })
 	for _, mac := range macsOf(nc) {
 		if moves {
 			s.markedBy[mac] = r.markedBy(at, mac)
@@ -66,11 +66,11 @@ func markedBy(sets *connection.Sets, at *target, mac kea.Identifier) string {
 
 // addNamed adds the KeaReservation that has a name, if there is one.
 func (r *reconciler) addNamed(ctx context.Context, s *situation, name string) error {
-	have := &v1alpha1.KeaReservation{}
-	err := r.kube.Get(ctx, client.ObjectKey{Namespace: s.nc.Namespace, Name: name}, have, client.UnsafeDisableDeepCopy)
+	observed := &v1alpha1.KeaReservation{}
+	err := r.kube.Get(ctx, client.ObjectKey{Namespace: s.nc.Namespace, Name: name}, observed, client.UnsafeDisableDeepCopy)
 	switch {
 	case err == nil:
-		s.named[name] = have
+		s.named[name] = observed
 	case !kerrors.IsNotFound(err):
 		return fmt.Errorf("cannot get KeaReservation %s: %w", name, err)
 	}
@@ -80,16 +80,16 @@ func (r *reconciler) addNamed(ctx context.Context, s *situation, name string) er
 // addSameMAC adds the KeaReservations for a device that nc may adopt, or that
 // another NetworkConfiguration controls.
 func (r *reconciler) addSameMAC(ctx context.Context, s *situation, mac kea.Identifier) error {
-	for _, have := range r.reservations.With(mirror.DeviceTopic(mac)) {
-		if s.addOwn(have) {
+	for _, observed := range r.reservations.With(mirror.DeviceTopic(mac)) {
+		if s.addOwn(observed) {
 			continue
 		}
-		owner, err := r.ownerOf(ctx, have)
+		owner, err := r.ownerOf(ctx, observed)
 		if err != nil {
 			return err
 		}
 		if owner != nil && owner.UID != s.nc.UID {
-			s.others = append(s.others, otherChild{have, owner})
+			s.others = append(s.others, otherChild{observed, owner})
 		}
 	}
 	return nil
@@ -98,31 +98,31 @@ func (r *reconciler) addSameMAC(ctx context.Context, s *situation, mac kea.Ident
 // addOwn adds a KeaReservation for a device of nc that nc controls or may adopt; false for another.
 // The cache may have got it, or that nc controls it, since those that nc controls were read: a second
 // one would be created.
-func (s *situation) addOwn(have *v1alpha1.KeaReservation) bool {
+func (s *situation) addOwn(observed *v1alpha1.KeaReservation) bool {
 	switch {
-	case orphanOf(s.nc, have):
-		s.orphans = append(s.orphans, have)
-	case !controls(s.nc, have):
+	case orphanOf(s.nc, observed):
+		s.orphans = append(s.orphans, observed)
+	case !controls(s.nc, observed):
 		return false
-	case !slices.ContainsFunc(s.owned, func(r *v1alpha1.KeaReservation) bool { return r.UID == have.UID }):
-		s.owned = append(s.owned, have)
+	case !slices.ContainsFunc(s.owned, func(r *v1alpha1.KeaReservation) bool { return r.UID == observed.UID }):
+		s.owned = append(s.owned, observed)
 	}
 	return true
 }
 
 // ownerOf returns the NetworkConfiguration that controls a KeaReservation; nil if
 // there is none. What the reference says counts only if there is such an object.
-func (r *reconciler) ownerOf(ctx context.Context, have *v1alpha1.KeaReservation) (*vitistack.NetworkConfiguration, error) {
-	name, ok := controllerOf(have)
+func (r *reconciler) ownerOf(ctx context.Context, observed *v1alpha1.KeaReservation) (*vitistack.NetworkConfiguration, error) {
+	name, ok := controllerOf(observed)
 	if !ok {
 		return nil, nil // There is none, and that is no error.
 	}
 	owner := &vitistack.NetworkConfiguration{}
-	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: have.Namespace, Name: name}, owner, client.UnsafeDisableDeepCopy)
+	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: observed.Namespace, Name: name}, owner, client.UnsafeDisableDeepCopy)
 	switch {
 	case client.IgnoreNotFound(err) != nil:
-		return nil, fmt.Errorf("cannot get NetworkConfiguration %s/%s: %w", have.Namespace, name, err)
-	case err == nil && controls(owner, have):
+		return nil, fmt.Errorf("cannot get NetworkConfiguration %s/%s: %w", observed.Namespace, name, err)
+	case err == nil && controls(owner, observed):
 		return owner, nil
 	}
 	return nil, nil

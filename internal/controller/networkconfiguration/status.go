@@ -348,9 +348,9 @@ func reservationReport(s *situation, r *v1alpha1.KeaReservation, mac kea.Identif
 		// Empty if Kea has nothing: what was reported before is then wrong.
 		out.reserved = in.IPAddress
 	case unsynced:
-		// Most often its message is about a server that cannot be reached, and
-		// differs each time. Each change of ours would be a write that wakes the
-		// status's readers, so it is only referred to.
+		// Most often its message is about a server that cannot be reached, and differs each time.
+		// Each change of our message would be a write that notifies the status's readers, so our
+		// message only refers to that message.
 		out.keep, out.waiting = true, fmt.Sprintf("%s: KeaReservation %s cannot be synced, see its condition Synced", mac, r.Name)
 	default:
 		out.keep = true
@@ -373,9 +373,8 @@ func conditionText(r *v1alpha1.KeaReservation, mac kea.Identifier, c xpv2.Condit
 	return beingMade(mac)
 }
 
-// beingMade is the message from before a KeaReservation exists until Kea has the
-// reservation. Messages for the steps in between would each be a write that wakes
-// the status's readers.
+// beingMade is the message from before a KeaReservation exists until Kea has the reservation.
+// Messages for the steps in between would each be a write that notifies the status's readers.
 func beingMade(mac kea.Identifier) string { return fmt.Sprintf("%s gets its reservation", mac) }
 
 // How long the first status of a NetworkConfiguration may wait for its reservations: for one that

@@ -57,7 +57,7 @@ func (p policy) targetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wr
 // find returns the KeaSubnet that a network has, which may have to be widened; nil if it has none. Others that overlap with
 // the network are in its way: Kea would give them the devices. Only those of its provider configuration count. One whose
 // namespace may not have the subnet counts for no one else: any tenant can create it.
-func find(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (have *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
+func find(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
 	for _, s := range all {
 		prefix := prefixOf(s.Spec.ForProvider.Subnet)
 		switch {

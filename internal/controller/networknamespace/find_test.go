@@ -129,10 +129,10 @@ func TestFind(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			have, others := find(net, target("10.0.0.0/24"), tc.all)
+			observed, others := find(net, target("10.0.0.0/24"), tc.all)
 			got, names := "", []string(nil)
-			if have != nil {
-				got = have.Name
+			if observed != nil {
+				got = observed.Name
 			}
 			for _, o := range others {
 				names = append(names, o.Name)

@@ -102,12 +102,13 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	if set == nil {
 		return nil, nil
 	}
-	// The cache is read once. A KeaSubnet that arrived between two readings would be missing and have taken its name.
+	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
+	// although its name is taken.
 	all := r.subnets.All()
-	have, others := find(nn, *at, all)
+	observed, others := find(nn, *at, all)
 	switch {
-	case have != nil:
-		return nil, r.update(ctx, nn, have, at)
+	case observed != nil:
+		return nil, r.update(ctx, nn, observed, at)
 	case len(others) > 0:
 		o := others[0]
 		return warning(reasonOverlap, fmt.Sprintf("no KeaSubnet is made for %s: KeaSubnet %s/%s has %s, which overlaps with it; "+
@@ -219,33 +220,33 @@ func nameFor(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1
 }
 
 // update widens a KeaSubnet with its network, if the NetworkNamespace controls it.
-func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, have *v1alpha1.KeaSubnet, at *network.Target) error {
-	if !controls(nn, have) {
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at *network.Target) error {
+	if !controls(nn, observed) {
 		return nil
 	}
-	with := have.DeepCopy()
+	with := observed.DeepCopy()
 	for i := range with.OwnerReferences {
 		if with.OwnerReferences[i].UID == nn.UID {
 			// The garbage collector does not find an owner by a version that is no longer served.
 			with.OwnerReferences[i] = controllerRef(nn)
 		}
 	}
-	if prefixOf(have.Spec.ForProvider.Subnet) != at.Prefix {
+	if prefixOf(observed.Spec.ForProvider.Subnet) != at.Prefix {
 		t, err := r.templateOf(ctx, at.Config)
 		if err != nil {
 			return err
 		}
 		widen(&with.Spec.ForProvider, at.Prefix, t)
 	}
-	if equality.Semantic.DeepEqual(have, with) {
+	if equality.Semantic.DeepEqual(observed, with) {
 		return nil
 	}
 	// Lists are patched as a whole: with the lock no other change to them is lost.
-	patch := client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{})
+	patch := client.MergeFromWithOptions(observed, client.MergeFromWithOptimisticLock{})
 	if err := r.kube.Patch(ctx, with, patch, client.FieldOwner(fieldOwner)); err != nil {
-		return fmt.Errorf("cannot change KeaSubnet %s: %w", have.Name, err)
+		return fmt.Errorf("cannot change KeaSubnet %s: %w", observed.Name, err)
 	}
-	r.log.Debug("Changed KeaSubnet", "namespace", have.Namespace, "name", have.Name, "subnet", with.Spec.ForProvider.Subnet)
+	r.log.Debug("Changed KeaSubnet", "namespace", observed.Namespace, "name", observed.Name, "subnet", with.Spec.ForProvider.Subnet)
 	return nil
 }
 

@@ -119,7 +119,7 @@ func (fx *fixture) create(o client.Object) {
 	}
 }
 
-// open lets the site's servers be read, as the controller of provider configurations does.
+// open starts reading the fixture's servers, as the controller of provider configurations does.
 func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
 	fx.Helper()
 	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})

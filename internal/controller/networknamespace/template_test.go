@@ -85,19 +85,19 @@ func TestWiden(t *testing.T) {
 	below := other
 	below.Subnet = "10.64.2.0/23"
 	cases := map[string]struct {
-		reason string
-		have   v1alpha1.KeaSubnetParameters
-		want   v1alpha1.KeaSubnetParameters
+		reason   string
+		observed v1alpha1.KeaSubnetParameters
+		want     v1alpha1.KeaSubnetParameters
 	}{
-		"Pool": {reason: "New devices need the new addresses.", have: asKeaOperator("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
+		"Pool": {reason: "New devices need the new addresses.", observed: asKeaOperator("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
 			want: asKeaOperator("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")},
-		"Edited":  {reason: "A pool that a user has set stays.", have: edited, want: wider},
-		"Router":  {reason: "The pool would have the address of the router, 10.64.3.1.", have: other, want: below},
-		"Adopted": {reason: "What is not managed stays so.", have: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/24"}, want: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/23"}},
+		"Edited":  {reason: "A pool that a user has set stays.", observed: edited, want: wider},
+		"Router":  {reason: "The pool would have the address of the router, 10.64.3.1.", observed: other, want: below},
+		"Adopted": {reason: "What is not managed stays so.", observed: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/24"}, want: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/23"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := *tc.have.DeepCopy()
+			got := *tc.observed.DeepCopy()
 			widen(&got, netip.MustParsePrefix("10.64.2.0/23"), v1alpha1.SubnetTemplate{})
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)

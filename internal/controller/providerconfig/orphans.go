@@ -76,7 +76,7 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	}
 	running, ok := r.sets.Running(ref)
 	if !ok {
-		// Another process may serve it now. If not, the group announces its servers when it has started.
+		// Another process may serve it now. If not, the set announces its servers when it has started.
 		connection.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
 	}
@@ -230,7 +230,7 @@ func (l OrphanLister) devices(ctx context.Context) (map[string]kea.Identifier, e
 	}
 }
 
-// setConfig returns the configuration of a group that only reads.
+// setConfig returns the configuration of a set that only reads.
 func (l OrphanLister) setConfig(ctx context.Context, ref connection.Ref, pc config) (servers.Config, error) {
 	secrets, _, err := readSecrets(ctx, l.Reader, connection.SecretNames(pc.GetSpec(), ref.Namespace))
 	if err != nil {

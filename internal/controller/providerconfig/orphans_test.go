@@ -107,7 +107,7 @@ func TestOrphans(t *testing.T) {
 		usage  *lifecycle.UsageTracker
 		there  []client.Object
 		host   kea.Reservation
-		// second has a server that was never read in the configuration, and closed no group.
+		// second adds a server that was never read to the configuration. closed means that no set runs.
 		second, closed bool
 		getErr         error
 		before         int64
@@ -130,7 +130,7 @@ func TestOrphans(t *testing.T) {
 		"Abroad":    {reason: "What another cluster has is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
 		"Unwatched": {reason: "While KeaReservations are not known, nothing is said.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
 		"Subnets":   {reason: "Other kinds are not waited for.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
-		"NoGroup":   {reason: "Nor is it without a group.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
+		"NoSet":     {reason: "Nor is it without a set.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
 		"Unread":    {reason: "A server that has not been read may have what was counted before.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
 		"UnreadNew": {reason: "What the others have beyond is counted.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, 10 * time.Minute, ""}},
 		"NoAnswer":  {reason: "An error of the cache says nothing.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
@@ -159,8 +159,8 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
-// runSet runs a group of a server with a reservation, which has been read when it returns, and of a
-// second one that does not answer if that is wanted. The function that it returns ends the group.
+// runSet runs a set with one server that holds a reservation and, optionally, a second server that does
+// not answer. The first server has been read when runSet returns. The returned function stops the set.
 func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bool) (end func()) {
 	t.Helper()
 	server := keatest.NewOffline(t, keatest.Options{})

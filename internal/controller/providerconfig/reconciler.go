@@ -30,8 +30,8 @@ import (
 // permissionDelay is the interval of retries for a missing permission. No event announces that it is granted.
 const permissionDelay = 10 * time.Second
 
-// reconciler opens the group of a provider configuration, and reports the state of its servers in the status. It may run
-// for several provider configurations at the same time.
+// reconciler opens the set of a provider configuration, and reports the state of its servers in the
+// status. It may run for several provider configurations at the same time.
 type reconciler struct {
 	configs configs
 	// reader reads from the API server. Secrets are not cached, and namespaces are read too seldom for a watch.
@@ -40,14 +40,14 @@ type reconciler struct {
 	shard   connection.Shard
 	network connection.Network
 	usage   *lifecycle.UsageTracker
-	// running is the context of the groups, which ends with the manager.
+	// running is the context of the sets, which ends with the manager.
 	running  context.Context
 	cluster  *cluster
 	recorder event.Recorder
 	log      logging.Logger
 	health   healthLog
-	// gone has the time.Time at which the provider configuration of a running group was first missing, by
-	// connection.Ref.
+	// gone maps a connection.Ref to the time.Time at which the provider configuration of a running
+	// set was first found missing.
 	gone sync.Map
 }
 
@@ -82,7 +82,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if a.err == nil && !a.set.Probed() {
 		wait, serves := untilReport(statuses, time.Now())
 		if !serves {
-			return res, nil // The group calls its listeners when it has probed its servers.
+			return res, nil // The set calls its listeners when it has probed its servers.
 		}
 		if wait > 0 {
 			res.RequeueAfter = wait
@@ -100,12 +100,13 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return res, r.writeStatus(ctx, pc, st)
 }
 
-// closeDelay is how long a group goes on without its provider configuration. A configuration that is gone while it has
-// users lost its finalizer by hand, as a rule to be created again; see undoCommand. The group then goes on, and no
-// KeaReservation is written to.
+// closeDelay is how long a set keeps running without its provider configuration. A configuration
+// that is gone while it has users lost its finalizer by hand, as a rule to be created again; see
+// undoCommand. The set then keeps running, and no KeaReservation is written to.
 const closeDelay = 10 * time.Second
 
-// close ends the group of a provider configuration that is gone for closeDelay. Otherwise it returns the remaining time.
+// close stops the set of a provider configuration that has been missing for closeDelay. Otherwise
+// it returns the remaining time.
 func (r *reconciler) close(ref connection.Ref, now time.Time) time.Duration {
 	if _, running := r.sets.Running(ref); running {
 		since, _ := r.gone.LoadOrStore(ref, now)
@@ -119,10 +120,10 @@ func (r *reconciler) close(ref connection.Ref, now time.Time) time.Duration {
 	return 0
 }
 
-// attempt is the result of opening a group.
+// attempt is the result of opening a set.
 type attempt struct {
-	// set is nil if it could not be opened. err then says why, and reason is the one of the Ready condition. If there
-	// is a group, err is why nothing new may be reserved; nil as a rule.
+	// set is nil if it could not be opened. err then says why, and reason is the one of the Ready
+	// condition. If there is a set, err is why nothing new may be reserved; it is usually nil.
 	set    *servers.Set
 	reason xpv2.ConditionReason
 	err    error
@@ -132,8 +133,8 @@ type attempt struct {
 	forbidden bool
 }
 
-// open opens the group of a provider configuration. After an error it must be called again; a running group goes on
-// meanwhile.
+// open opens the set of a provider configuration. After an error it must be called again; a running
+// set keeps running meanwhile.
 func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (attempt, error) {
 	// The finalizer must be there before the configuration has a user.
 	err := r.configs.protect(ctx, pc)
@@ -166,7 +167,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 	r.network.Apply(ref, &cfg)
 	a := attempt{reason: v1alpha1.ReasonInvalid, servers: cfg.Servers, forbidden: forbidden}
 	var departed []servers.Departure
-	a.set, departed, a.err = r.sets.Open(r.running, ref, cfg, fingerprint) // A group outlives the reconcile.
+	a.set, departed, a.err = r.sets.Open(r.running, ref, cfg, fingerprint) // A set outlives the reconcile.
 	if _, ok := errors.AsType[*connection.SecretError](a.err); ok {
 		a.reason = v1alpha1.ReasonSecretUnusable
 		if n, known := r.usage.Count(ref); a.set != nil && known && n == 0 {

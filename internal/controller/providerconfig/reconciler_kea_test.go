@@ -106,8 +106,8 @@ func reconcileUntilEnd(ctx context.Context, t *testing.T, r *reconciler, name cl
 	}
 }
 
-// openOffline opens the group of a configuration with a Kea that needs no network and has a fault. The
-// reconciler finds it by its fingerprint.
+// openOffline opens the set of a configuration whose Kea needs no network and has a fault. The
+// reconciler finds the set by its fingerprint.
 func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.ClusterProviderConfig, fault keatest.Fault) (*servers.Set, *keatest.Server) {
 	t.Helper()
 	server := keatest.NewOffline(t, keatest.Options{})
@@ -170,8 +170,8 @@ func TestNotSaved(t *testing.T) {
 	})
 }
 
-// TestClose: the group of a provider configuration that is gone goes on for closeDelay, whatever asks for a
-// reconcile meanwhile, so that the configuration can be made again.
+// TestClose: the set of a deleted provider configuration keeps running for closeDelay, whatever
+// triggers a reconcile meanwhile, so that the configuration can be created again.
 func TestClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
@@ -207,7 +207,7 @@ func TestClose(t *testing.T) {
 			res, err := r.Reconcile(ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)})
 			_, running := r.sets.Running(ref)
 			if err != nil || res.RequeueAfter != step.again || running == step.closed {
-				t.Errorf("%s\nagain after %s, want %s; the group runs: %t; %v", step.reason, res.RequeueAfter, step.again, running, err)
+				t.Errorf("%s\nagain after %s, want %s; the set runs: %t; %v", step.reason, res.RequeueAfter, step.again, running, err)
 			}
 		}
 	})

@@ -105,7 +105,7 @@ func TestSecretOfOneServer(t *testing.T) {
 			t.Errorf("forbidden %t: it is tried again after %s, want %s: %v", forbidden, res.RequeueAfter, want, err)
 		}
 		if _, ok := r.sets.Running(ref); !ok {
-			t.Errorf("forbidden %t: no group runs", forbidden)
+			t.Errorf("forbidden %t: no set runs", forbidden)
 		}
 	}
 }
@@ -125,8 +125,8 @@ func TestGoneMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSecretWentFirst: if the Secret was deleted with its namespace and no group
-// runs, the message says the only way out.
+// TestSecretWentFirst: if the Secret was deleted with its namespace and no set runs, the message
+// names the only way out.
 func TestSecretWentFirst(t *testing.T) {
 	t.Parallel()
 	pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}, Spec: *specOf("")}

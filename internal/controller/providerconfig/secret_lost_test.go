@@ -121,7 +121,7 @@ func TestSecretLost(t *testing.T) {
 			}
 			r.sets.Listen(func(_ connection.Ref, c mirror.Changes) {
 				if c.Everything && !tc.unused {
-					t.Errorf("%s\nall KeaReservations are woken", tc.reason)
+					t.Errorf("%s\nall KeaReservations are enqueued", tc.reason)
 				}
 			})
 			probes := server.Commands()["version-get"]
@@ -138,7 +138,7 @@ func TestSecretLost(t *testing.T) {
 			}
 			reconcile(tc.message, tc.err, tc.after)
 			if _, running := r.sets.Running(own); running == tc.unused {
-				t.Errorf("%s\nthe group runs: %t", tc.reason, running)
+				t.Errorf("%s\nthe set runs: %t", tc.reason, running)
 			}
 			if tc.unused {
 				return

@@ -35,9 +35,9 @@ import (
 // bySecret is an index of provider configurations by their Secrets.
 const bySecret = "secret"
 
-// Setup adds the controllers of both kinds of provider configuration to the manager once their kind is served. They stay
-// there if the CRD is deleted. Provider configurations outside the shard are neither opened nor written to. The groups run
-// until ctx ends.
+// Setup adds the controllers of both kinds of provider configuration to the manager once their kind
+// is served. They stay there if the CRD is deleted. Provider configurations outside the shard are
+// neither opened nor written to. The sets run until ctx ends.
 func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
@@ -75,7 +75,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 // server several times, and KeaReservations that are created together with it wait for two seconds only.
 const openers = 4
 
-// setupConnection adds the controller that opens groups and reports their status.
+// setupConnection adds the controller that opens sets and reports their status.
 func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 	k := r.configs.kind
 	changed := &queueSource{kind: k.name}

@@ -66,15 +66,15 @@ func TestShardEvents(t *testing.T) {
 	}
 }
 
-// TestOtherShard: a configuration of another shard gets no finalizer and no status, deleted or not, and
-// its group is closed.
+// TestOtherShard: a configuration of another shard gets no finalizer and no status, deleted or not,
+// and its set is closed.
 func TestOtherShard(t *testing.T) {
 	t.Parallel()
 	written := errors.New("it was written")
 	for name, deleted := range map[string]bool{"Used": false, "Deleted": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			users, c := usersOf(t, watched(1), deleted, interceptor.Funcs{
+			users, c := usageReconcilerOf(t, watched(1), deleted, interceptor.Funcs{
 				Update: func(context.Context, client.WithWatch, client.Object, ...client.UpdateOption) error { return written },
 				SubResourcePatch: func(context.Context, client.Client, string, client.Object, client.Patch, ...client.SubResourcePatchOption) error {
 					return written

@@ -48,7 +48,7 @@ type problem struct {
 	message string
 }
 
-// statusOf returns the status that follows from the facts of all servers.
+// statusOf derives the status of a provider configuration from the statuses of all its servers.
 func statusOf(statuses []servers.ServerStatus) status {
 	var (
 		problems []problem
@@ -165,7 +165,8 @@ func serves(st servers.ServerStatus) bool { return st.State == servers.Up }
 // stillUsed is added to the error of a Secret whose former content is still in use.
 const stillUsed = "it is still used with the former credentials; to revoke them, change them in Kea"
 
-// addSecretErrors adds errors of Secrets to the facts. A server with such an error may still serve with former Secrets.
+// addSecretErrors adds Secret errors to the server statuses. A server with such an error may still
+// serve with former Secrets.
 func addSecretErrors(statuses []servers.ServerStatus, configured []servers.ServerConfig) {
 	var secret *connection.SecretError
 	for _, s := range configured {
@@ -277,11 +278,11 @@ func reasonOf(err error) xpv2.ConditionReason {
 	}
 }
 
-// goesOn is added to the error of a configuration whose group still runs.
+// goesOn is added to the error of a configuration whose set still runs.
 const goesOn = "; until then nothing new is reserved, and all else goes on as before"
 
-// addProblem adds the error that keeps a running group from new reservations. If no server serves, the problems of the
-// servers come as well; these include the errors of Secrets.
+// addProblem adds the error that keeps a running set from creating new reservations. If no server
+// serves, the problems of the servers come as well; these include the errors of Secrets.
 func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool) {
 	switch {
 	case serving:
@@ -308,8 +309,8 @@ func notReady(reason xpv2.ConditionReason, message string) (ready, unhealthy xpv
 	return ready.WithMessage(message), healthy(corev1.ConditionFalse, reason, message)
 }
 
-// asReported returns facts in which State and Since go on from the last status, so that a restart of the provider does not
-// look like a change of a server.
+// asReported returns server statuses in which State and Since carry over from the last reported
+// status, so that a restart of the provider does not look like a change of a server.
 func asReported(statuses []servers.ServerStatus, reported []v1alpha1.ServerStatus) []servers.ServerStatus {
 	out := slices.Clone(statuses)
 	for i := range out {

@@ -389,7 +389,7 @@ func TestAsReported(t *testing.T) {
 				t.Errorf("%s\nit is %q since %s, want %q since %s", tc.reason, got.State, got.Since, tc.state, tc.since)
 			}
 			if diff := cmp.Diff(tc.found, statuses[0]); diff != "" {
-				t.Errorf("the facts have changed: -before, +after:\n%s", diff)
+				t.Errorf("the server statuses have changed: -before, +after:\n%s", diff)
 			}
 		})
 	}

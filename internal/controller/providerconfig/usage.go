@@ -114,8 +114,8 @@ func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc conf
 	return terminating(pc, message)
 }
 
-// undoCommand returns the shell command that creates a deleted provider configuration again. Its group goes on if that
-// takes less than closeDelay.
+// undoCommand returns the shell command that creates a deleted provider configuration again. Its
+// set keeps running if that takes less than closeDelay.
 func undoCommand(ref connection.Ref) string {
 	object, file := gate.ClusterProviderConfigs.GroupResource().String()+" "+ref.Name, ref.Name+".yaml"
 	if ref.Namespace != "" {

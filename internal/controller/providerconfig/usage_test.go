@@ -56,8 +56,9 @@ func refOf(name string) connection.Ref {
 
 var deletedAt = metav1.NewTime(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
 
-// usersOf is a usageReconciler for a ClusterProviderConfig "a" with the finalizer, and its client.
-func usersOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, faults interceptor.Funcs, objects ...client.Object) (*usageReconciler, client.Client) {
+// usageReconcilerOf returns a usageReconciler for a ClusterProviderConfig "a" with the finalizer,
+// and its client.
+func usageReconcilerOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, faults interceptor.Funcs, objects ...client.Object) (*usageReconciler, client.Client) {
 	t.Helper()
 	s := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(s), extv1.AddToScheme(s), corev1.AddToScheme(s)); err != nil {
@@ -83,8 +84,8 @@ func usersOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, faults inter
 	}, c
 }
 
-// users is what counts KeaReservations, before it has begun to.
-func users() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) error) {
+// newUsageTracker returns a UsageTracker for KeaReservations that has not started counting yet.
+func newUsageTracker() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) error) {
 	u := lifecycle.NewUsageTracker()
 	count := lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaReservation]{
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
@@ -106,13 +107,13 @@ func users() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) er
 
 // unwatched knows of no users yet.
 func unwatched() *lifecycle.UsageTracker {
-	u, _ := users()
+	u, _ := newUsageTracker()
 	return u
 }
 
 // watched has a number of users.
 func watched(n int) *lifecycle.UsageTracker {
-	u, count := users()
+	u, count := newUsageTracker()
 	all := make([]client.Object, n)
 	for i := range all {
 		all[i] = reservation(func(r *v1alpha1.KeaReservation) { r.Name = strconv.Itoa(i) })
@@ -125,7 +126,7 @@ func watched(n int) *lifecycle.UsageTracker {
 
 // watchedAlone has counted KeaReservations, and KeaSubnets not yet.
 func watchedAlone() *lifecycle.UsageTracker {
-	u, count := users()
+	u, count := newUsageTracker()
 	lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaSubnet]{CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind})
 	if err := count(context.Background(), testenv.Informers()); err != nil {
 		panic(err) // The informers return none.
@@ -210,7 +211,7 @@ func TestRelease(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, c := usersOf(t, tc.usage, true, tc.faults, tc.there...)
+			r, c := usageReconcilerOf(t, tc.usage, true, tc.faults, tc.there...)
 			res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}})
 			if !hasText(err, tc.err) || res.RequeueAfter != tc.after {
 				t.Fatalf("%s\nReconcile(...): %s, %v", tc.reason, res.RequeueAfter, err)
@@ -264,7 +265,7 @@ func TestUndo(t *testing.T) {
 		if deleted {
 			ns.DeletionTimestamp = &deletedAt
 		}
-		r, _ := usersOf(t, watched(1), true, interceptor.Funcs{}, ns)
+		r, _ := usageReconcilerOf(t, watched(1), true, interceptor.Funcs{}, ns)
 		if message := r.inUse(t.Context(), own, pc, []lifecycle.KindCount{{Kind: v1alpha1.KeaReservationKind, N: 1}}).Message; strings.Contains(message, undo) != want {
 			t.Errorf("the namespace is deleted: %t; the message is %q", deleted, message)
 		}
@@ -296,7 +297,7 @@ func TestReleaseBarred(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, c := usersOf(t, watched(1), false, interceptor.Funcs{}, tc.ns.DeepCopy(), tc.mg)
+			r, c := usageReconcilerOf(t, watched(1), false, interceptor.Funcs{}, tc.ns.DeepCopy(), tc.mg)
 			pc := &v1alpha1.ClusterProviderConfig{}
 			if err := c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc); err != nil {
 				t.Fatal(err)
@@ -323,7 +324,7 @@ func TestReleaseWaits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, c := usersOf(t, u, true, interceptor.Funcs{})
+	r, c := usageReconcilerOf(t, u, true, interceptor.Funcs{})
 	req := ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}}
 	if res, err := r.Reconcile(t.Context(), req); err != nil || res.RequeueAfter != time.Second {
 		t.Errorf("Reconcile(...): %s, %v", res.RequeueAfter, err)
@@ -345,7 +346,7 @@ func TestCount(t *testing.T) {
 		writes++
 		return c.SubResource(sub).Patch(ctx, o, p, opts...)
 	}}
-	r, c := usersOf(t, unwatched(), false, faults)
+	r, c := usageReconcilerOf(t, unwatched(), false, faults)
 	check := func(reason string, users int64, wantWrites int, after time.Duration) {
 		t.Helper()
 		res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}})

@@ -26,8 +26,8 @@ const (
 	CutJSON FaultKind = "CutJSON"
 	// Reject does nothing and answers result 1.
 	Reject FaultKind = "Reject"
-	// RejectDone does what was asked and answers result 1, as Kea does with changes of subnets while its lease database is
-	// away.
+	// RejectDone executes the command but answers result 1, as Kea does with changes of subnets
+	// while its lease database is unavailable.
 	RejectDone FaultKind = "RejectDone"
 )
 

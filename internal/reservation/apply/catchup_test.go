@@ -44,13 +44,13 @@ func (o *outage) RoundTrip(r *http.Request) (*http.Response, error) {
 	return o.RoundTripper.RoundTrip(r)
 }
 
-// fleet applies intents as a controller does: again when they are notified.
+// fleet applies desired reservations as a controller does, and applies them again when notified.
 type fleet struct {
 	t    *testing.T
 	set  *servers.Set
 	todo sync.WaitGroup
 
-	mu            sync.Mutex // guards intents
+	mu            sync.Mutex // guards desiredStates
 	desiredStates map[mirror.Topic]reservation.Desired
 }
 

@@ -128,15 +128,15 @@ func TestCommandsPerMachine(t *testing.T) {
 // checkReserved makes sure that each machine is reserved with the address of its lease.
 func checkReserved(t *testing.T, fx *fixture, batch int) {
 	t.Helper()
-	held := map[kea.Identifier]netip.Addr{}
+	observed := map[kea.Identifier]netip.Addr{}
 	for _, r := range fx.kea.Reservations(kea.TargetMemory) {
-		held[r.Identifier] = r.IPAddress
+		observed[r.Identifier] = r.IPAddress
 	}
 	for i := range batch {
 		hw, ip := machine(i)
 		r := fx.resources["m"+strconv.Itoa(i)]
-		if held[hw].String() != ip || !r.reserved || r.desired.Address.String() != ip {
-			t.Fatalf("machine %d: Kea holds %s, the resource has %s and is %q, want %s", i, held[hw], r.desired.Address, r.state, ip)
+		if observed[hw].String() != ip || !r.reserved || r.desired.Address.String() != ip {
+			t.Fatalf("machine %d: Kea holds %s, the resource has %s and is %q, want %s", i, observed[hw], r.desired.Address, r.state, ip)
 		}
 	}
 }
@@ -150,7 +150,7 @@ func checkCommands(t *testing.T, reason string, fx *fixture, batch, reads int, l
 			t.Errorf("%s %s: %d, want %d", reason, command, got[command], want)
 		}
 	}
-	// A scan reads pages of leases as well: two of them at most in this time.
+	// A snapshot also reads pages of leases: at most two in this time.
 	const snapshots = 2
 	if n := got["lease4-get-by-hw-address"] + got["lease4-get-page"] - snapshots; float64(n) > leases*float64(batch) {
 		t.Errorf("%s leases were read %d times, want %g for each of %d machines at most", reason, n, leases, batch)
@@ -169,73 +169,74 @@ func TestAddWithoutReading(t *testing.T) {
 		known, put string
 		want       string
 		state      string
-		// held are the hosts of memory in the end, and before the commands before the first add.
-		held, before []string
+		// observed are the hosts in memory at the end. before are the commands that precede the
+		// first add.
+		observed, before []string
 	}{
 		"Nothing": {
 			reason: "Nothing is read before an add that Kea checks.", want: mac + " 10.64.0.50",
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 owner ns/vm01"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"},
 		},
 		"Newer": {
 			reason: "A reservation of the device counts more than its lease.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac,
-			state: "Reserved 10.64.0.60", held: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
+			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerAdopt": {
 			reason: "Its address stays also where it may be moved.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac + " adopt",
-			state: "Reserved 10.64.0.60", held: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
+			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerOthers": {
 			reason: "Another resource's is left alone, and the address of the lease is not kept in the spec.", put: mac + " 10.64.0.60 owner=b", want: mac,
-			state: "OwnedBySibling 10.64.0.60: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation ns/b", held: []string{mac + " 10.64.0.60 owner ns/b"},
+			state: "OwnedBySibling 10.64.0.60: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation ns/b", observed: []string{mac + " 10.64.0.60 owner ns/b"},
 		},
 		"NewerSame": {
 			reason: "One with the address of the lease is adopted.", put: mac + " 10.64.0.50 hostname=by-hand", want: mac,
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
 		},
 		"NewerNoAddress": {
 			reason: "One without an address gets that of the lease.", put: mac + " hostname=by-hand", want: mac,
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
 		},
 		"NewerTaken": {
 			reason: "It counts also where the address of the lease is another host's.", known: "02:00:00:01:00:09 10.64.0.50", put: mac + " 10.64.0.60", want: mac,
-			state: "Reserved 10.64.0.60", held: []string{mac + " 10.64.0.60 owner ns/vm01", "02:00:00:01:00:09 10.64.0.50"},
+			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 owner ns/vm01", "02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Taken": {
 			reason: "An address that another host has is not reserved twice.", put: "02:00:00:01:00:09 10.64.0.50", want: mac,
-			state: "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
-			held:  []string{"02:00:00:01:00:09 10.64.0.50"},
+			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
 			reason: "Nor is it where Kea would do so.", config: "not-unique", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state: "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
-			held:  []string{"02:00:00:01:00:09 10.64.0.50"},
+			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"NotUnique": {
 			reason: "Kea checks the device in any case.", config: "not-unique", want: mac + " 10.64.0.50",
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
 		},
 		"Forbidden": {
 			reason: "What Kea checks is not known where its configuration cannot be read.", config: "forbid=config-get", want: mac + " 10.64.0.50",
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
 		},
 		"HostCache": {
 			reason: "What a cache in between checks is not known.", config: "host-cache", want: mac + " 10.64.0.50",
-			state: "Reserved 10.64.0.50", held: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get", "reservation-get-by-address"},
+			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get", "reservation-get-by-address"},
 		},
 		"Global": {
 			reason: "It does not check global reservations.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
-			state: "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
-			held:  []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
+			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
+			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
 			reason: "Nor another store.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state: "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
-			held:  []string{"02:00:00:01:00:09 10.64.0.50"},
+			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
 			reason: "Of two servers neither is written to if the other one refuses.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
-			state: "AddressConflict 10.64.0.50: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
-			held:  []string{"02:00:00:01:00:09 10.64.0.50"},
+			state:    "AddressConflict 10.64.0.50: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
+			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 	}
 	for name, tc := range cases {
@@ -260,8 +261,8 @@ func TestAddWithoutReading(t *testing.T) {
 				if got := fx.resources["vm01"].state; got != tc.state {
 					t.Errorf("%s The resource is %q, want %q\n%s", tc.reason, got, tc.state, out)
 				}
-				if got := fx.hosts(0, kea.TargetMemory); !slices.Equal(got, tc.held) {
-					t.Errorf("%s Kea holds %q, want %q\n%s", tc.reason, got, tc.held, out)
+				if got := fx.hosts(0, kea.TargetMemory); !slices.Equal(got, tc.observed) {
+					t.Errorf("%s Kea holds %q, want %q\n%s", tc.reason, got, tc.observed, out)
 				}
 				if fx.servers > 1 && len(fx.hosts(1, kea.TargetMemory)) > 0 {
 					t.Errorf("%s The second server holds %q", tc.reason, fx.hosts(1, kea.TargetMemory))

@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestHealthEnqueues: a server that goes and comes back wakes the devices that could not be served
-// meanwhile, and no others.
+// TestHealthEnqueues: a server that becomes unavailable and returns enqueues the devices that could
+// not be served meanwhile, and no others.
 func TestHealthEnqueues(t *testing.T) {
 	const reserved = 20
 	for name, tc := range map[string]struct {
@@ -66,15 +66,15 @@ func TestHealthEnqueues(t *testing.T) {
 				maps.DeleteFunc(enqueued.Topics, func(t mirror.Topic, _ string) bool { return strings.HasPrefix(string(t), "ip/") })
 				enqueued.Servers = false
 				if diff := cmp.Diff(mirror.TopicsChanged(mirror.DeviceTopic(hw)), enqueued); diff != "" {
-					t.Errorf("%s It woke, -want, +got:\n%s", tc.reason, diff)
+					t.Errorf("%s Enqueued: -want, +got:\n%s", tc.reason, diff)
 				}
 			})
 		})
 	}
 }
 
-// TestTrackUnavailable: a caller learns which servers are away, and its topics are notified when one comes
-// back.
+// TestTrackUnavailable: a caller learns which servers are unavailable, and its topics are notified
+// when one comes back.
 func TestTrackUnavailable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fx := newFixture(t)
@@ -110,7 +110,7 @@ func TestTrackUnavailable(t *testing.T) {
 		fx.mu.Lock()
 		defer fx.mu.Unlock()
 		if diff := cmp.Diff(mirror.TopicsChanged("id/a", "ip/b").Topics, enqueued.Topics); diff != "" {
-			t.Errorf("It woke, -want, +got:\n%s", diff)
+			t.Errorf("Enqueued: -want, +got:\n%s", diff)
 		}
 	})
 }

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// window is for how long after a story faults still begin: a snapshot, and what follows it.
+	// window is how long after a script a fault can still begin: long enough for a snapshot and its
+	// consequences.
 	window = 35 * time.Second
 	// recovery is the time after that in which everything must have become as it was wanted.
 	recovery = outageTime + 90*time.Second
@@ -28,14 +29,14 @@ const (
 	commandsMore = 400
 )
 
-// result is what is there after a story.
+// result is the state after a script has run.
 type result struct {
 	// kea is what each store of each server has, a reservation a line, and resources is how each
 	// resource stands.
 	kea, resources []string
 	// ours is what each server has beside the reservations of others.
 	ours [][]string
-	// wrong is what must not be, whatever the story.
+	// wrong lists violations of the invariants that apply to every script.
 	wrong []string
 	// met reports whether the fault has met its command.
 	met bool
@@ -48,8 +49,8 @@ type result struct {
 	sent []string
 }
 
-// play has a story happen on a setup, with a fault at a place, until everything is as it is wanted and
-// nothing more happens. Without a fault it returns what is wanted.
+// play runs a script on a setup, with a fault at a given place, until the expected state is reached
+// and nothing more happens. Without a fault it returns the expected result.
 func (s script) play(fx *fixture, on setup, f *fault, at place, want *result) (out result) {
 	fx.fail = func(format string, args ...any) { out.wrong = append(out.wrong, fmt.Sprintf(format, args...)) }
 	defer fx.stop()
@@ -172,8 +173,8 @@ func (fx *fixture) stands() []string {
 	return out
 }
 
-// check returns what is wrong with a run without a fault: each server must have what the story says, in
-// the store that it writes to, and the resources must stand as it says.
+// check returns what is wrong with a run without a fault: each server must hold the hosts that the
+// script expects in the store that it writes to, and the resources must be in the expected states.
 func (s script) check(got result, on setup) []string {
 	out := got.wrong
 	for server := range on.servers() {

@@ -9,7 +9,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// setup is the servers that a story happens on.
+// setup describes the servers that a script runs on.
 type setup struct {
 	name string
 	// config is what the step `config` takes, and store is where the servers keep reservations.
@@ -52,10 +52,10 @@ type script struct {
 	// hosts are, at the end, those of the store beside the reservations of others, and resources how
 	// the resources stand.
 	hosts, resources []string
-	// reads means that faults meet the routine of reading too. It is the same after all stories, and
-	// what some of them are about.
+	// reads means that faults are also injected into the routine reads. These reads are the same
+	// after every script, and some scripts exist to test them.
 	reads bool
-	// on reports whether the story can happen on a setup; nil if it can on all.
+	// on reports whether the script can run on a setup; nil if it can run on every setup.
 	on func(setup) bool
 }
 
@@ -142,8 +142,8 @@ var scripts = []script{
 	},
 }
 
-// begin makes the servers of a story, with the reservations of others in them, which it returns, and
-// takes the steps before it.
+// begin creates the servers of a script, adds the reservations of other owners, and runs the steps
+// that precede the script. It returns those reservations.
 func (s script) begin(fx *fixture, on setup) (theirs []string) {
 	fx.step("config subnet=2:10.65.0.0/16 " + on.config)
 	fx.startKeas()

@@ -20,11 +20,11 @@ var everyFault = flag.Bool("every-fault", false, "have each fault meet each comm
 // the number of faults, so that each of these, and each command, has its turn.
 const thinning = 97
 
-// TestFaults has every fault meet every command of a few stories: what a resource needs is done with
-// faults_kinds_test.go between the provider and Kea, on the setups and in the stories of
-// faults_scripts_test.go. When the fault is over, everything must be as faults_invariants_test.go wants
-// it. The table in docs/design/faults.md lists the cells. As a rule one in some of them is run; to run all of
-// them (ten minutes of CPU time), one story, or to write the table:
+// TestFaults injects every fault into every command of a few scripts. A resource is reconciled with
+// faults_kinds_test.go between the provider and Kea, on the setups and in the scripts of
+// faults_scripts_test.go. When the fault is over, everything must be as faults_invariants_test.go
+// wants it. The table in docs/design/faults.md lists the cells. By default only a sample is run. To
+// run all cells (ten minutes of CPU time) or one script, or to write the table:
 //
 //	go test ./internal/reservation/apply -run TestFaults -every-fault
 //	go test ./internal/reservation/apply -run TestFaults/MoveAddress -every-fault
@@ -58,7 +58,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// walk goes through the cells of a story.
+// walk goes through the cells of a script.
 type walk struct {
 	script script
 	// turn counts cells, ran those that were run, and missed those in which the fault met no command.

@@ -28,7 +28,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// skipIfShort skips a test that takes a minute with the race detector, which finds no more there than in the stories.
+// skipIfShort skips a test that takes a minute with the race detector, which finds no more in that
+// test than in the scripts.
 func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
@@ -75,7 +76,7 @@ type fixture struct {
 	injection *injection
 	killed    atomic.Bool
 
-	held         map[kea.Store][]string
+	observed     map[kea.Store][]string
 	reported     map[string]string
 	serverStatus map[string]string
 	printed      []string
@@ -99,7 +100,7 @@ type resource struct {
 
 func newFixture(t testing.TB) *fixture {
 	fx := &fixture{
-		t: t, resources: map[string]*resource{}, meanwhile: map[string][]string{}, held: map[kea.Store][]string{}, serverStatus: map[string]string{}, servers: 1, databases: 1, reported: map[string]string{},
+		t: t, resources: map[string]*resource{}, meanwhile: map[string][]string{}, observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, servers: 1, databases: 1, reported: map[string]string{},
 		options: keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.64.0.0/16")}},
 		config:  servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
 	}
@@ -182,7 +183,8 @@ func (fx *fixture) tick(d time.Duration) {
 		if !r.failed {
 			continue
 		}
-		// The controller leaves it alone while no server can be used: it is woken when that changes.
+		// The controller skips the resource while no server can be used. The resource is enqueued
+		// when that changes.
 		if _, all := fx.set.TrackUnavailable(mirror.DeviceTopic(r.desired.Device)); !all {
 			fx.reconcile(name)
 		}

@@ -141,8 +141,8 @@ func TestHostileServer(t *testing.T) {
 	}
 }
 
-// TestChangingTexts: a server that says the same in other words each time wakes no resource, and is
-// not announced as changed.
+// TestChangingTexts: a server that words the same message differently each time enqueues no
+// resource, and is not announced as changed.
 func TestChangingTexts(t *testing.T) {
 	skipIfShort(t)
 	const resources = 20
@@ -152,7 +152,7 @@ func TestChangingTexts(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason, command string
 		reply           func(n int) string
-		// announced is how often the facts may be announced in a minute.
+		// announced is how often the server status may be announced in a minute.
 		announced int64
 	}{
 		"Heartbeat":   {"It refuses to say how it is.", "status-get", func(n int) string { return refusal("status-get", n) }, 1},
@@ -203,7 +203,7 @@ func TestChangingTexts(t *testing.T) {
 				time.Sleep(time.Minute)
 				synctest.Wait()
 				if announced.Load() > tc.announced || enqueued.Load() > 0 {
-					t.Errorf("%s It was announced %d times, want %d at most, and woke %d resources; %d commands", tc.reason, announced.Load(), tc.announced, enqueued.Load(), h.commands(tc.command))
+					t.Errorf("%s It was announced %d times, want %d at most, and enqueued %d resources; %d commands", tc.reason, announced.Load(), tc.announced, enqueued.Load(), h.commands(tc.command))
 				}
 			})
 		})

@@ -93,7 +93,7 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 	})
 }
 
-// model is a world with what is known of it from outside.
+// model is a fixture together with what is known about it from outside.
 type model struct {
 	*fixture
 

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// Observation is how an intent stands on a set of servers.
+// Observation is the state of a desired reservation on a set of servers.
 type Observation struct {
 	reservation.Observation
 
@@ -23,8 +23,8 @@ type Observation struct {
 	Options kea.SubnetOptions
 }
 
-// Observe returns how an intent stands, by the mirror: it sends no command. An error if no server that may have the
-// subnet can be used; that never means "not there".
+// Observe returns the state of a desired reservation according to the mirror. It sends no command. It
+// returns an error if no server that may have the subnet can be used; that never means "not there".
 func Observe(set *servers.Set, desired reservation.Desired) (Observation, error) {
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
@@ -71,12 +71,13 @@ func (e *executor) forgetRefusals(state reservation.State, views []reservation.V
 	}
 }
 
-// Refresh reads from the servers whatever Observe needs and the mirror lacks. That is a host whose last write had no
-// known outcome. Where a lease is to give the address, it is also the device's reservation and lease: a device keeps
-// its address for good, so that neither a reservation that was made after the last scan nor a newer lease must be
-// missed. With adds, a missing reservation is added next, which finds an existing one (see Desired.LateInitialized); it
-// is read only if something is in the way of that. Refresh sends no other command, and none for an intent that may not
-// use its subnet.
+// Refresh reads from the servers whatever Observe needs and the mirror lacks. That is a host whose
+// last write had no known outcome. Where a lease is to give the address, it is also the device's
+// reservation and lease: a device keeps its address for good, so Refresh must miss neither a
+// reservation that was created after the last snapshot nor a newer lease. With adds, a missing
+// reservation is added next, which finds an existing one (see Desired.LateInitialized); it is read
+// only if something is in the way of that. Refresh sends no other command, and none for a desired
+// reservation that may not use its subnet.
 func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired, adds bool) error {
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
@@ -119,8 +120,8 @@ func (s server) refreshHost(ctx context.Context, k mirror.Key) error {
 	return nil
 }
 
-// adoptsAddress reports whether the address is to be that of a reservation which is not marked as
-// the owner's, and which anyone may have changed since the last scan.
+// adoptsAddress reports whether the address comes from a reservation which is not marked as the
+// owner's, and which anyone may have changed since the last snapshot.
 func (e *executor) adoptsAddress(v views) bool {
 	return !e.desired.Address.IsValid() && slices.ContainsFunc(v.stores, func(v reservation.View) bool {
 		o, _ := ownership.OwnerOf(v.Host)
@@ -128,8 +129,8 @@ func (e *executor) adoptsAddress(v views) bool {
 	})
 }
 
-// Expect says that an intent will be observed soon. It reports whether the intent needs the
-// device's lease, and if so has the servers asked for it now.
+// Expect announces that a desired reservation will be observed soon. It reports whether the
+// reservation needs the device's lease, and if so requests the lease from the servers now.
 func Expect(set *servers.Set, desired reservation.Desired) bool {
 	e := newExecutor(set, desired)
 	v := e.views((*servers.Server).CheckUsable)
@@ -145,8 +146,9 @@ func Expect(set *servers.Set, desired reservation.Desired) bool {
 	return true
 }
 
-// ExpectedAddress returns the address that would be reserved for an intent now, by the mirror: it sends no command. It is
-// not valid if there is none, or something is in the way.
+// ExpectedAddress returns the address that would be used for a desired reservation now, according
+// to the mirror. It sends no command. The address is not valid if there is none, or something is in
+// the way.
 func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
 	e := newExecutor(set, desired)
 	v := e.views((*servers.Server).CheckUsable)
@@ -156,15 +158,15 @@ func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
 	return reservation.Address(v.stores, desired)
 }
 
-// Forget drops the vanished reservations, rewrites and refusals of an intent that no resource has any longer, and
-// calls StopWaiting.
+// Forget drops the tombstones, normalized forms and refusals of a desired reservation that no
+// resource has any longer, and calls StopWaiting.
 func Forget(set *servers.Set, desired reservation.Desired) {
 	e := newExecutor(set, desired)
 	e.mirror.Forget(e.query(), e.owner)
 	StopWaiting(set, desired)
 }
 
-// StopWaiting has the servers no longer asked for the lease of an intent that waited for one.
+// StopWaiting stops asking the servers for the lease that a desired reservation was waiting for.
 func StopWaiting(set *servers.Set, desired reservation.Desired) {
 	for _, s := range set.All() {
 		if sub, ok := set.Mirror.Resolve(s.Name, desired.SubnetOn(s.Name)); ok {

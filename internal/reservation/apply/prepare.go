@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// plan makes the plan of an intent for the servers that answer, after a look at the hosts that it depends on.
-// With trusting, it does not read what Kea checks itself.
+// plan returns the plan for a desired reservation on the servers that answer, after reading the
+// hosts that the plan depends on. With trusting, it does not read what Kea checks itself.
 func (e *executor) plan(ctx context.Context, trusting bool) (reservation.Plan, error) {
 	v, err := e.viewsOfAnswering()
 	if err != nil {
@@ -154,8 +154,8 @@ func subnetsOfHolders(v reservation.View) []uint32 {
 	return []uint32{v.Subnet.ID}
 }
 
-// addressesToCheck returns the addresses that may be written to a server and that the device does not have
-// there: the one to reserve, and the one that it had before its reservation vanished.
+// addressesToCheck returns the addresses that may be written to a server and that the device does
+// not have there: the address to reserve, and the address in the device's tombstone.
 func addressesToCheck(v reservation.View, address netip.Addr) []netip.Addr {
 	if !v.Primary || !v.SubnetFound {
 		return nil

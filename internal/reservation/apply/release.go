@@ -122,8 +122,8 @@ func (s server) isServedElsewhere() bool {
 	})
 }
 
-// copies returns the reservations of the device that a server may hold for the intent: those in the subnet, and those
-// with its mark wherever they are.
+// copies returns the reservations of the device that a server may hold for the desired reservation:
+// those in the subnet, and those with its mark wherever they are.
 func (s server) copies() []reservation.Copy {
 	settings := s.mirror.Settings(s.Name)
 	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))

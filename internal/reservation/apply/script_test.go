@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "write what the scripts print into them")
 
-// TestScripts runs the stories in testdata. Each is a txtar archive: prose first, then steps. The
+// TestScripts runs the scripts in testdata. Each is a txtar archive: prose first, then steps. The
 // name of a section is a step, its content is what the step must print: the commands that Kea got,
 // what has changed in Kea, and how the resources stand where that has changed.
 //
@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "write what the scripts print into them"
 //	vm01 Reserved 10.64.0.50                                          how a resource stands
 //
 // The routine of reading (status-get, pages, …) is left out; the step `routine` counts it. The
-// steps are in fixture_test.go. A script runs in a bubble with a clock of its own: `tick 30s` takes
+// steps are in steps_test.go. A script runs in a bubble with a clock of its own: `tick 30s` takes
 // no time. To write what is printed into the scripts, for a review of the diff, run
 //
 //	go test ./internal/reservation/apply -update

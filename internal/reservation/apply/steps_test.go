@@ -74,17 +74,17 @@ func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
 	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
 		store := kea.Store{Server: fmt.Sprintf("kea%d", i+1), Place: place}
 		now := fx.hosts(i, place)
-		for _, h := range fx.held[store] {
+		for _, h := range fx.observed[store] {
 			if !slices.Contains(now, h) {
 				out = append(out, fmt.Sprintf("%s%s - %s", place, at, h))
 			}
 		}
 		for _, h := range now {
-			if !slices.Contains(fx.held[store], h) {
+			if !slices.Contains(fx.observed[store], h) {
 				out = append(out, fmt.Sprintf("%s%s + %s", place, at, h))
 			}
 		}
-		fx.held[store] = now
+		fx.observed[store] = now
 	}
 	return out
 }

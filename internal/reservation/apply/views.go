@@ -15,12 +15,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// executor is an intent on a set of servers.
+// executor applies a desired reservation to a set of servers.
 type executor struct {
 	set     *servers.Set
 	mirror  *mirror.Mirror
 	desired reservation.Desired
-	// owner is the one that the reservations of the intent are marked with.
+	// owner is the owner in the ownership marker of the desired reservation.
 	owner ownership.Owner
 
 	accepted acceptedSteps
@@ -30,7 +30,7 @@ func newExecutor(set *servers.Set, desired reservation.Desired) *executor {
 	return &executor{set: set, mirror: set.Mirror, desired: desired, owner: ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource}}
 }
 
-// server is an intent on one server.
+// server applies a desired reservation to one server.
 type server struct {
 	*servers.Server
 	*executor
@@ -39,7 +39,7 @@ type server struct {
 // topic is notified when the device is to be looked at again.
 func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.Device) }
 
-// query asks the mirror for what concerns the intent.
+// query selects the content of the mirror that concerns the desired reservation.
 func (e *executor) query() mirror.Query {
 	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: []netip.Addr{e.desired.Address}}
 	if e.desired.Accepted != nil {
@@ -48,7 +48,7 @@ func (e *executor) query() mirror.Query {
 	return q
 }
 
-// views are an intent's views of all servers of a set.
+// views are the views of all servers of a set for one desired reservation.
 type views struct {
 	// servers are those of the set.
 	servers []*servers.Server
@@ -61,8 +61,8 @@ type views struct {
 	unread []string
 }
 
-// views returns an intent's views. The check returns an error for a server that cannot be used: CheckAnswers
-// for commands, or CheckUsable for a plan by the mirror.
+// views returns the views for the desired reservation. The check returns an error for a server that
+// cannot be used: CheckAnswers for commands, or CheckUsable for a plan by the mirror.
 func (e *executor) views(check func(*servers.Server) error) views {
 	out := views{servers: e.set.All(), errs: map[string]error{}}
 	names := make([]string, 0, len(out.servers))
@@ -87,7 +87,7 @@ func (e *executor) views(check func(*servers.Server) error) views {
 	return out
 }
 
-// view returns what the mirror knows of a store as the intent sees it.
+// view returns the mirror's content of a store, as far as it concerns the desired reservation.
 func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 	out := reservation.View{
 		Server: v.Server, Store: v.Store, Primary: v.Primary, Unavailable: unavailable, MayServeDHCPv6: v.Store.Place == kea.TargetDatabase && v.Settings.MayServeDHCPv6,
@@ -102,7 +102,8 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 	if o, _ := ownership.OwnerOf(v.Former); o.Cluster == e.owner.Cluster && e.isOwn(o) {
 		out.Former = v.Former
 	}
-	// One that is marked as another resource's is not the intent's to restore: that may be gone as well.
+	// A tombstone with another resource's mark is not restored for this desired reservation: the
+	// other resource may have been deleted as well.
 	if o, marked := ownership.OwnerOf(v.Tombstone); !marked || e.isOwn(o) || e.desired.Adopt {
 		out.Tombstone = v.Tombstone
 	} else {
@@ -111,13 +112,14 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 	return out
 }
 
-// isOwn reports whether a mark is that of the intent's resource, or of one that it inherits from, in any cluster.
+// isOwn reports whether a mark names the desired reservation's resource, or a resource that it
+// inherits from, in any cluster.
 func (e *executor) isOwn(o ownership.Owner) bool {
 	return e.desired.Grant.IsOwn(o, ownership.Owner{Cluster: o.Cluster, Resource: e.desired.Resource})
 }
 
-// viewsOfAnswering returns an intent's views for commands. An error if no server that may have its subnet
-// answers: the device is woken when one returns.
+// viewsOfAnswering returns the views to use for commands. It returns an error if no server that may
+// have the desired reservation's subnet answers. The device is then enqueued when a server returns.
 func (e *executor) viewsOfAnswering() (views, error) {
 	v := e.views((*servers.Server).CheckAnswers)
 	err := v.check()
@@ -127,8 +129,9 @@ func (e *executor) viewsOfAnswering() (views, error) {
 	return v, err
 }
 
-// viewsOrLastKnown returns an intent's views of the servers that answer, or if none does, of those whose last
-// known content still holds. An error if there are none of these either.
+// viewsOrLastKnown returns the desired reservation's views of the servers that answer. If none
+// answers, it uses the servers whose last known content is still valid. It returns an error if
+// there are no such servers either.
 func (e *executor) viewsOrLastKnown() (views, error) {
 	v := e.views((*servers.Server).CheckAnswers)
 	if v.check() != nil {
@@ -143,8 +146,8 @@ func (e *executor) viewsOrLastKnown() (views, error) {
 	return v, v.check()
 }
 
-// check returns an error if nothing can be said of an intent: no server that can be used has its subnet,
-// and another one may have it.
+// check returns an error if the state of a desired reservation is unknown: no server that can be
+// used has its subnet, and another server may have it.
 func (v views) check() error {
 	mayHave := len(v.unread) > 0
 	usable := false
@@ -165,8 +168,9 @@ func (v views) check() error {
 	return errors.Join(errs...)
 }
 
-// onEach does something for the primary view of each server that has the subnet and can be used, at once for all
-// servers. A server that does not answer is no error while another one does: the device is woken when it returns.
+// onEach does something for the primary view of each server that has the subnet and can be used, at
+// once for all servers. A server that does not answer causes no error as long as another server
+// answers: the device is enqueued when the server returns.
 func (e *executor) onEach(v views, do func(server, reservation.View) error) error {
 	var some []*servers.Server
 	of := map[*servers.Server]reservation.View{}
@@ -180,7 +184,7 @@ func (e *executor) onEach(v views, do func(server, reservation.View) error) erro
 	return servers.Outcome(servers.Each(some, func(s *servers.Server) error { return do(server{s, e}, of[s]) }), e.topic())
 }
 
-// enqueueOnReturn has the device woken when one of the servers returns that cannot be used.
+// enqueueOnReturn arranges for the device to be enqueued when one of the unavailable servers returns.
 func (e *executor) enqueueOnReturn(v views) {
 	for _, s := range v.servers {
 		if v.errs[s.Name] != nil {
@@ -189,7 +193,8 @@ func (e *executor) enqueueOnReturn(v views) {
 	}
 }
 
-// enqueueForPlan has a device woken when a server returns that a plan has a step for.
+// enqueueForPlan arranges for a device to be enqueued when a server for which the plan has a step
+// returns.
 func (e *executor) enqueueForPlan(p reservation.Plan, v views) {
 	for _, s := range v.servers {
 		if slices.Contains(v.unread, s.Name) || slices.ContainsFunc(p.Servers, func(sp reservation.ServerPlan) bool {
@@ -200,8 +205,8 @@ func (e *executor) enqueueForPlan(p reservation.Plan, v views) {
 	}
 }
 
-// SubnetID returns the id that the subnet of an intent has on the first server that is known to have it; 0 if
-// none is. It sends no command.
+// SubnetID returns the id that the subnet of a desired reservation has on the first server that is
+// known to have it; 0 if none is. It sends no command.
 func SubnetID(set *servers.Set, desired reservation.Desired) uint32 {
 	for _, s := range set.All() {
 		if sub, ok := set.Mirror.Resolve(s.Name, desired.SubnetOn(s.Name)); ok {
@@ -211,8 +216,9 @@ func SubnetID(set *servers.Set, desired reservation.Desired) uint32 {
 	return 0
 }
 
-// Owners returns the resources of this cluster, as "namespace/name", that the reservations of a device in the
-// intent's subnet are marked with, by the last known content of all servers.
+// Owners returns the resources of this cluster, as "namespace/name", that the reservations of a
+// device in the desired reservation's subnet are marked with, according to the last known content
+// of all servers.
 func Owners(set *servers.Set, desired reservation.Desired) []string {
 	e := newExecutor(set, desired)
 	var out []string
@@ -230,7 +236,7 @@ func (e *executor) key(v reservation.View) mirror.Key {
 	return mirror.Key{SubnetID: v.Subnet.ID, ID: e.desired.Device}
 }
 
-// decide returns the plan for the intent.
+// decide returns the plan for the desired reservation.
 func (e *executor) decide(v views) reservation.Plan {
 	return reservation.Decide(v.stores, e.desired, e.owner)
 }

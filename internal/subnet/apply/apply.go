@@ -24,7 +24,7 @@ type BlockedError struct {
 // Error returns the message.
 func (e *BlockedError) Error() string { return e.Message }
 
-// executor is an intent on a set of servers.
+// executor applies a desired subnet to a set of servers.
 type executor struct {
 	set     *servers.Set
 	desired subnet.Desired
@@ -41,7 +41,7 @@ func newExecutor(set *servers.Set, desired subnet.Desired) *executor {
 // topic is notified when the subnet is to be looked at again.
 func (e *executor) topic() mirror.Topic { return mirror.ConfigTopic(e.desired.Prefix) }
 
-// Observe returns how an intent stands. An error if no server can be asked.
+// Observe returns the state of a desired subnet. It returns an error if no server can be asked.
 func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (subnet.Plan, error) {
 	e := newExecutor(set, desired)
 	views, err := e.views(ctx, false)
@@ -50,7 +50,8 @@ func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (sub
 	}
 	p := subnet.Decide(views, desired, e.owner)
 	for _, on := range p.Servers {
-		// A server that is away gets it when it returns, before it is asked for anything else: its partner may serve by then.
+		// An unavailable server gets the subnet when it returns, before it is asked for anything
+		// else: its partner may serve by then.
 		if s := e.server(on.Name); s != nil && (on.State == subnet.ServerServed || on.State == subnet.ServerUnknown && p.State == subnet.Served) {
 			s.KeepSubnet(servers.ManagedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
 		}
@@ -153,8 +154,8 @@ func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step
 	return nil
 }
 
-// write adds or replaces a subnet. While its lease database is away, Kea does what it is told and says that it has failed: it is
-// asked after an error.
+// write adds or replaces a subnet. While its lease database is unavailable, Kea executes the
+// command but reports a failure, so write reads the subnet back after an error.
 func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, want kea.SubnetConfig) error {
 	write := s.Client().AddSubnet
 	if replaces {

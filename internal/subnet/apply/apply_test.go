@@ -202,7 +202,7 @@ func (p *pair) has() string {
 	return strings.Join(out, " ")
 }
 
-// boots changes the intent to a boot file, and to a vendor option that Kea does not return.
+// boots gives the desired subnet a boot file, and a vendor option that Kea does not return.
 func (p *pair) boots(file string) {
 	p.desired.Want = kea.SubnetConfig{BootFileName: file, OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}}}
 	p.desired.Manages = []string{"boot-file-name"}
@@ -219,7 +219,7 @@ func TestServerFails(t *testing.T) {
 		fails          bool
 	}{
 		"Refuses":       {"The standby is put back.", keatest.Fault{Kind: keatest.Reject}, "none none", "a a", true},
-		"RefusesDone":   {"Kea does what it refuses while its lease database is away.", keatest.Fault{Kind: keatest.RejectDone}, "a a", "b b", false},
+		"RefusesDone":   {"Kea does what it refuses while its lease database is unavailable.", keatest.Fault{Kind: keatest.RejectDone}, "a a", "b b", false},
 		"AnswerLost":    {"Kea is asked what it has.", keatest.Fault{Kind: keatest.LoseAnswer, Times: 1}, "a a", "b b", false},
 		"ConnectionEnd": {"The standby alone serves nobody, so that nothing is lost until the primary is back.", keatest.Fault{Kind: keatest.Refuse}, "none a", "a b", true},
 	}
@@ -305,7 +305,8 @@ func TestPutBackWhole(t *testing.T) {
 	})
 }
 
-// TestAddedWhileListed: a subnet that is newer than the list of a scan is not restored. For several, DHCP would be disabled.
+// TestAddedWhileListed: a subnet that is newer than a snapshot's subnet list is not restored. For
+// several, DHCP would be disabled.
 func TestAddedWhileListed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, stop := newPair(t, hotStandby)

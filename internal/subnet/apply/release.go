@@ -242,7 +242,8 @@ func few(all map[string]bool) string {
 	return strings.Join(names, ", ")
 }
 
-// Forget has the subnet of an intent no longer restored by the servers, unless it is another resource's by now.
+// Forget stops the servers from restoring the desired subnet, unless the subnet now belongs to
+// another resource.
 func Forget(set *servers.Set, desired subnet.Desired) {
 	for _, s := range set.All() {
 		kept, _ := s.KeptSubnet(desired.Last.ID)

@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// views returns an intent's views of all servers. With fresh, they are asked which subnets they have. An error if none can be
-// asked: the subnet is looked at again when one can.
+// views returns the views of all servers for a desired subnet. With fresh, the servers are asked which
+// subnets they have. An error if none can be asked: the subnet is looked at again when one can.
 func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error) {
 	all := e.set.All()
 	views := make([]subnet.View, len(all))

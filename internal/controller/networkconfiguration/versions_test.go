@@ -3,13 +3,16 @@
 package networkconfiguration
 
 import (
+	"context"
 	"encoding/json"
 	"encoding/pem"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -52,11 +55,22 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 	// be read, which must not look as if there were none.
 	const cannotRead, canRead = "Cannot read NetworkNamespaces", "Can read NetworkNamespaces again"
 	hook.down.Store(true)
-	hook.install(fx.T, plane, func(crd *extv1.CustomResourceDefinition) {
-		oldOnly(crd)
-		crd.Spec.Names.Categories = []string{"changed"}
+	// A busy API server can answer the restarted controller from the watch cache of the previous CRD,
+	// which needs no webhook. The CRD is changed again in that case.
+	var changed time.Time
+	testenv.Eventually(fx.T, "the log line "+cannotRead, func(context.Context) error {
+		if len(log.Lines(cannotRead)) > 0 {
+			return nil
+		}
+		if time.Since(changed) > 6*startOfStorage {
+			hook.install(fx.T, plane, func(crd *extv1.CustomResourceDefinition) {
+				oldOnly(crd)
+				crd.Spec.Names.Categories = []string{fmt.Sprint("changed", time.Now().Unix())}
+			})
+			changed = time.Now()
+		}
+		return fmt.Errorf("the log is %q", log.Lines(""))
 	})
-	fx.says(log, cannotRead, 1)
 	later := fx.machine("later", []string{"02:00:00:00:50:04"})
 	fx.same("KeaReservation", child.UID, fx.child(nc, "02:00:00:00:50:01").UID)
 	fx.says(log, cannotRead, 1)

@@ -66,6 +66,7 @@ func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	restarted = now.pid != last.pid || now.boot.after(last.boot, 0) || asked.Add(-st.Reload-time.Second).After(last.reload)
 	another := now.isBeside(last) && !s.isSameProcess(ctx, now.pid)
 	s.process = now
+	s.confirmSave(restarted)
 	haState := ""
 	if len(st.HA) > 0 {
 		haState = st.HA[0].State

@@ -34,6 +34,8 @@ type unsaved struct {
 	retryAt time.Time
 	// removals are the reservations that were removed, with their owners. A restart of Kea brings them back.
 	removals map[mirror.Key]ownership.Owner
+	// savedRemovals are the removals of the last save, until a heartbeat confirms the save.
+	savedRemovals map[mirror.Key]ownership.Owner
 }
 
 // MarkUnsaved records that a reservation was written or removed. The owner is that of a removed one; nil after
@@ -45,6 +47,7 @@ func (s *Server) MarkUnsaved(place kea.Target, k mirror.Key, removed *ownership.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unsaved.since = time.Now()
+	delete(s.unsaved.savedRemovals, k)
 	if removed == nil {
 		delete(s.unsaved.removals, k)
 	} else if len(s.unsaved.removals) < maxUnsavedRemovals {
@@ -57,6 +60,17 @@ func (s *Server) retrySave() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unsaved.retryAt = time.Time{}
+}
+
+// confirmSave is called after a heartbeat. If Kea restarted since the previous heartbeat, it may have
+// reloaded the removed reservations just before config-write, so the removals are unsaved again.
+func (s *Server) confirmSave(restarted bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if restarted {
+		maps.Copy(s.unsaved.removals, s.unsaved.savedRemovals)
+	}
+	clear(s.unsaved.savedRemovals)
 }
 
 // saveLast saves the last changes when the loop ends.
@@ -106,6 +120,7 @@ func (s *Server) save(ctx context.Context) {
 		s.unsaved.retryAt = time.Now().Add(delay)
 	case s.unsaved.since.Equal(since):
 		s.unsaved.since = time.Time{}
+		maps.Copy(s.unsaved.savedRemovals, s.unsaved.removals)
 		clear(s.unsaved.removals)
 	}
 	s.mu.Unlock()

@@ -137,7 +137,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 		Name: cfg.Name, set: set, mirror: set.Mirror, semaphore: make(chan struct{}, callerCommands),
 		tickNow: make(chan struct{}, 1), probed: make(chan struct{}),
 		status: ServerStatus{Name: cfg.Name, Initial: true}, announced: ServerStatus{Name: cfg.Name}, announcements: newAnnouncements(),
-		unsaved: unsaved{removals: map[mirror.Key]ownership.Owner{}},
+		unsaved: unsaved{removals: map[mirror.Key]ownership.Owner{}, savedRemovals: map[mirror.Key]ownership.Owner{}},
 		subnets: managedSubnets{byID: map[uint32]ManagedSubnet{}, unsaved: map[uint32]bool{}, deleted: map[uint32]bool{}}, lookups: newLookups(1),
 		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
 	}

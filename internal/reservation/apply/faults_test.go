@@ -80,7 +80,7 @@ func (w *walk) through(t *testing.T, on setup) {
 				continue
 			}
 			w.turn++
-			if !*everyFault && w.turn%thinning != 0 {
+			if !*everyFault && w.turn%thinning != 0 && !w.mayLeak(f, at) {
 				continue
 			}
 			w.cell(t, on, &f, at, want)
@@ -89,6 +89,12 @@ func (w *walk) through(t *testing.T, on setup) {
 	if w.missed*20 > w.ran {
 		t.Errorf("%s: of %d cells, %d met no command", on.name, w.ran, w.missed)
 	}
+}
+
+// mayLeak reports whether a cell makes a failed deletion look successful. No later reconcile could
+// repair that, so these cells are part of every sample.
+func (w *walk) mayLeak(f fault, at place) bool {
+	return w.script.name == "Delete" && (f.name == "result 3" || f.name == "restart" && at.command == "config-write")
 }
 
 // cell has one fault meet one command.

@@ -158,7 +158,12 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 	}
 	var unreadable []mirror.Key
 	for k := range keys {
+		known := len(s.copies())
 		err := s.readHostEverywhere(ctx, k)
+		if err == nil && len(s.copies()) < known {
+			// Confirm an unexpected miss. Once the resource is gone, nothing would delete the reservation.
+			err = s.readHostEverywhere(ctx, k)
+		}
 		switch {
 		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == ownHost:
 			unreadable = append(unreadable, k)

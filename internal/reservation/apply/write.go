@@ -208,15 +208,29 @@ func (s server) remove(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
 	err := s.Client().DeleteReservation(ctx, step.Store.Place, k.SubnetID, k.ID)
 	s.MarkUnsaved(step.Store.Place, k, &s.owner)
-	if errors.Is(err, kea.ErrNotFound) && step.Store.Place == kea.TargetDatabase {
-		err = s.CheckDatabase(ctx) // It was there a moment ago: Kea may have lost its database since.
+	if errors.Is(err, kea.ErrNotFound) {
+		err = s.confirmAbsent(ctx, step.Store, k)
 	}
-	if err != nil && !errors.Is(err, kea.ErrNotFound) {
+	if err != nil {
 		s.mirror.SetUnconfirmed(step.Store, k, nil)
 		return errors.Join(wrap("cannot remove the reservation", err), s.readHost(servers.WithReadBack(ctx, err), step.Store, k))
 	}
 	s.record(step, nil)
 	return nil
+}
+
+// confirmAbsent verifies that Kea was right not to find a reservation that was read a moment ago.
+func (s server) confirmAbsent(ctx context.Context, at kea.Store, k mirror.Key) error {
+	if at.Place == kea.TargetDatabase {
+		if err := s.CheckDatabase(ctx); err != nil {
+			return err
+		}
+	}
+	got, err := s.FetchHost(ctx, at, k)
+	if got != nil {
+		return fmt.Errorf("server %s reported that the reservation does not exist, but still returns it", s.Name)
+	}
+	return err
 }
 
 func wrap(what string, err error) error {

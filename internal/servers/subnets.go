@@ -135,8 +135,18 @@ func (s *Server) subnetsChanged(restarted bool) {
 	}
 	s.mu.Unlock()
 	if len(topics) > 0 && (restarted || !written) {
-		s.Notify(mirror.TopicsChanged(topics...))
+		s.enqueueWhenUsable(topics)
 	}
+}
+
+// enqueueWhenUsable enqueues resources during a snapshot. If the server is returning, they wait for
+// the end of the snapshot, because a reconcile would still get the error of the outage.
+func (s *Server) enqueueWhenUsable(topics []mirror.Topic) {
+	if s.CheckUsable() != nil {
+		s.EnqueueOnReturn(topics...)
+		return
+	}
+	s.Notify(mirror.TopicsChanged(topics...))
 }
 
 // restoreSubnets adds the expected subnets that the server does not list. A subnet that conflicts
@@ -174,7 +184,7 @@ func (s *Server) restoreSubnets(ctx context.Context, expected []uint32, listed [
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)
 	}
 	s.setUnsaved(lost)
-	defer s.Notify(mirror.TopicsChanged(topics...))
+	defer s.enqueueWhenUsable(topics)
 	if listed, err = s.Client().Subnets(ctx); err != nil {
 		return nil, fmt.Errorf("cannot list subnets: %w", err)
 	}

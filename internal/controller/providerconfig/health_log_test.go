@@ -27,8 +27,8 @@ func TestHealthLog(t *testing.T) {
 	record(servers.ServerStatus{State: servers.Up, LastRead: time.Now(), Reservations: 5}, nil)
 	log.Expect(t, "Kea server is healthy"+config+"server=kea1 state=Up")
 
-	for range 2 {
-		record(servers.ServerStatus{State: servers.Down, Err: errors.New("connection refused")}, nil)
+	for _, state := range []servers.Health{servers.Down, servers.Down, servers.Returning} {
+		record(servers.ServerStatus{State: state, Err: errors.New("connection refused")}, nil)
 	}
 	record(up, nil)
 	log.Expect(t, "Kea server is unhealthy"+config+"server=kea1 state=Down error=connection refused", "Kea server is healthy"+config+"server=kea1 state=Up")

@@ -127,7 +127,7 @@ var (
 // others are the names that the pages have of Crossplane, Kubernetes and Helm.
 var others = []string{
 	"--enable-signature-verification", "--force-conflicts", "--take-ownership",
-	"CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
+	"CannotConnectToProvider", "CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
 	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff",
 }
 

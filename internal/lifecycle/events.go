@@ -14,7 +14,8 @@ import (
 const (
 	// reasonAdopted means that the resource took over a reservation or subnet that already existed in
 	// Kea, so deleting the resource deletes that object. To keep the object, set
-	// spec.managementPolicies to ["Observe"] before you delete the resource.
+	// spec.managementPolicies to ["Observe"] before you delete the resource. The object keeps
+	// its ownership marker, so a reservation then counts as an orphan.
 	reasonAdopted event.Reason = "AdoptedExternalResource"
 )
 

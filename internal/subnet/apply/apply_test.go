@@ -488,7 +488,7 @@ func TestRelease(t *testing.T) {
 		"Leases": {
 			reason: "Devices would lose their addresses. Each is counted once, whichever server tells of it.",
 			leave:  func(p *pair) { lease(p, 101); lease(p, 102); host(p, 10, nil) },
-			want:   []string{"1 reservation without an owner (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
+			want:   []string{"1 unowned reservation (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
 		},
 		"Confirmed": {reason: "The annotation accepts that.", leave: func(p *pair) { lease(p, 101); host(p, 10, nil) }, confirmed: true},
 		"Marked": {

@@ -211,7 +211,7 @@ func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) e
 	for _, p := range []struct {
 		what  string
 		names map[string]bool
-	}{{"reservation", names}, {"reservation without an owner", l.unmarked}, {"active lease", l.leased}} {
+	}{{"reservation", names}, {"unowned reservation", l.unmarked}, {"active lease", l.leased}} {
 		if len(p.names) > 0 {
 			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
 		}

@@ -123,7 +123,15 @@ func TestLateSubnets(t *testing.T) {
 	fx.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
 	pc := fx.config()
 	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	fx.awaitSnapshots(2)
+	// The subnets must return within a minute. Snapshots can be further apart on a busy machine, so
+	// request the reconciles instead of waiting for them.
+	all := &v1alpha1.KeaReservationList{}
+	if err := fx.client.List(t.Context(), all, client.InNamespace(fx.namespace)); err != nil {
+		t.Fatal(err)
+	}
+	for i := range all.Items {
+		fx.awaitFollowUps(&all.Items[i])
+	}
 	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
 	fx.await(pc, isReady)
 	fx.awaitInKea(mac, "10.123.0.50")

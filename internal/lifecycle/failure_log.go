@@ -16,6 +16,8 @@ import (
 // repeatPeriod is how often unchanged failures are summarized.
 const repeatPeriod = 5 * time.Minute
 
+const repeatMessage = "Resource failed again"
+
 // failureLog logs when a resource starts failing and when it recovers. It compares the stored status
 // before and after a reconcile, so it needs no memory per resource.
 type failureLog struct {
@@ -58,7 +60,7 @@ func (l failureLog) reconciled(before, after Resource) {
 	case current == failure{}:
 		l.recovered(after, previous)
 	case current == previous:
-		l.repeats.Log(seriesKey(after, string(current.reason)), "Resource failed again", l.fields(after, current, "error")...)
+		l.repeats.Log(seriesKey(after, string(current.reason)), repeatMessage, l.fields(after, current, "error")...)
 	default:
 		l.transitions.Log(seriesKey(after, current.message), "Resource failed", l.fields(after, current, "error")...)
 	}
@@ -73,6 +75,8 @@ func (l failureLog) finalized(r Resource) {
 
 func (l failureLog) recovered(r Resource, previous failure) {
 	if previous != (failure{}) {
+		// A summary after the recovery would look like a new failure.
+		l.repeats.FlushSeries(seriesKey(r, string(previous.reason)), repeatMessage)
 		l.transitions.Log(seriesKey(r, previous.message), "Resource recovered", l.fields(r, previous, "previousError")...)
 	}
 }

@@ -30,10 +30,14 @@ func TestFailureLog(t *testing.T) {
 		synctest.Wait()
 		p.log.Expect(t, "Resource failed again (summary) count=3"+resource+"reason=ReconcileError error=update failed: boom")
 
+		p.mustReconcile(t)
 		external.err = nil
 		p.mustReconcile(t)
 		p.mustReconcile(t)
-		p.log.Expect(t, "Resource recovered"+resource+"reason=ReconcileError previousError=update failed: boom")
+		p.log.Expect(t,
+			"Resource failed again (summary) count=1"+resource+"reason=ReconcileError error=update failed: boom",
+			"Resource recovered"+resource+"reason=ReconcileError previousError=update failed: boom",
+		)
 
 		external.ready = Unavailable(string(v1alpha1.ReasonAddressConflict), "taken")
 		p.mustReconcile(t)

@@ -74,6 +74,13 @@ func (s *Summarizer) Flush() {
 	}
 }
 
+// FlushSeries logs the pending summary of one series.
+func (s *Summarizer) FlushSeries(key, msg string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.summarize(seriesID{key, msg})
+}
+
 func (s *Summarizer) endPeriod(id seriesID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,7 +95,7 @@ func (s *Summarizer) endPeriod(id seriesID) {
 // there were any. The caller holds mu.
 func (s *Summarizer) summarize(id seriesID) bool {
 	current := s.series[id]
-	if current.counted == 0 {
+	if current == nil || current.counted == 0 {
 		return false
 	}
 	s.log.Info(id.msg+" (summary)", append([]any{"count", current.counted}, current.last...)...)

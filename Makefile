@@ -36,10 +36,6 @@ INSTALL := cluster/rbac/clusterrole.yaml cluster/rbac/clusterrolebinding.yaml \
            cluster/crossplane/deploymentruntimeconfig.yaml cluster/crossplane/provider.yaml
 install = $(call joined,cluster/rbac and cluster/crossplane) $(INSTALL) | sed 's|REGISTRY/provider-kea:VERSION|$(1)/provider-kea:$(2)|'
 
-# The roles of the Helm chart, which it has in the namespace that it is installed in.
-CHART := charts/provider-kea
-CHART_ROLES := cluster/rbac/clusterrole.yaml cluster/standalone/rbac.yaml cluster/standalone/tenants.yaml
-
 .PHONY: help
 help: ## Show the targets.
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -158,9 +154,7 @@ generate: ## Generate deep copies, CRDs, tables in docs/, and what in cluster/ a
 	cat package/crds/*.yaml >cluster/standalone/crds.yaml
 	sed -i.old 's|newTag: [^ ]*|newTag: $(RELEASE)|' cluster/standalone/kustomization.yaml && rm cluster/standalone/kustomization.yaml.old
 	@$(call install,$(PLACEHOLDER),$(RELEASE)) >cluster/install.yaml
-	rm -f $(CHART)/crds/* && cp package/crds/*.yaml $(CHART)/crds
-	@$(call joined,cluster/rbac and cluster/standalone) $(CHART_ROLES) | sed 's|^  namespace: .*|  namespace: {{ .Release.Namespace }}|' >$(CHART)/templates/rbac.yaml
-	sed -i.old 's|^version: [^ ]*|version: $(RELEASE:v%=%)|; s|^appVersion: .*|appVersion: $(RELEASE)|' $(CHART)/Chart.yaml && rm $(CHART)/Chart.yaml.old
+	hack/chart $(RELEASE)
 	CGO_ENABLED=0 go run -trimpath ./hack/docs
 
 .PHONY: examples

@@ -28,6 +28,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 )
 
+// helmCommands are the commands that the Helm chart runs.
+type helmCommands struct {
+	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions, and end. The Helm chart runs it before an upgrade."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait until no provider runs, remove its finalizers from all KeaReservations, KeaSubnets and provider configurations, and end. Kea is not asked. The Helm chart runs it when it has been uninstalled."`
+}
+
 // applyCRDsCommand is a hook of the Helm chart. Helm itself never changes a CRD.
 type applyCRDsCommand struct{}
 

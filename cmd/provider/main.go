@@ -18,8 +18,7 @@ type cli struct {
 	Orphans orphansCommand `cmd:"" help:"List reservations in Kea that are marked as those of KeaReservations which do not exist, and end. Nothing is changed."`
 	Version versionCommand `cmd:"" help:"Print the version and end."`
 
-	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions, and end. The Helm chart runs it before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait until no provider runs, remove its finalizers from all KeaReservations, KeaSubnets and provider configurations, and end. Kea is not asked. The Helm chart runs it when it has been uninstalled."`
+	Helm helmCommands `embed:""`
 }
 
 type versionCommand struct{}

@@ -31,6 +31,11 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs, providerconfigs]
   verbs: [list, watch, patch, update]
+# The provider creates ClusterProviderConfig/default if KEA_URL is set.
+- apiGroups: [kea.crossplane.io]
+  resources: [clusterproviderconfigs]
+  resourceNames: [default]
+  verbs: [create]
 # Whether the servers answer, and how many reservations use them.
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs/status, providerconfigs/status]

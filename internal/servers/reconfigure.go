@@ -57,7 +57,7 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 		}
 	}
 	set.servers, set.shared = next, c.Shared
-	if set.running != nil {
+	if set.running != nil && !set.stopped {
 		for _, s := range added {
 			set.start(s)
 		}

@@ -83,6 +83,7 @@ type Set struct {
 	// running has the context and the goroutines of the servers, once Run has been called.
 	running context.Context // Servers that are added later run in it.
 	loops   sync.WaitGroup
+	stopped bool // No further loop may start.
 }
 
 // New returns a set of servers. It sends no command before Run.
@@ -111,6 +112,10 @@ func (set *Set) Run(ctx context.Context) {
 	}
 	set.mu.Unlock()
 	<-ctx.Done()
+	// A WaitGroup must not grow during Wait. Reconfigure starts loops while it holds the lock.
+	set.mu.Lock()
+	set.stopped = true
+	set.mu.Unlock()
 	set.loops.Wait()
 	set.restores.Flush()
 }

@@ -164,6 +164,9 @@ func (g *Gate) reviewLoop(ctx context.Context) {
 	for onTime := false; ctx.Err() == nil; {
 		pause := g.options.AskEvery
 		lacking, err := g.review(ctx)
+		if ctx.Err() != nil {
+			return
+		}
 		failures.log("Cannot review permissions", err)
 		if err == nil {
 			t.found(lacking, onTime)

@@ -114,7 +114,7 @@ func TestProviderConfigOtherFields(t *testing.T) {
 		"CredentialsNoSource":    {reason: "They would silently not be sent.", object: `credentials: {secretRef: {namespace: default, name: kea}}`, want: wantNoSecretRef},
 		"CredentialsNoName":      {reason: "Which Secret?", object: `credentials: {source: Secret, secretRef: {namespace: default}}`, want: "secretRef.name: Required value"},
 		"CredentialsEmptyName":   {reason: "Which Secret?", object: `credentials: {source: Secret, secretRef: {namespace: default, name: ""}}`, want: "should be at least 1 chars long"},
-		"CredentialsEnvironment": {reason: "Other providers have it.", object: `credentials: {source: Environment}`, want: `supported values: "None", "Secret"`},
+		"CredentialsFilesystem": {reason: "Other providers have it.", object: `credentials: {source: Filesystem}`, want: `supported values: "None", "Secret", "Environment"`},
 		"TLSEmpty":               {reason: "The system's certificates.", object: `tls: {}`},
 		"TLS":                    {reason: "All of it.", object: `tls: {caSecretRef: {namespace: default, name: ca, key: ca.crt}, clientCertificateSecretRef: {namespace: default, name: client}, serverName: kea, insecureSkipVerify: true}`},
 		"TLSNoCAName":            {reason: "Which Secret?", object: `tls: {caSecretRef: {namespace: default}}`, want: "caSecretRef.name: Required value"},
@@ -149,6 +149,27 @@ func TestProviderConfigOtherFields(t *testing.T) {
 	}
 }
 
+// TestEnvironmentCredentials checks that only a ClusterProviderConfig can use the provider's environment.
+func TestEnvironmentCredentials(t *testing.T) {
+	for name, spec := range map[string]string{
+		"Common": "{servers: [{name: kea1, url: 'http://kea1:8000'}], credentials: {source: Environment}}",
+		"Server": "{servers: [{name: kea1, url: 'http://kea1:8000', credentials: {source: Environment}}]}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			try(t, fromYAML(t, v1alpha1.ClusterProviderConfigKind, spec), check{reason: "An administrator may use it."})
+			try(t, fromYAML(t, v1alpha1.ProviderConfigKind, spec), check{
+				reason: "A tenant may not use it.", want: "a ProviderConfig cannot use the provider's environment: set credentials.source to Secret",
+			})
+		})
+	}
+	t.Run("SecretRef", func(t *testing.T) {
+		spec := "{servers: [{name: kea1, url: 'http://kea1:8000'}], credentials: {source: Environment, secretRef: {namespace: default, name: kea}}}"
+		try(t, fromYAML(t, v1alpha1.ClusterProviderConfigKind, spec), check{
+			reason: "The Secret would be ignored.", want: "source: Environment takes no secretRef: set source to Secret, or leave secretRef out",
+		})
+	})
+}
+
 // TestSubnetTemplate: each field may be left out.
 func TestSubnetTemplate(t *testing.T) {
 	cases := map[string]check{
@@ -180,7 +201,7 @@ func TestProviderConfigServerSettings(t *testing.T) {
 		"CredentialsNoRef":     {reason: "Which Secret?", object: `credentials: {source: Secret}`, want: wantSecretRef},
 		"CredentialsUnused":    {reason: "They would silently not be sent.", object: `credentials: {source: None, secretRef: {namespace: default, name: kea1}}`, want: wantNoSecretRef},
 		"CredentialsNoName":    {reason: "Which Secret?", object: `credentials: {source: Secret, secretRef: {namespace: default}}`, want: "secretRef.name: Required value"},
-		"CredentialsOtherKind": {reason: "Other providers have it.", object: `credentials: {source: Environment}`, want: `supported values: "None", "Secret"`},
+		"CredentialsOtherKind": {reason: "Other providers have it.", object: `credentials: {source: Filesystem}`, want: `supported values: "None", "Secret", "Environment"`},
 		"TLSEmpty":             {reason: "The system's certificates.", object: `tls: {}`},
 		"TLS":                  {reason: "All of it.", object: `tls: {caSecretRef: {namespace: default, name: ca}, clientCertificateSecretRef: {namespace: default, name: client}, serverName: kea1, insecureSkipVerify: true}`},
 		"TLSNoCAName":          {reason: "Which Secret?", object: `tls: {caSecretRef: {namespace: default}}`, want: "caSecretRef.name: Required value"},

@@ -117,9 +117,12 @@ type SecretKeyReference struct {
 //
 // +kubebuilder:validation:XValidation:rule="self.source != 'Secret' || has(self.secretRef)",message="source: Secret needs secretRef: name the Secret that holds username and password, or set source to None"
 // +kubebuilder:validation:XValidation:rule="self.source != 'None' || !has(self.secretRef)",message="source: None takes no secretRef: set source to Secret, or leave secretRef out"
+// +kubebuilder:validation:XValidation:rule="self.source != 'Environment' || !has(self.secretRef)",message="source: Environment takes no secretRef: set source to Secret, or leave secretRef out"
 type Credentials struct {
-	// Source of the credentials: None, or Secret.
-	// +kubebuilder:validation:Enum=None;Secret
+	// Source of the credentials: None, Secret or Environment. Environment uses the
+	// login and the certificates from the provider's KEA_* variables. It is allowed only
+	// in a ClusterProviderConfig, and only for the servers that these variables name.
+	// +kubebuilder:validation:Enum=None;Secret;Environment
 	// +kubebuilder:default=None
 	Source xpv2.CredentialsSource `json:"source"`
 
@@ -207,6 +210,7 @@ type ProviderConfigSpec struct {
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,categories={crossplane,provider,kea}
+// +kubebuilder:validation:XValidation:rule="self.spec.credentials.source != 'Environment' && self.spec.servers.all(s, !has(s.credentials) || s.credentials.source != 'Environment')",message="a ProviderConfig cannot use the provider's environment: set credentials.source to Secret"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"

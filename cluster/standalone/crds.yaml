@@ -195,10 +195,14 @@ spec:
                     type: object
                   source:
                     default: None
-                    description: 'Source of the credentials: None, or Secret.'
+                    description: |-
+                      Source of the credentials: None, Secret or Environment. Environment uses the
+                      login and the certificates from the provider's KEA_* variables. It is allowed only
+                      in a ClusterProviderConfig, and only for the servers that these variables name.
                     enum:
                     - None
                     - Secret
+                    - Environment
                     type: string
                 required:
                 - source
@@ -210,6 +214,9 @@ spec:
                 - message: 'source: None takes no secretRef: set source to Secret,
                     or leave secretRef out'
                   rule: self.source != 'None' || !has(self.secretRef)
+                - message: 'source: Environment takes no secretRef: set source to
+                    Secret, or leave secretRef out'
+                  rule: self.source != 'Environment' || !has(self.secretRef)
               formerClusterUIDs:
                 description: |-
                   FormerClusterUIDs are the UIDs that the kube-system namespace of this cluster
@@ -306,10 +313,14 @@ spec:
                           type: object
                         source:
                           default: None
-                          description: 'Source of the credentials: None, or Secret.'
+                          description: |-
+                            Source of the credentials: None, Secret or Environment. Environment uses the
+                            login and the certificates from the provider's KEA_* variables. It is allowed only
+                            in a ClusterProviderConfig, and only for the servers that these variables name.
                           enum:
                           - None
                           - Secret
+                          - Environment
                           type: string
                       required:
                       - source
@@ -321,6 +332,9 @@ spec:
                       - message: 'source: None takes no secretRef: set source to Secret,
                           or leave secretRef out'
                         rule: self.source != 'None' || !has(self.secretRef)
+                      - message: 'source: Environment takes no secretRef: set source
+                          to Secret, or leave secretRef out'
+                        rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
                       description: Name of the server in conditions and metrics, for
                         example kea1.
@@ -2434,10 +2448,14 @@ spec:
                     type: object
                   source:
                     default: None
-                    description: 'Source of the credentials: None, or Secret.'
+                    description: |-
+                      Source of the credentials: None, Secret or Environment. Environment uses the
+                      login and the certificates from the provider's KEA_* variables. It is allowed only
+                      in a ClusterProviderConfig, and only for the servers that these variables name.
                     enum:
                     - None
                     - Secret
+                    - Environment
                     type: string
                 required:
                 - source
@@ -2449,6 +2467,9 @@ spec:
                 - message: 'source: None takes no secretRef: set source to Secret,
                     or leave secretRef out'
                   rule: self.source != 'None' || !has(self.secretRef)
+                - message: 'source: Environment takes no secretRef: set source to
+                    Secret, or leave secretRef out'
+                  rule: self.source != 'Environment' || !has(self.secretRef)
               hosts:
                 default:
                   persist: Never
@@ -2531,10 +2552,14 @@ spec:
                           type: object
                         source:
                           default: None
-                          description: 'Source of the credentials: None, or Secret.'
+                          description: |-
+                            Source of the credentials: None, Secret or Environment. Environment uses the
+                            login and the certificates from the provider's KEA_* variables. It is allowed only
+                            in a ClusterProviderConfig, and only for the servers that these variables name.
                           enum:
                           - None
                           - Secret
+                          - Environment
                           type: string
                       required:
                       - source
@@ -2546,6 +2571,9 @@ spec:
                       - message: 'source: None takes no secretRef: set source to Secret,
                           or leave secretRef out'
                         rule: self.source != 'None' || !has(self.secretRef)
+                      - message: 'source: Environment takes no secretRef: set source
+                          to Secret, or leave secretRef out'
+                        rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
                       description: Name of the server in conditions and metrics, for
                         example kea1.
@@ -2909,6 +2937,11 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - message: 'a ProviderConfig cannot use the provider''s environment: set credentials.source
+            to Secret'
+          rule: self.spec.credentials.source != 'Environment' && self.spec.servers.all(s,
+            !has(s.credentials) || s.credentials.source != 'Environment')
     served: true
     storage: true
     subresources:

@@ -13,7 +13,8 @@
 //	  │                                        │ ▼
 //	  └──▶ servers.Config, fingerprint ──Open────┘ listeners: the controllers
 //
-// ref.go, access.go, resolve.go, secrets.go and tls.go are pure. Sets has one set for each provider
+// ref.go, access.go, resolve.go, secrets.go and tls.go are pure. environment.go adds the credentials
+// from the provider's environment and files to the Secrets. Sets has one set for each provider
 // configuration. Open starts the set, or reconfigures the running set, which keeps its knowledge of
 // the remaining servers. A missing Secret or another error does not stop a set: Sets.Resolve keeps
 // the former credentials, and CheckNew refuses new reservations. Only Close stops the set, once the

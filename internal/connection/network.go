@@ -27,6 +27,8 @@ type Network struct {
 	Proxy bool
 	// MayWrite, if set, is called before each command that changes something; see kea.Config.
 	MayWrite func() error
+	// Environment contains the servers and credentials from the KEA_* variables.
+	Environment Environment
 }
 
 const askToList = "use one that is allowed, or ask the platform's operators to list it in the provider's flag --allowed-kea-hosts"
@@ -44,6 +46,7 @@ func (n Network) Apply(ref Ref, cfg *servers.Config) {
 		if ref.Namespace != "" {
 			n.TenantHosts.restrict(s)
 		}
+		s.Kea.DisableKeepAlives = n.Environment.DisableKeepAlives && slices.Contains(n.Environment.URLs, s.Kea.URL)
 	}
 }
 
@@ -83,9 +86,11 @@ func (h AllowedHosts) restrict(s *servers.ServerConfig) {
 }
 
 // SendsPasswordInClear reports whether a password is sent to a server on another machine over plain http.
-func SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
+func (n Network) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
+	c := credentialsOf(spec, server)
+	hasLogin := c.Source == xpv2.CredentialsSourceSecret || usesEnvironment(c) && n.Environment.Username != ""
 	u, err := url.Parse(server.URL)
-	if err != nil || u.Scheme != "http" || credentialsOf(spec, server).Source != xpv2.CredentialsSourceSecret {
+	if err != nil || u.Scheme != "http" || !hasLogin {
 		return false
 	}
 	a, err := netip.ParseAddr(u.Hostname())

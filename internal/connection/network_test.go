@@ -150,6 +150,7 @@ func TestSendsPasswordInClear(t *testing.T) {
 		"Plain":    {reason: "A password over plain http can be read.", url: "http://kea.example.com:8000", common: login, want: true},
 		"Own":      {reason: "So can that of a server.", url: "http://10.0.0.1:8000", own: &login, want: true},
 		"NotSent":  {reason: "A server that is sent none is none.", url: "http://10.0.0.1:8000", common: login, own: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}},
+		"FromEnv":  {reason: "The environment's password can be read too.", url: "http://10.0.0.1:8000", common: v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}, want: true},
 		"TLS":      {reason: "With TLS it cannot.", url: "https://kea.example.com:8000", common: login},
 		"None":     {reason: "There is none.", url: "http://kea.example.com:8000"},
 		"Loopback": {reason: "It does not leave the machine.", url: "http://127.0.0.1:8000", common: login},
@@ -159,7 +160,7 @@ func TestSendsPasswordInClear(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server := v1alpha1.Server{Name: "kea1", URL: tc.url, Credentials: tc.own}
-			if got := SendsPasswordInClear(&v1alpha1.ProviderConfigSpec{Credentials: tc.common}, &server); got != tc.want {
+			if got := (Network{Environment: Environment{Username: "kea"}}).SendsPasswordInClear(&v1alpha1.ProviderConfigSpec{Credentials: tc.common}, &server); got != tc.want {
 				t.Errorf("%s\ngot %t", tc.reason, got)
 			}
 		})

@@ -90,8 +90,13 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 	var all []Secrets
 	for i := range spec.Servers {
 		s := &spec.Servers[i]
-		login, loginSecrets, loginErr := r.part(v1alpha1.Server{Name: s.Name, URL: s.URL, Credentials: credentialsOf(spec, s)})
-		secure, tlsSecrets, tlsErr := r.part(v1alpha1.Server{Name: s.Name, URL: s.URL, TLS: tlsOf(spec, s)})
+		loginPart := v1alpha1.Server{Name: s.Name, URL: s.URL, Credentials: credentialsOf(spec, s)}
+		tlsPart := v1alpha1.Server{Name: s.Name, URL: s.URL, TLS: tlsOf(spec, s)}
+		if usesEnvironment(loginPart.Credentials) { // The environment provides both parts together.
+			loginPart.TLS, tlsPart.Credentials = tlsPart.TLS, loginPart.Credentials
+		}
+		login, loginSecrets, loginErr := r.part(loginPart)
+		secure, tlsSecrets, tlsErr := r.part(tlsPart)
 		out := servers.ServerConfig{Name: s.Name, Kea: kea.Config{
 			URL: s.URL, Timeout: spec.Timeout.Duration, TLS: secure.TLS, CAHint: secure.CAHint,
 			Username: login.Username, Password: login.Password, OtherLogins: login.OtherLogins, LoginHint: login.LoginHint,
@@ -111,7 +116,11 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 // error as well, and the former settings if there are any.
 func (r *resolver) part(wanted v1alpha1.Server) (kea.Config, Secrets, *SecretError) {
 	now := Secrets{}
-	for _, n := range SecretNames(&v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{wanted}}, r.namespace) {
+	names := SecretNames(&v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{wanted}}, r.namespace)
+	if usesEnvironment(wanted.Credentials) {
+		names = []types.NamespacedName{environmentKey(&wanted)}
+	}
+	for _, n := range names {
 		if secret, ok := r.secrets[n]; ok {
 			now[n] = secret
 		}
@@ -138,17 +147,25 @@ func partKey(wanted v1alpha1.Server) string {
 
 // clientConfig returns the client settings of a part.
 func clientConfig(wanted v1alpha1.Server, namespace string, s Secrets) (kea.Config, error) {
+	if usesEnvironment(wanted.Credentials) {
+		return environmentConfig(wanted, s)
+	}
 	out := kea.Config{}
 	if c := wanted.Credentials; c != nil && c.Source == xpv2.CredentialsSourceSecret && c.SecretRef != nil {
 		logins, err := s.login(*c.SecretRef, namespace)
 		if err != nil {
 			return out, err
 		}
-		out.Username, out.Password, out.OtherLogins = logins[0].Username, logins[0].Password, logins[1:]
-		out.LoginHint = oddities(out.Username, out.Password)
+		setLogins(&out, logins)
 	}
 	err := setTLS(&out, wanted.TLS, namespace, s)
 	return out, err
+}
+
+// setLogins sets the logins that a client tries, in order.
+func setLogins(out *kea.Config, logins []kea.Login) {
+	out.Username, out.Password, out.OtherLogins = logins[0].Username, logins[0].Password, logins[1:]
+	out.LoginHint = oddities(out.Username, out.Password)
 }
 
 // fingerprint returns a hash of a configuration and the Secrets of all parts.

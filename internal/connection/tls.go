@@ -28,23 +28,15 @@ func setTLS(out *kea.Config, t *v1alpha1.TLS, namespace string, s Secrets) error
 	if t == nil {
 		return nil
 	}
-	cfg := &tls.Config{
-		MinVersion:         tls.VersionTLS12,
-		ServerName:         t.ServerName,
-		InsecureSkipVerify: t.InsecureSkipVerify, //nolint:gosec // What the user asked for; the API says what it is for.
-	}
+	out.TLS = newTLSConfig(*t)
 	if t.CASecretRef != nil {
 		ca, err := s.value(t.CASecretRef.SecretReference, namespace, t.CASecretRef.Key)
 		if err != nil {
 			return err
 		}
 		where := fmt.Sprintf("key %s of Secret %s", t.CASecretRef.Key, nameOf(t.CASecretRef.SecretReference, namespace))
-		pool, unused, err := poolOf(ca)
-		if err != nil {
-			return fmt.Errorf("cannot read the CA certificates in %s: %w", where, err)
-		}
-		if cfg.RootCAs = pool; unused != nil {
-			out.CAHint = fmt.Sprintf("in %s, %v", where, unused)
+		if err := setCA(out, ca, where); err != nil {
+			return err
 		}
 	}
 	if ref := t.ClientCertificateSecretRef; ref != nil {
@@ -60,9 +52,29 @@ func setTLS(out *kea.Config, t *v1alpha1.TLS, namespace string, s Secrets) error
 		if err != nil {
 			return fmt.Errorf("cannot use the client certificate in Secret %s: %w", nameOf(*ref, namespace), err)
 		}
-		cfg.Certificates = []tls.Certificate{pair}
+		out.TLS.Certificates = []tls.Certificate{pair}
 	}
-	out.TLS = cfg
+	return nil
+}
+
+// newTLSConfig returns a TLS configuration without certificates.
+func newTLSConfig(t v1alpha1.TLS) *tls.Config {
+	return &tls.Config{
+		MinVersion:         tls.VersionTLS12,
+		ServerName:         t.ServerName,
+		InsecureSkipVerify: t.InsecureSkipVerify, //nolint:gosec // What the user asked for; the API says what it is for.
+	}
+}
+
+// setCA sets the CA certificates in out.TLS. Messages use where to name their origin.
+func setCA(out *kea.Config, ca []byte, where string) error {
+	pool, unused, err := poolOf(ca)
+	if err != nil {
+		return fmt.Errorf("cannot read the CA certificates in %s: %w", where, err)
+	}
+	if out.TLS.RootCAs = pool; unused != nil {
+		out.CAHint = fmt.Sprintf("in %s, %v", where, unused)
+	}
 	return nil
 }
 

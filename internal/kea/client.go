@@ -57,6 +57,8 @@ type Config struct {
 	TLS *tls.Config
 	// CAHint names the CA certificates that cannot be used. It follows the error for a certificate of an unknown CA.
 	CAHint string
+	// DisableKeepAlives opens a new connection for each command.
+	DisableKeepAlives bool
 	// Transport sends the requests; nil makes one with the fields above.
 	Transport http.RoundTripper
 	// Timeout of each command; 0 is DefaultTimeout.
@@ -189,6 +191,7 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 		DialContext:         dialer.DialContext,
 		TLSClientConfig:     config.Clone(),
 		Protocols:           http1,
+		DisableKeepAlives:   cfg.DisableKeepAlives,
 		IdleConnTimeout:     idleTimeout,
 		MaxIdleConns:        maxIdle,
 		MaxIdleConnsPerHost: maxIdle,

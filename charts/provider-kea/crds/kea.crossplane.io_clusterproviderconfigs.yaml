@@ -195,10 +195,14 @@ spec:
                     type: object
                   source:
                     default: None
-                    description: 'Source of the credentials: None, or Secret.'
+                    description: |-
+                      Source of the credentials: None, Secret or Environment. Environment uses the
+                      login and the certificates from the provider's KEA_* variables. It is allowed only
+                      in a ClusterProviderConfig, and only for the servers that these variables name.
                     enum:
                     - None
                     - Secret
+                    - Environment
                     type: string
                 required:
                 - source
@@ -210,6 +214,9 @@ spec:
                 - message: 'source: None takes no secretRef: set source to Secret,
                     or leave secretRef out'
                   rule: self.source != 'None' || !has(self.secretRef)
+                - message: 'source: Environment takes no secretRef: set source to
+                    Secret, or leave secretRef out'
+                  rule: self.source != 'Environment' || !has(self.secretRef)
               formerClusterUIDs:
                 description: |-
                   FormerClusterUIDs are the UIDs that the kube-system namespace of this cluster
@@ -306,10 +313,14 @@ spec:
                           type: object
                         source:
                           default: None
-                          description: 'Source of the credentials: None, or Secret.'
+                          description: |-
+                            Source of the credentials: None, Secret or Environment. Environment uses the
+                            login and the certificates from the provider's KEA_* variables. It is allowed only
+                            in a ClusterProviderConfig, and only for the servers that these variables name.
                           enum:
                           - None
                           - Secret
+                          - Environment
                           type: string
                       required:
                       - source
@@ -321,6 +332,9 @@ spec:
                       - message: 'source: None takes no secretRef: set source to Secret,
                           or leave secretRef out'
                         rule: self.source != 'None' || !has(self.secretRef)
+                      - message: 'source: Environment takes no secretRef: set source
+                          to Secret, or leave secretRef out'
+                        rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
                       description: Name of the server in conditions and metrics, for
                         example kea1.

@@ -91,10 +91,14 @@ spec:
                     type: object
                   source:
                     default: None
-                    description: 'Source of the credentials: None, or Secret.'
+                    description: |-
+                      Source of the credentials: None, Secret or Environment. Environment uses the
+                      login and the certificates from the provider's KEA_* variables. It is allowed only
+                      in a ClusterProviderConfig, and only for the servers that these variables name.
                     enum:
                     - None
                     - Secret
+                    - Environment
                     type: string
                 required:
                 - source
@@ -106,6 +110,9 @@ spec:
                 - message: 'source: None takes no secretRef: set source to Secret,
                     or leave secretRef out'
                   rule: self.source != 'None' || !has(self.secretRef)
+                - message: 'source: Environment takes no secretRef: set source to
+                    Secret, or leave secretRef out'
+                  rule: self.source != 'Environment' || !has(self.secretRef)
               hosts:
                 default:
                   persist: Never
@@ -188,10 +195,14 @@ spec:
                           type: object
                         source:
                           default: None
-                          description: 'Source of the credentials: None, or Secret.'
+                          description: |-
+                            Source of the credentials: None, Secret or Environment. Environment uses the
+                            login and the certificates from the provider's KEA_* variables. It is allowed only
+                            in a ClusterProviderConfig, and only for the servers that these variables name.
                           enum:
                           - None
                           - Secret
+                          - Environment
                           type: string
                       required:
                       - source
@@ -203,6 +214,9 @@ spec:
                       - message: 'source: None takes no secretRef: set source to Secret,
                           or leave secretRef out'
                         rule: self.source != 'None' || !has(self.secretRef)
+                      - message: 'source: Environment takes no secretRef: set source
+                          to Secret, or leave secretRef out'
+                        rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
                       description: Name of the server in conditions and metrics, for
                         example kea1.
@@ -566,6 +580,11 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - message: 'a ProviderConfig cannot use the provider''s environment: set credentials.source
+            to Secret'
+          rule: self.spec.credentials.source != 'Environment' && self.spec.servers.all(s,
+            !has(s.credentials) || s.credentials.source != 'Environment')
     served: true
     storage: true
     subresources:

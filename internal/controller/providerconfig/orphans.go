@@ -232,10 +232,11 @@ func (l OrphanLister) devices(ctx context.Context) (map[string]kea.Identifier, e
 
 // setConfig returns the configuration of a set that only reads.
 func (l OrphanLister) setConfig(ctx context.Context, ref connection.Ref, pc config) (servers.Config, error) {
-	secrets, _, err := readSecrets(ctx, l.Reader, connection.SecretNames(pc.GetSpec(), ref.Namespace))
+	secrets, _, err := readSecrets(ctx, l.Reader, l.Network.Environment.SecretNames(pc.GetSpec(), ref.Namespace))
 	if err != nil {
 		return servers.Config{}, fmt.Errorf("cannot use %s: %w", ref, err)
 	}
+	l.Network.Environment.AddCredentials(secrets, pc.GetSpec(), ref.Namespace)
 	cfg, _ := connection.Resolve(pc.GetSpec(), ref.Namespace, secrets)
 	cfg.Persist = false
 	l.Network.Apply(ref, &cfg)

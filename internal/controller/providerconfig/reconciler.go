@@ -92,7 +92,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	addSecretErrors(statuses, a.servers)
 	st := statusOf(asReported(statuses, pc.GetServers()))
 	keepLastKnown(st.servers, statuses, pc.GetServers())
-	warnOfPlainLogins(pc.GetSpec(), st.servers)
+	warnOfPlainLogins(r.network, pc.GetSpec(), st.servers)
 	if a.err != nil {
 		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
 	}
@@ -150,7 +150,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 	if err != nil {
 		return attempt{}, err
 	}
-	names := connection.SecretNames(pc.GetSpec(), ref.Namespace)
+	names := r.network.Environment.SecretNames(pc.GetSpec(), ref.Namespace)
 	found, forbidden, err := readSecrets(ctx, r.reader, names)
 	if err != nil {
 		return attempt{}, err
@@ -162,6 +162,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 			}
 		}
 	}
+	r.network.Environment.AddCredentials(found, pc.GetSpec(), ref.Namespace)
 	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), pc.GetSpec(), found)
 	cfg.Cluster, cfg.Log = id, r.log.WithValues("providerConfig", ref.Path())
 	r.network.Apply(ref, &cfg)

@@ -51,7 +51,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 			Name: k.name + "s",
 			Need: gate.ToConnect(k.crd),
 			Run: func(ctx context.Context, _ gate.CRDs) error {
-				if err := fillCaches(ctx, mgr, k.newConfig()); err != nil {
+				if err := fillCaches(ctx, mgr, k.newConfig(), network.Environment); err != nil {
 					return err
 				}
 				if err := setupConnection(mgr, r); err != nil {
@@ -91,6 +91,7 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		// The metadata is enough to notice a changed Secret. Its data is read when it is needed, and is not cached.
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.configs.withSecret)).
 		WatchesRawSource(source.Func(changed.start)).
+		WatchesRawSource(certificateFiles{env: r.network.Environment, configs: r.configs}).
 		WithOptions(controller.Options{RateLimiter: rateLimiter(), MaxConcurrentReconciles: openers}).
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
@@ -112,18 +113,19 @@ func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *life
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
 
-// secretsOf returns the names of a provider configuration's Secrets.
-func secretsOf(o client.Object) []string {
-	pc, ok := o.(config)
-	if !ok {
-		return nil
+// secretsOf returns an index function that lists the Secrets of a provider configuration.
+func secretsOf(env connection.Environment) client.IndexerFunc {
+	return func(o client.Object) []string {
+		pc, ok := o.(config)
+		if !ok {
+			return nil
+		}
+		var out []string
+		for _, n := range env.SecretNames(pc.GetSpec(), pc.GetNamespace()) {
+			out = append(out, n.String())
+		}
+		return out
 	}
-	names := connection.SecretNames(pc.GetSpec(), pc.GetNamespace())
-	out := make([]string, 0, len(names))
-	for _, n := range names {
-		out = append(out, n.String())
-	}
-	return out
 }
 
 // withSecret returns the provider configurations that read a Secret.
@@ -202,7 +204,7 @@ const syncLimit = 2 * time.Minute
 
 // fillCaches fills the caches of a kind's controllers before these are added to the manager. A controller whose cache is
 // not filled in time ends the process. It may be called again after an error.
-func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object) error {
+func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object, env connection.Environment) error {
 	secret := &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	ctx, cancel := context.WithTimeout(ctx, syncLimit)
@@ -211,7 +213,7 @@ func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object) err
 		return fmt.Errorf("cannot fill the cache of Secrets: %w", err)
 	}
 	// The index comes last, because it cannot be added twice. This waits for the cache, too.
-	if err := mgr.GetFieldIndexer().IndexField(ctx, config, bySecret, secretsOf); err != nil {
+	if err := mgr.GetFieldIndexer().IndexField(ctx, config, bySecret, secretsOf(env)); err != nil {
 		return fmt.Errorf("cannot index provider configurations by Secret: %w", err)
 	}
 	return nil

@@ -151,9 +151,9 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 const plainLogin = "the password is sent to it over plain http, and can be read on the way: turn on TLS in Kea, and start the URL with https://"
 
 // warnOfPlainLogins adds warnings to the status of servers.
-func warnOfPlainLogins(spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
+func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
 	for i := range spec.Servers {
-		if s := statusNamed(servers, spec.Servers[i].Name); s != nil && connection.SendsPasswordInClear(spec, &spec.Servers[i]) {
+		if s := statusNamed(servers, spec.Servers[i].Name); s != nil && network.SendsPasswordInClear(spec, &spec.Servers[i]) {
 			s.Warnings = append(slices.Clone(s.Warnings), plainLogin)
 		}
 	}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea_test
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestDisableKeepAlives(t *testing.T) {
+	t.Parallel()
+	const commands = 3
+	var connections atomic.Int32
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `[{"result": 0, "arguments": {"subnets": [{"id": 1, "subnet": "10.0.0.0/24"}]}}]`)
+	}))
+	server.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			connections.Add(1)
+		}
+	}
+	server.Start()
+	defer server.Close()
+	client, err := kea.NewClient(kea.Config{URL: server.URL, DisableKeepAlives: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range commands {
+		if _, err := client.Subnets(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := connections.Load(); got != commands {
+		t.Errorf("%d commands used %d connections", commands, got)
+	}
+}

@@ -3,7 +3,10 @@
 package main
 
 import (
+	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	uberzap "go.uber.org/zap"
 	"go.uber.org/zap/zapcore"
@@ -11,24 +14,74 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
 
-// newLogger returns a JSON logger that drops no line. The provider summarizes its own repetitions.
-func newLogger(w io.Writer, debug bool) klog.Logger {
-	level := zapcore.InfoLevel
-	if debug {
-		level = zapcore.DebugLevel
+// logLevel returns the level that --log-level and --debug select.
+func logLevel(name string, debug bool) (zapcore.Level, error) {
+	level, err := zapcore.ParseLevel(strings.ToLower(strings.TrimSpace(name)))
+	if err != nil || level > zapcore.ErrorLevel {
+		return 0, fmt.Errorf("LOG_LEVEL or --log-level is %q, but must be debug, info, warn or error", name)
 	}
-	// controller-runtime samples lines unless its level is below the debug level.
-	unsampled := zap.Level(zapcore.DebugLevel - 1)
-	return zap.New(zap.WriteTo(w), unsampled, zap.RawZapOpts(uberzap.WrapCore(newLazyCore), uberzap.IncreaseLevel(level)))
+	if debug {
+		return zapcore.DebugLevel, nil
+	}
+	return level, nil
 }
 
-// newLibraryLogger returns the logger for controller-runtime and client-go. Without debug, it writes
-// the first 100 lines per second with the same message, and a sample of the rest.
-func newLibraryLogger(w io.Writer, debug bool) klog.Logger {
-	if debug {
-		return newLogger(w, debug)
+// newLogger returns a JSON logger that does not sample. The provider summarizes its own repetitions.
+func newLogger(w io.Writer, level zapcore.Level) klog.Logger {
+	// controller-runtime samples lines unless its level is below the debug level.
+	unsampled := zap.Level(zapcore.DebugLevel - 1)
+	leveled := func(c zapcore.Core) zapcore.Core { return levelCore{Core: newLazyCore(c), level: level} }
+	return zap.New(zap.WriteTo(w), unsampled, zap.RawZapOpts(uberzap.WrapCore(leveled)))
+}
+
+// newLibraryLogger returns the logger for controller-runtime and client-go. Above the debug level, it
+// writes the first 100 lines per second with the same message, and a sample of the rest.
+func newLibraryLogger(w io.Writer, level zapcore.Level) klog.Logger {
+	if level == zapcore.DebugLevel {
+		return newLogger(w, level)
 	}
-	return zap.New(zap.WriteTo(w), zap.RawZapOpts(uberzap.WrapCore(newLazyCore)))
+	return zap.New(zap.WriteTo(w), zap.Level(level), zap.RawZapOpts(uberzap.WrapCore(newLazyCore)))
+}
+
+// levelCore drops lines below a level. crossplane-runtime's logger has no warn level, so levelCore
+// first raises each info line that reports a problem to warn.
+type levelCore struct {
+	zapcore.Core
+
+	level zapcore.Level
+}
+
+// Enabled implements zapcore.Core.
+func (c levelCore) Enabled(l zapcore.Level) bool {
+	return l >= c.level || l == zapcore.InfoLevel && c.level == zapcore.WarnLevel
+}
+
+// With implements zapcore.Core.
+func (c levelCore) With(fields []zapcore.Field) zapcore.Core {
+	return levelCore{Core: c.Core.With(fields), level: c.level}
+}
+
+// Check implements zapcore.Core.
+func (c levelCore) Check(e zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
+	if c.Enabled(e.Level) {
+		return checked.AddCore(e, c)
+	}
+	return checked
+}
+
+// Write implements zapcore.Core.
+func (c levelCore) Write(e zapcore.Entry, fields []zapcore.Field) error {
+	if e.Level == zapcore.InfoLevel && slices.ContainsFunc(fields, reportsProblem) {
+		e.Level = zapcore.WarnLevel
+	}
+	if e.Level < c.level {
+		return nil
+	}
+	return c.Core.Write(e, fields)
+}
+
+func reportsProblem(f zapcore.Field) bool {
+	return f.Key == "error" || f.Key == "warning" || f.Key == "warnings"
 }
 
 // lazyCore encodes the fields of a logger when it logs for the first time. controller-runtime makes a logger with fields for

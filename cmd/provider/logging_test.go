@@ -4,9 +4,12 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"go.uber.org/zap/zapcore"
 )
 
@@ -23,7 +26,7 @@ func (c counting) MarshalLogObject(e zapcore.ObjectEncoder) error {
 // TestFieldsAreEncodedWhenLogged: a logger costs little that logs nothing, and loses nothing if it does.
 func TestFieldsAreEncodedWhenLogged(t *testing.T) {
 	out, times := &bytes.Buffer{}, 0
-	log := newLogger(out, false)
+	log := newLogger(out, zapcore.InfoLevel)
 	of := log.WithName("provider-kea").WithValues("object", counting{&times}).WithValues("reconcileID", "17")
 	of.V(1).Info("a detail")
 	if times != 0 || out.Len() != 0 {
@@ -46,7 +49,7 @@ func TestFieldsAreEncodedWhenLogged(t *testing.T) {
 // TestDebugLosesNothing: what became of one resource among many is in the log.
 func TestDebugLosesNothing(t *testing.T) {
 	out := &bytes.Buffer{}
-	log := newLogger(out, true)
+	log := newLogger(out, zapcore.DebugLevel)
 	const resources = 300
 	for i := range resources {
 		log.V(1).Info("Reconciling", "resource", i)
@@ -63,12 +66,44 @@ func TestDebugLosesNothing(t *testing.T) {
 // TestChangesAreNotSampled checks that a burst of changes is logged completely.
 func TestChangesAreNotSampled(t *testing.T) {
 	out := &bytes.Buffer{}
-	log := newLogger(out, false)
+	log := newLogger(out, zapcore.InfoLevel)
 	const changes = 300
 	for i := range changes {
 		log.Info("Changed Kea", "resource", i)
 	}
 	if n := strings.Count(out.String(), "\n"); n != changes {
 		t.Errorf("logged %d of %d changes", n, changes)
+	}
+}
+
+// TestLogLevels checks that each level hides the lower ones, and that problems remain visible at warn.
+func TestLogLevels(t *testing.T) {
+	all := []string{"debug detail", "info change", "warn failure", "warn warning", "error crash"}
+	for name, want := range map[string][]string{"debug": all, "": all[1:], "INFO": all[1:], "warn": all[2:], "warning": all[2:], "error": all[4:]} {
+		level, err := logLevel(name, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out := &bytes.Buffer{}
+		log := newLogger(out, level).WithValues("server", "kea1")
+		log.V(1).Info("detail", "error", "refused")
+		log.Info("change", "previousError", "refused")
+		log.Info("failure", "error", "refused")
+		log.Info("warning", "warning", "ignored")
+		log.Error(errors.New("refused"), "crash")
+		var got []string
+		for text := range strings.Lines(out.String()) {
+			var line struct{ Level, Msg string }
+			if err := json.Unmarshal([]byte(text), &line); err != nil {
+				t.Fatal(err)
+			}
+			got = append(got, line.Level+" "+line.Msg)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("level %q: -want, +got:\n%s", name, diff)
+		}
+	}
+	if level, err := logLevel("error", true); level != zapcore.DebugLevel || err != nil {
+		t.Errorf("--debug with LOG_LEVEL=error: got %s, %v, want debug", level, err)
 	}
 }

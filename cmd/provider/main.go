@@ -14,6 +14,9 @@ import (
 )
 
 type cli struct {
+	Kubeconfig  kubeconfigFlag   `placeholder:"FILE" help:"Path of the kubeconfig file. The default is KUBECONFIG, then the pod's service account, then ~/.kube/config."`
+	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
+
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
 	Orphans orphansCommand `cmd:"" help:"List reservations in Kea that are marked as those of KeaReservations which do not exist, and end. Nothing is changed."`
 	Version versionCommand `cmd:"" help:"Print the version and end."`
@@ -25,14 +28,22 @@ type versionCommand struct{}
 
 // Run prints the versions of the provider and of Go.
 func (versionCommand) Run() error {
-	_, err := fmt.Fprintf(os.Stdout, "provider-kea %s %s\n", programVersion(), runtime.Version())
+	_, err := fmt.Fprintln(os.Stdout, versionLine())
 	return err
 }
 
+func versionLine() string { return "provider-kea " + programVersion() + " " + runtime.Version() }
+
 func main() {
+	if err := prepareEnvironment(); err != nil {
+		fmt.Fprintln(os.Stderr, "provider: error:", err)
+		os.Exit(1)
+	}
 	ctx := kong.Parse(&cli{},
+		kong.Vars{"version": versionLine()},
 		kong.Name("provider"),
-		kong.Description("A Crossplane provider that makes DHCPv4 host reservations and subnets in ISC Kea managed resources."),
+		kong.Description("A Crossplane provider that makes DHCPv4 host reservations and subnets in ISC Kea managed resources.\n\n"+
+			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
 		kong.UsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
 	)

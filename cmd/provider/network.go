@@ -14,10 +14,10 @@ type networkFlags struct {
 	UseProxy        bool     `name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Send commands to Kea through the proxy that HTTP_PROXY, HTTPS_PROXY and NO_PROXY name. It must refuse what tenants are not to reach: names are looked up by it."`
 }
 
-func (f *networkFlags) parse() (connection.Network, error) {
+func (f *networkFlags) parse(env connection.Environment) (connection.Network, error) {
 	hosts, err := connection.ParseAllowedHosts(f.AllowedKeaHosts)
 	if err != nil {
 		return connection.Network{}, fmt.Errorf("cannot use --allowed-kea-hosts: %w", err)
 	}
-	return connection.Network{TenantHosts: hosts, Proxy: f.UseProxy}, nil
+	return connection.Network{TenantHosts: hosts, Proxy: f.UseProxy, Environment: env}, nil
 }

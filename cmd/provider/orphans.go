@@ -30,7 +30,11 @@ func (c *orphansCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	network, err := c.Network.parse()
+	settings, err := loadSettings()
+	if err != nil {
+		return err
+	}
+	network, err := c.Network.parse(settings.Connection)
 	if err != nil {
 		return err
 	}

@@ -8,16 +8,16 @@ import (
 	"os"
 	"time"
 
+	"github.com/alecthomas/kong"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -28,18 +28,21 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/defaultconfig"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/controller/networkconfiguration"
 	"github.com/vitistack/provider-kea/internal/controller/networknamespace"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
+	"github.com/vitistack/provider-kea/internal/environment"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // startCommand runs the controllers. Flags that other providers have, too, have the same names.
 type startCommand struct {
-	Debug bool `env:"DEBUG" help:"Log every decision, not only changes and failures."`
+	Debug    bool   `env:"DEBUG" help:"Log every decision, not only changes and failures."`
+	LogLevel string `default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
 	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"Poll interval. Changes in Kea arrive as events; polling is a fallback."`
 	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the caches. Changes arrive as events; this is a fallback."`
@@ -47,8 +50,8 @@ type startCommand struct {
 	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum reconciles of KeaReservations per second. Requests to the Kubernetes API are limited accordingly."`
 	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum concurrent reconciles of each kind. One tenant gets half of those of KeaReservations at most."`
 
-	LeaderElection          bool   `env:"LEADER_ELECTION" help:"Run the controllers in one of several replicas only."`
-	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election's lease; in a cluster the pod's own."`
+	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Run the controllers in only one of several replicas. --leader-elect is an alias."`
+	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election's Lease. The default is the namespace of the pod, or of the kubeconfig context."`
 
 	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Label selector of the provider configurations to serve, with all that refers to them; by default all. Several providers with a selector each share the work, see docs/operations.md."`
 
@@ -67,19 +70,26 @@ type startCommand struct {
 	Network networkFlags `embed:""`
 
 	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Refuse NetworkConfigurations without a spec.provider, and NetworkNamespaces without a spec.ipAllocation. By default both mean Kea."`
-	ManageSubnets         bool   `env:"MANAGE_SUBNETS" help:"Make a KeaSubnet for every NetworkNamespace that Kea serves, and not only for those with the annotation kea.crossplane.io/subnet: managed."`
+	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
 	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces that name none."`
 	MaxRemovalPercent     int    `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Largest share, in percent, of a provider configuration's KeaReservations that is removed within a minute because a NetworkNamespace, a flag or an annotation changed; 5 always may be. Further removals are held until they are confirmed. 100 holds none."`
+
+	KeaOperator keaOperatorFlags `embed:""`
+
+	// settings are the KEA_* variables. Run sets them.
+	settings environment.Settings
 }
 
 // Run the controllers until the context ends.
-func (c *startCommand) Run(ctx context.Context) error {
+func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	limitGarbage()
-	libraries := newLibraryLogger(os.Stderr, c.Debug)
-	ctrl.SetLogger(libraries)
-	klog.SetLogger(libraries)
-	log := logging.NewLogrLogger(newLogger(os.Stderr, c.Debug).WithName("provider-kea"))
-
+	level, err := logLevel(c.LogLevel, c.Debug)
+	if err != nil {
+		return err
+	}
+	if c.settings, err = loadSettings(); err != nil {
+		return err
+	}
 	defaultConfig, err := connection.ParseRef(c.DefaultProviderConfig)
 	if err != nil {
 		return fmt.Errorf("cannot use --default-provider-config %q: %w", c.DefaultProviderConfig, err)
@@ -88,16 +98,26 @@ func (c *startCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot use --provider-config-selector %q: %w", c.ProviderConfigSelector, err)
 	}
-	cfg, err := ctrl.GetConfig()
+	cfg, err := loadRESTConfig()
 	if err != nil {
-		return fmt.Errorf("cannot find a cluster, set KUBECONFIG or run in one: %w", err)
+		return err
+	}
+	libraries := newLibraryLogger(os.Stderr, level)
+	ctrl.SetLogger(libraries)
+	klog.SetLogger(libraries)
+	log := logging.NewLogrLogger(newLogger(os.Stderr, level).WithName("provider-kea"))
+	if hasDotEnv() {
+		log.Info("Read environment variables from a file", "file", dotEnvFile)
+	}
+	for _, ignored := range append(c.settings.Ignored, ignoredFlags(parsed)...) {
+		log.Info("Ignoring a setting", "setting", ignored.Name, "warning", ignored.Reason)
 	}
 	leader := &leadership{now: time.Now}
 	mgr, err := c.newManager(cfg, leader, shard)
 	if err != nil {
 		return err
 	}
-	network, err := c.Network.parse()
+	network, err := c.Network.parse(c.settings.Connection)
 	if err != nil {
 		return err
 	}
@@ -113,43 +133,24 @@ func (c *startCommand) Run(ctx context.Context) error {
 	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}
-	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector)
+	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector,
+		"manage-subnets", c.manageSubnets(), "strict-provider", c.strictProvider())
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controllers: %w", err)
 	}
 	return nil
 }
 
+// manageSubnets defaults to true for users of kea-operator's variables, because kea-operator always
+// creates missing subnets.
+func (c *startCommand) manageSubnets() bool {
+	return ptr.Deref(c.ManageSubnets, c.settings.HasServers())
+}
+
+func (c *startCommand) strictProvider() bool { return c.StrictProvider || c.settings.StrictDefaults }
+
 // leaseName is the name of the leader election's lease; see connection.Shard.LeaseName.
 const leaseName = "crossplane-leader-election-provider-kea"
-
-func newScheme() (*runtime.Scheme, error) {
-	s := runtime.NewScheme() // VitiStack's kinds join it when their controller is set up.
-	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
-		if err := add(s); err != nil {
-			return nil, fmt.Errorf("cannot build the scheme: %w", err)
-		}
-	}
-	return s, nil
-}
-
-// newClient returns a client without a cache, for the commands other than start.
-func newClient() (client.Client, error) {
-	ctrl.SetLogger(klog.NewKlogr())
-	cfg, err := ctrl.GetConfig()
-	if err != nil {
-		return nil, fmt.Errorf("cannot find a cluster, set KUBECONFIG or run in one: %w", err)
-	}
-	s, err := newScheme()
-	if err != nil {
-		return nil, err
-	}
-	c, err := client.New(cfg, client.Options{Scheme: s})
-	if err != nil {
-		return nil, fmt.Errorf("cannot make a client of the API server: %w", err)
-	}
-	return c, nil
-}
 
 func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard connection.Shard) (ctrl.Manager, error) {
 	s, err := newScheme()
@@ -161,7 +162,11 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 	cfg.WarningHandler = rest.NoWarnings{}
 	var election resourcelock.Interface
 	if c.LeaderElection {
-		if election, err = leader.lock(cfg, c.LeaderElectionNamespace, shard.LeaseName(leaseName)); err != nil {
+		namespace, err := leaseNamespace(c.LeaderElectionNamespace)
+		if err != nil {
+			return nil, err
+		}
+		if election, err = leader.lock(cfg, namespace, shard.LeaseName(leaseName)); err != nil {
 			return nil, err
 		}
 		cfg = leader.guard(cfg)
@@ -207,6 +212,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	lister := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
 	providerconfig.Setup(ctx, mgr, g, log, sets, shard, network, o.Usage)
 	providerconfig.SetupOldUsages(mgr, g)
+	if err := defaultconfig.Setup(mgr, g, log, shard, c.settings); err != nil {
+		return err
+	}
 	o.Namespaces = lifecycle.NewNamespaces(mgr, g)
 	subnets := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)
 	keasubnet.Setup(mgr, g, o, subnets)
@@ -214,8 +222,8 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,
-		StrictProvider:        c.StrictProvider,
-		ManageSubnets:         c.ManageSubnets,
+		StrictProvider:        c.strictProvider(),
+		ManageSubnets:         c.manageSubnets(),
 		Sets:                  sets,
 		Subnets:               subnets,
 		RateLimiter:           ratelimiter.NewController(),
@@ -223,7 +231,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
 		Logger:                  log,
 		DefaultProviderConfig:   defaultConfig,
-		StrictProvider:          c.StrictProvider,
+		StrictProvider:          c.strictProvider(),
 		Sets:                    sets,
 		Reservations:            lister,
 		ExpectedAddress:         reservations.ExpectedAddress,

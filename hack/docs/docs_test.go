@@ -138,7 +138,7 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	var flags []string
-	for _, command := range []string{"startCommand", "orphansCommand"} {
+	for _, command := range []string{"cli", "startCommand", "orphansCommand"} {
 		for _, row := range s.flags(command) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}

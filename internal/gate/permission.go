@@ -123,7 +123,7 @@ func (t *permissionReport) found(lacking []Permission, onTime bool) {
 		t.reported = ""
 	case now != t.reported && same && onTime:
 		t.reported = now
-		t.log.Info(now)
+		t.log.Info(now, "warning", "the provider waits for these permissions")
 		t.announce(now)
 	}
 }

@@ -51,7 +51,7 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 			return crds, true
 		case len(missing) > 0 && missing[0].Remedy != "":
 			if text := waitingText(p, missing); text != waiting {
-				g.log.Info(text)
+				g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
 				waiting = text
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/netip"
 	"strings"
 	"testing"
@@ -36,6 +37,8 @@ type fixture struct {
 	namespace string
 	// at talks to the Kea behind the provider's back.
 	at *kea.Client
+	// http replaces the default client of ask.
+	http *http.Client
 }
 
 // newFixture creates a fixture with a Kea that has the given options, and a provider configuration

@@ -20,13 +20,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// awaitLogLine waits for an info line about the fixture that contains all parts.
+// awaitLogLine waits for an info or warn line about the fixture that contains all parts.
 func (fx *fixture) awaitLogLine(parts ...string) {
 	fx.t.Helper()
-	parts = append(parts, `"level":"info"`, fx.namespace)
+	parts = append(parts, fx.namespace)
 	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
 		for line := range strings.Lines(fx.provider.log()) {
-			if !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
 				return nil
 			}
 		}

@@ -156,7 +156,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	// A poll that never comes shows that changes come as events.
 	p.cmd = exec.Command(shared.program, "--poll=24h", "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
 	p.cmd.Args = append(p.cmd.Args, flags...)
-	p.cmd.Env = slices.Concat(os.Environ(), []string{"KUBECONFIG=" + file}, env)
+	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file}, env)
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	p.cmd.SysProcAttr = mortal()
 	if err := p.cmd.Start(); err != nil {

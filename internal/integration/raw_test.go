@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,7 +55,7 @@ func (fx *fixture) ask(ctx context.Context, name string, arguments any) (answer,
 		return answer{}, err
 	}
 	req.Header.Set("Content-Type", "application/json")
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := cmp.Or(fx.http, http.DefaultClient).Do(req)
 	if err != nil {
 		return answer{}, err
 	}

@@ -90,7 +90,8 @@ type cluster struct {
 	t     *testing.T
 	plane *testenv.ControlPlane
 
-	kubeconfig []byte // the provider's
+	kubeconfig []byte   // the provider's
+	env        []string // additional variables of the provider
 }
 
 const revisionName, revisionUID = "provider-kea-0123456789ab", "5c3f0f3e-5d3c-4a86-9a0c-0d8a7f0e5a11"
@@ -101,8 +102,16 @@ var packaged = []string{"kea.crossplane.io_clusterproviderconfigs.yaml", "kea.cr
 
 const keaReservations = "kea.crossplane.io_keareservations.yaml"
 
-// newCluster starts a cluster with VitiStack's CRDs and some of ours.
+// newCluster starts a cluster with VitiStack's CRDs and some of ours, and a provider.
 func newCluster(t *testing.T, crds ...string) *cluster {
+	t.Helper()
+	c := newEmptyCluster(t, crds...)
+	c.start()
+	return c
+}
+
+// newEmptyCluster is newCluster without starting the provider.
+func newEmptyCluster(t *testing.T, crds ...string) *cluster {
 	t.Helper()
 	theirs, err := testenv.VitiStackCRDs()
 	if err != nil {
@@ -136,7 +145,6 @@ func newCluster(t *testing.T, crds ...string) *cluster {
 		rbacv1.PolicyRule{APIGroups: []string{"", "coordination.k8s.io"}, Verbs: []string{"*"}, Resources: []string{"secrets", "configmaps", "events", "leases"}},
 		rbacv1.PolicyRule{APIGroups: []string{extv1.GroupName}, Verbs: []string{"get", "list", "watch"}, Resources: []string{"customresourcedefinitions"}},
 	)
-	c.start()
 	return c
 }
 
@@ -144,7 +152,7 @@ func newCluster(t *testing.T, crds ...string) *cluster {
 func (c *cluster) start(flags ...string) {
 	c.t.Helper()
 	env := []string{"REVISION_NAME=" + revisionName, "REVISION_UID=" + revisionUID, "POD_NAMESPACE=default", "TMPDIR=/nowhere", "HOME=/nowhere"}
-	p, err := startProvider(c.t.TempDir(), c.kubeconfig, append([]string{"--leader-election", "--allowed-kea-hosts=*,127.0.0.1"}, flags...), env)
+	p, err := startProvider(c.t.TempDir(), c.kubeconfig, append([]string{"--leader-election", "--allowed-kea-hosts=*,127.0.0.1"}, flags...), append(env, c.env...))
 	if err != nil {
 		c.t.Fatal(err)
 	}

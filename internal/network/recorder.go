@@ -49,19 +49,19 @@ func (a *Recorder) Record(o client.Object, events []event.Event) {
 		w := warning{string(e.Reason), e.Message}
 		if !before[w] && !a.recorded[name][w] {
 			a.recorder.Event(o, e) // Event does not wait for the API server.
-			a.logWarning("Warning raised", name, w)
+			a.logWarning("Warning raised", "warning", name, w)
 		}
 		a.recorded[name][w] = true
 	}
 	for w := range before {
 		if !a.recorded[name][w] {
-			a.logWarning("Warning cleared", name, w)
+			a.logWarning("Warning cleared", "previousWarning", name, w)
 		}
 	}
 }
 
-func (a *Recorder) logWarning(msg string, name types.NamespacedName, w warning) {
-	a.log.Log(name.Namespace+" "+w.message, msg, "kind", a.kind, "resource", name.String(), "reason", w.reason, "warning", w.message)
+func (a *Recorder) logWarning(msg, messageKey string, name types.NamespacedName, w warning) {
+	a.log.Log(name.Namespace+" "+w.message, msg, "kind", a.kind, "resource", name.String(), "reason", w.reason, messageKey, w.message)
 }
 
 // Forget drops the events of an object that is gone.

@@ -57,7 +57,7 @@ func TestRecorder(t *testing.T) {
 	log.Expect(t,
 		"Warning raised"+object+"reason=A warning=a",
 		"Warning raised"+object+"reason=B warning=b",
-		"Warning cleared"+object+"reason=B warning=b",
+		"Warning cleared"+object+"reason=B previousWarning=b",
 		"Warning raised"+object+"reason=B warning=b",
 	)
 	once.Forget(client.ObjectKeyFromObject(vm))

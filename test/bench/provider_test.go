@@ -52,7 +52,7 @@ func (w *world) startProvider() {
 		p.pprof = freeTCP(w.b)
 		p.cmd.Args = append(p.cmd.Args, "--pprof-bind-address="+p.pprof)
 	}
-	p.cmd.Env = append(os.Environ(), "KUBECONFIG="+file)
+	p.cmd.Env = append(testenv.ProviderEnviron(), "KUBECONFIG="+file)
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	testenv.DieWithParent(p.cmd)
 	if err := p.cmd.Start(); err != nil {

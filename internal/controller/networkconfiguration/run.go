@@ -89,7 +89,7 @@ func (s *starter) reportUnread(ctx context.Context, networks cache.Informer) err
 	if toolscache.WaitForCacheSync(soon.Done(), networks.HasSynced) || ctx.Err() != nil {
 		return nil
 	}
-	s.log.Info("Cannot read NetworkNamespaces, most likely as the conversion webhook of their CRD is down: what is reserved stays, and it is tried again")
+	s.log.Info("Cannot read NetworkNamespaces", "warning", "the conversion webhook of their CRD is probably down; reservations are kept while the provider retries")
 	if toolscache.WaitForCacheSync(ctx.Done(), networks.HasSynced) {
 		s.log.Info("Can read NetworkNamespaces again")
 	}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/alecthomas/kong"
+	"github.com/joho/godotenv"
+
+	"github.com/vitistack/provider-kea/internal/environment"
+)
+
+// dotEnvFile is read from the working directory, as in kea-operator.
+const dotEnvFile = ".env"
+
+// prepareEnvironment adds the variables of a .env file that are not set yet. It must run before the
+// flags are parsed.
+func prepareEnvironment() error {
+	if hasDotEnv() {
+		text, err := os.ReadFile(dotEnvFile)
+		if err != nil {
+			return fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
+		}
+		values, err := godotenv.UnmarshalBytes(bytes.TrimPrefix(text, []byte("\uFEFF")))
+		if err != nil { // The parser's error quotes the file, which may contain a password.
+			return errors.New("cannot parse the file " + dotEnvFile + ": every line must have the form NAME=value, with matching quotes")
+		}
+		for name, value := range values {
+			if _, set := os.LookupEnv(name); set {
+				continue
+			}
+			if err := os.Setenv(name, value); err != nil {
+				return fmt.Errorf("cannot use the file %s: %w", dotEnvFile, err)
+			}
+		}
+	}
+	// kea-operator treats an empty variable as unset, but kong would reject it as a number.
+	if os.Getenv("MAX_CONCURRENT_RECONCILES") == "" {
+		return os.Unsetenv("MAX_CONCURRENT_RECONCILES")
+	}
+	return nil
+}
+
+func hasDotEnv() bool {
+	info, err := os.Stat(dotEnvFile)
+	return err == nil && !info.IsDir() // Python's virtual environments often use this name.
+}
+
+// loadSettings parses the KEA_* variables and checks the certificate files that they name.
+func loadSettings() (environment.Settings, error) {
+	settings, err := environment.Parse(os.Getenv)
+	if err == nil {
+		_, err = settings.Connection.ReadFiles()
+	}
+	return settings, err
+}
+
+// keaOperatorFlags are accepted so that kea-operator's command lines work. They have no effect, and
+// the tag "ignored" contains the reason.
+type keaOperatorFlags struct {
+	MetricsSecure   bool   `hidden:"" ignored:"metrics are served over HTTP without authentication"`
+	MetricsCertPath string `hidden:"" ignored:"metrics are served over HTTP"`
+	MetricsCertName string `hidden:"" ignored:"metrics are served over HTTP"`
+	MetricsCertKey  string `hidden:"" ignored:"metrics are served over HTTP"`
+	EnableHTTP2     bool   `hidden:"" ignored:"metrics are served over HTTP/1.1" name:"enable-http2"`
+
+	WebhookCertPath string `hidden:"" ignored:"the provider has no webhooks"`
+	WebhookCertName string `hidden:"" ignored:"the provider has no webhooks"`
+	WebhookCertKey  string `hidden:"" ignored:"the provider has no webhooks"`
+
+	ZapDevel           bool   `hidden:"" ignored:"only --log-level configures the log"`
+	ZapEncoder         string `hidden:"" ignored:"only --log-level configures the log"`
+	ZapLogLevel        string `hidden:"" ignored:"only --log-level configures the log"`
+	ZapStacktraceLevel string `hidden:"" ignored:"only --log-level configures the log"`
+	ZapTimeEncoding    string `hidden:"" ignored:"only --log-level configures the log"`
+}
+
+// ignoredFlags returns the keaOperatorFlags on the command line.
+func ignoredFlags(parsed *kong.Context) []environment.Ignored {
+	var out []environment.Ignored
+	for _, p := range parsed.Path {
+		if p.Flag != nil && p.Flag.Tag.Has("ignored") {
+			out = append(out, environment.Ignored{Name: "--" + p.Flag.Name, Reason: p.Flag.Tag.Get("ignored")})
+		}
+	}
+	return out
+}

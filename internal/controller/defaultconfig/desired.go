@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package defaultconfig
+
+import (
+	"fmt"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/environment"
+)
+
+// appliedSpec contains the fields of a ClusterProviderConfig's spec that the environment can set.
+// Unset fields are omitted, so that server-side apply leaves them to the user.
+type appliedSpec struct {
+	Servers        []v1alpha1.Server        `json:"servers"`
+	Credentials    *v1alpha1.Credentials    `json:"credentials,omitempty"`
+	TLS            *v1alpha1.TLS            `json:"tls,omitempty"`
+	Timeout        *metav1.Duration         `json:"timeout,omitempty"`
+	Hosts          *environment.Hosts       `json:"hosts,omitempty"`
+	SubnetTemplate *v1alpha1.SubnetTemplate `json:"subnetTemplate,omitempty"`
+}
+
+// desired returns the object to apply. It contains no password, key or file name.
+func desired(s environment.Settings) (*unstructured.Unstructured, error) {
+	spec := &appliedSpec{TLS: s.Connection.TLS}
+	for i, url := range s.Connection.URLs {
+		spec.Servers = append(spec.Servers, v1alpha1.Server{Name: fmt.Sprintf("kea%d", i+1), URL: url})
+	}
+	if s.Connection.HasCredentials() {
+		spec.Credentials = &v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}
+	}
+	if s.Timeout != 0 {
+		spec.Timeout = &metav1.Duration{Duration: s.Timeout}
+	}
+	if s.Hosts != (environment.Hosts{}) {
+		spec.Hosts = &s.Hosts
+	}
+	if s.ClientClasses != nil {
+		spec.SubnetTemplate = &v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: s.ClientClasses}
+	}
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(spec)
+	if err != nil {
+		return nil, fmt.Errorf("cannot convert the environment to %s: %w", connection.DefaultRef, err)
+	}
+	out := &unstructured.Unstructured{Object: map[string]any{"spec": fields}}
+	out.SetGroupVersionKind(v1alpha1.ClusterProviderConfigGroupVersionKind)
+	out.SetName(connection.DefaultRef.Name)
+	out.SetLabels(map[string]string{labelManagedBy: manager})
+	return out, nil
+}

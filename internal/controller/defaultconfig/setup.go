@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package defaultconfig creates and maintains ClusterProviderConfig/default from the provider's
+// environment variables. The other controllers treat that object like any provider configuration.
+// The controller never deletes it, so removing the variables removes nothing from Kea.
+package defaultconfig
+
+import (
+	"context"
+	"time"
+
+	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/environment"
+	"github.com/vitistack/provider-kea/internal/gate"
+)
+
+// Setup adds the controller once its CRD is served. It does nothing if the environment names no server.
+func Setup(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.Shard, settings environment.Settings) error {
+	if !settings.HasServers() {
+		return nil
+	}
+	object, err := desired(settings)
+	if err != nil {
+		return err
+	}
+	r := &reconciler{client: mgr.GetClient(), log: log.WithValues("providerConfig", connection.DefaultRef.Path()), shard: shard, desired: object}
+	isDefault := predicate.NewPredicateFuncs(func(o client.Object) bool { return o.GetName() == object.GetName() })
+	edited := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})
+	// A missing object causes no event.
+	atStart := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+		q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(object)})
+		return nil
+	})
+	g.AddOnce(gate.Part{
+		Name: "the KEA_* variables",
+		Need: gate.ToConnect(gate.ClusterProviderConfigs),
+		Run: func(ctx context.Context, _ gate.CRDs) error {
+			// Fill the cache first: the gate retries this error, but a controller would end the process.
+			if _, err := mgr.GetCache().GetInformer(ctx, &v1alpha1.ClusterProviderConfig{}); err != nil {
+				return err
+			}
+			return ctrl.NewControllerManagedBy(mgr).
+				Named("defaultconfig").
+				For(&v1alpha1.ClusterProviderConfig{}, builder.WithPredicates(isDefault, edited)).
+				WatchesRawSource(atStart).
+				WithOptions(controller.Options{RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](10*time.Millisecond, time.Minute)}).
+				Complete(xperrors.WithSilentRequeueOnConflict(r))
+		},
+	})
+	return nil
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package environment parses the environment variables of VitiStack's kea-operator, which this
+// provider replaces. docs/kea-operator.md describes each variable. The package does no I/O.
+package environment
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// Settings are the values of the variables. A zero field means that its variable is not set.
+type Settings struct {
+	Connection connection.Environment
+	Timeout    time.Duration
+	Hosts      Hosts
+	// ClientClasses are evaluated for the pool of a new subnet.
+	ClientClasses  []string
+	StrictDefaults bool
+	// Ignored lists the variables that are set and have no effect.
+	Ignored []Ignored
+}
+
+// Hosts contains the fields of v1alpha1.Hosts that the environment sets.
+type Hosts struct {
+	Storage   v1alpha1.HostStorage     `json:"storage,omitempty"`
+	Shared    *bool                    `json:"shared,omitempty"`
+	DHCP4Only *bool                    `json:"dhcp4Only,omitempty"`
+	Persist   v1alpha1.HostPersistence `json:"persist,omitempty"`
+}
+
+// Ignored is a setting that has no effect.
+type Ignored struct{ Name, Reason string }
+
+// HasServers reports whether the environment names a Kea server.
+func (s Settings) HasServers() bool { return len(s.Connection.URLs) > 0 }
+
+// Limits of the ClusterProviderConfig's schema.
+const (
+	maxTimeoutSeconds = 300
+	maxClasses        = 16
+	maxClassLength    = 128
+)
+
+// Parse reads the variables with getenv. An empty variable counts as unset. The error names every
+// invalid variable, and contains no password.
+func Parse(getenv func(string) string) (Settings, error) {
+	v := &variables{getenv: getenv}
+	s := Settings{StrictDefaults: v.isTrue("KEA_STRICT_DEFAULTS")}
+	v.ignoreUnsupported()
+	primary := v.primaryVariable()
+	if primary == "" {
+		v.ignoreWithoutServer()
+		s.Ignored = v.ignored
+		return s, v.err()
+	}
+	c := &s.Connection
+	v.readTLS(c)
+	v.readLogin(c)
+	c.URLs = v.serverURLs(primary, c.HasFiles() || c.TLSSecret.Name != "")
+	if !slices.ContainsFunc(c.URLs, func(u string) bool { return strings.HasPrefix(u, "https:") }) {
+		v.ignore("no server URL starts with https://", tlsVariables...)
+	}
+	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")
+	s.Timeout = time.Duration(v.number("KEA_TIMEOUT_SECONDS", maxTimeoutSeconds)) * time.Second
+	s.Hosts, s.ClientClasses, s.Ignored = v.hosts(), v.clientClasses(), v.ignored
+	return s, v.err()
+}
+
+var tlsVariables = []string{
+	"KEA_TLS_CA_FILE", "KEA_TLS_CERT_FILE", "KEA_TLS_KEY_FILE", "KEA_TLS_SERVER_NAME", "KEA_TLS_SECRET_NAME", "KEA_TLS_SECRET_NAMESPACE",
+}
+
+func (v *variables) readTLS(c *connection.Environment) {
+	settings := v1alpha1.TLS{InsecureSkipVerify: v.isTrue("KEA_TLS_INSECURE")}
+	if v.isTrue("KEA_TLS_ENABLED") {
+		c.CAFile, c.CertFile, c.KeyFile = v.text("KEA_TLS_CA_FILE"), v.text("KEA_TLS_CERT_FILE"), v.text("KEA_TLS_KEY_FILE")
+		settings.ServerName = v.text("KEA_TLS_SERVER_NAME")
+	} else {
+		v.ignore("KEA_TLS_ENABLED is not true", "KEA_TLS_CA_FILE", "KEA_TLS_CERT_FILE", "KEA_TLS_KEY_FILE", "KEA_TLS_SERVER_NAME")
+	}
+	if (c.CertFile == "") != (c.KeyFile == "") {
+		v.fail("KEA_TLS_CERT_FILE and KEA_TLS_KEY_FILE must be set together")
+	}
+	if len(settings.ServerName) > validation.DNS1123SubdomainMaxLength {
+		v.invalid("KEA_TLS_SERVER_NAME", "a host name")
+	}
+	if settings != (v1alpha1.TLS{}) {
+		c.TLS = &settings
+	}
+	c.TLSSecret = v.tlsSecret()
+}
+
+func (v *variables) tlsSecret() types.NamespacedName {
+	name := v.text("KEA_TLS_SECRET_NAME")
+	if name == "" {
+		v.ignore("KEA_TLS_SECRET_NAME is not set", "KEA_TLS_SECRET_NAMESPACE")
+		return types.NamespacedName{}
+	}
+	if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		v.invalid("KEA_TLS_SECRET_NAME", "the name of a Secret")
+	}
+	namespace := cmp.Or(v.text("KEA_TLS_SECRET_NAMESPACE"), v.text("POD_NAMESPACE"))
+	if len(validation.IsDNS1123Label(namespace)) > 0 {
+		v.invalid("KEA_TLS_SECRET_NAMESPACE", "the namespace of the Secret "+name)
+	}
+	return types.NamespacedName{Namespace: namespace, Name: name}
+}
+
+func (v *variables) readLogin(c *connection.Environment) {
+	// Spaces can be part of a login, so the values are not trimmed.
+	username, password := v.getenv("KEA_BASIC_AUTH_USERNAME"), v.getenv("KEA_BASIC_AUTH_PASSWORD")
+	switch {
+	case c.CertFile != "":
+		v.ignore("the client certificate in KEA_TLS_CERT_FILE replaces basic authentication", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD")
+	case strings.TrimSpace(username) == "":
+		v.ignore("KEA_BASIC_AUTH_USERNAME is not set", "KEA_BASIC_AUTH_PASSWORD")
+	default:
+		c.Username, c.Password = username, password
+	}
+}
+
+func (v *variables) hosts() Hosts {
+	h := Hosts{
+		Storage:   oneOf(v, "KEA_HOSTS_STORAGE", v1alpha1.HostStorageAuto, v1alpha1.HostStorageMemory, v1alpha1.HostStorageDatabase),
+		Shared:    v.boolean("KEA_HOSTS_SHARED"),
+		DHCP4Only: v.boolean("KEA_HOSTS_DHCP4_ONLY"),
+		Persist:   oneOf(v, "KEA_HOSTS_PERSIST", v1alpha1.HostPersistenceNever, v1alpha1.HostPersistenceConfigWrite),
+	}
+	if h.Storage == v1alpha1.HostStorageMemory && h.Shared != nil && *h.Shared {
+		v.fail("KEA_HOSTS_SHARED requires a hosts-database: set KEA_HOSTS_STORAGE to Database or Auto")
+	}
+	return h
+}
+
+// clientClasses returns an empty, non-nil list for a value such as ",", which asks for no classes.
+func (v *variables) clientClasses() []string {
+	const name = "KEA_REQUIRE_CLIENT_CLASSES"
+	if v.text(name) == "" {
+		return nil
+	}
+	classes := v.list(name)
+	if len(classes) > maxClasses || slices.ContainsFunc(classes, func(c string) bool { return len(c) > maxClassLength }) {
+		v.invalid(name, fmt.Sprintf("up to %d class names of up to %d characters, separated by commas", maxClasses, maxClassLength))
+	}
+	return classes
+}
+
+// ignoreUnsupported reports the variables of kea-operator that have no meaning in this provider.
+func (v *variables) ignoreUnsupported() {
+	v.ignore("KEA_TIMEOUT_SECONDS also limits the time to connect", "KEA_CONNECT_TIMEOUT_SECONDS")
+	v.ignore("the provider writes to every available server instead of failing over",
+		"KEA_PRIMARY_RETRIES", "KEA_RETRY_BACKOFF", "KEA_RETRY_MAX_BACKOFF", "KEA_PRIMARY_COOLDOWN")
+	v.ignore("the provider always reserves the leased address", "KEA_PIN_RESERVATIONS")
+	v.ignore("a deletion waits for Kea unless the resource has the annotation kea.crossplane.io/abandon", "KEA_CLEANUP_TIMEOUT")
+	v.ignore("the log always uses the same JSON format",
+		"LOG_JSON_LOGGING", "LOG_ADD_CALLER", "LOG_COLORIZE", "LOG_DISABLE_STACKTRANCE", "LOG_UNESCAPE_MULTILINE")
+	v.ignore("the provider has no development mode", "DEVELOPMENT")
+}
+
+// ignoreWithoutServer reports the variables that only configure the servers of the environment.
+func (v *variables) ignoreWithoutServer() {
+	const reason = "none of KEA_URL, KEA_BASE_URL and KEA_HOST is set"
+	if !isServiceLink(v.text("KEA_PORT")) {
+		v.ignore(reason, "KEA_PORT")
+	}
+	v.ignore(reason, tlsVariables...)
+	v.ignore(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS", "KEA_TIMEOUT_SECONDS",
+		"KEA_DISABLE_KEEPALIVES", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD", "KEA_REQUIRE_CLIENT_CLASSES",
+		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST")
+}

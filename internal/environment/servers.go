@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package environment
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	// defaultPort applies to KEA_BASE_URL and KEA_HOST. KEA_URL is a full URL and has no default.
+	defaultPort = 8000
+
+	// Limits of the ClusterProviderConfig's schema.
+	maxServers   = 8
+	maxURLLength = 512
+)
+
+// primaryVariable returns the name of the variable that contains the first server, or "" if none is set.
+func (v *variables) primaryVariable() string {
+	names := []string{"KEA_URL", "KEA_BASE_URL", "KEA_HOST"}
+	for i, name := range names {
+		if v.text(name) != "" {
+			v.ignore(name+" takes precedence", names[i+1:]...)
+			return name
+		}
+	}
+	return ""
+}
+
+// serverURLs returns the distinct URLs of all servers. A value without a scheme uses https if the
+// environment has certificates.
+func (v *variables) serverURLs(primary string, hasCertificates bool) []string {
+	scheme := "http"
+	if hasCertificates {
+		scheme = "https"
+	}
+	port := v.port()
+	if port == 0 && primary != "KEA_URL" {
+		port = defaultPort
+	}
+	var urls []string
+	add := func(name, value string) {
+		u, err := completeURL(value, scheme, port)
+		if err != nil {
+			v.fail("%s is invalid: %w", name, err)
+		} else if !slices.Contains(urls, u) {
+			urls = append(urls, u)
+		}
+	}
+	add(primary, v.text(primary))
+	if secondary := v.text("KEA_SECONDARY_URL"); secondary != "" {
+		add("KEA_SECONDARY_URL", secondary)
+	}
+	for _, secondary := range v.list("KEA_SECONDARY_URLS") {
+		add("KEA_SECONDARY_URLS", secondary)
+	}
+	if len(urls) > maxServers {
+		v.fail("KEA_SECONDARY_URLS raises the number of servers to %d, but the limit is %d", len(urls), maxServers)
+	}
+	return urls
+}
+
+func (v *variables) port() int {
+	if isServiceLink(v.text("KEA_PORT")) {
+		v.ignore("Kubernetes set it for a Service named kea", "KEA_PORT")
+		return 0
+	}
+	return v.number("KEA_PORT", math.MaxUint16)
+}
+
+// isServiceLink reports whether a value has the form that Kubernetes gives to KEA_PORT in every pod
+// whose namespace contains a Service named kea.
+func isServiceLink(value string) bool {
+	return strings.HasPrefix(value, "tcp://") || strings.HasPrefix(value, "udp://")
+}
+
+// completeURL adds a missing scheme and port, and removes trailing slashes. A port of 0 is not added.
+// The error does not quote the value, which may contain a password.
+func completeURL(value, scheme string, port int) (string, error) {
+	if strings.Contains(value, "@") {
+		return "", errors.New("the URL contains credentials: move them to KEA_BASIC_AUTH_USERNAME and KEA_BASIC_AUTH_PASSWORD")
+	}
+	if strings.Contains(value, ",") {
+		return "", errors.New("the URL contains a comma: list additional servers in KEA_SECONDARY_URLS")
+	}
+	if a, err := netip.ParseAddr(value); err == nil && a.Is6() {
+		value = "[" + value + "]"
+	}
+	if !strings.Contains(value, "://") {
+		value = scheme + "://" + value
+	}
+	u, err := url.Parse(value)
+	if err != nil || !isServerURL(u) {
+		return "", errors.New("use a URL such as https://kea1.example.com:8000, without quotes")
+	}
+	if u.Port() == "" && port != 0 {
+		u.Host = net.JoinHostPort(u.Hostname(), strconv.Itoa(port))
+	}
+	if n, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || n == 0) {
+		return "", fmt.Errorf("the port must be a number from 1 to %d", math.MaxUint16)
+	}
+	u.Host = strings.ToLower(u.Host)
+	out := strings.TrimRight(u.String(), "/")
+	if len(out) > maxURLLength {
+		return "", fmt.Errorf("the URL must not be longer than %d characters", maxURLLength)
+	}
+	return out, nil
+}
+
+// isServerURL rejects URLs that url.Parse accepts but that result from a typing error. For example,
+// "http//kea" and "http:/kea" get a second scheme and then have the host "http".
+func isServerURL(u *url.URL) bool {
+	isScheme := func(s string) bool { return s == "http" || s == "https" }
+	host := u.Hostname()
+	return isScheme(u.Scheme) && host != "" && !isScheme(host) && !strings.ContainsAny(host, `"'`) && !strings.HasSuffix(u.Host, ":") && u.Fragment == ""
+}

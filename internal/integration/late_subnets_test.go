@@ -3,11 +3,13 @@
 package integration
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -107,6 +110,25 @@ func TestLateSubnets(t *testing.T) {
 	r := fx.created(fx.static("vm01", "10.123.0.50"))
 	fx.awaitSnapshots(2)
 
+	// After the grace period the provider rightly treats the subnets as removed. A busy machine can take
+	// that long, and such an attempt proves nothing.
+	testenv.Eventually(t, "an attempt within the grace period", func(context.Context) error {
+		absent, lost := fx.withdrawSubnets(r, nc)
+		if len(lost) > 0 && absent >= mirror.SubnetGrace {
+			return fmt.Errorf("the subnets were absent for %s", absent)
+		}
+		for _, found := range lost {
+			t.Error(found)
+		}
+		return nil
+	})
+}
+
+// withdrawSubnets removes Kea's subnets until every KeaReservation has been reconciled, and waits for
+// the recovery. It returns an upper limit for the time that the provider saw no subnets, and each status
+// that lacked its address.
+func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
+	fx.t.Helper()
 	lostReservations := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
 		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {
 			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, words(r))
@@ -120,28 +142,27 @@ func TestLateSubnets(t *testing.T) {
 		return nil
 	})
 	var nets any
+	start := time.Now()
 	fx.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
 	pc := fx.config()
 	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
-	// The subnets must return within a minute. Snapshots can be further apart on a busy machine, so
-	// request the reconciles instead of waiting for them.
+	// Snapshots can be far apart, so request the reconciles instead of waiting for them.
 	all := &v1alpha1.KeaReservationList{}
-	if err := fx.client.List(t.Context(), all, client.InNamespace(fx.namespace)); err != nil {
-		t.Fatal(err)
+	if err := fx.client.List(fx.t.Context(), all, client.InNamespace(fx.namespace)); err != nil {
+		fx.t.Fatal(err)
 	}
 	for i := range all.Items {
 		fx.awaitFollowUps(&all.Items[i])
 	}
 	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
 	fx.await(pc, isReady)
+	absent = time.Since(start)
 	fx.awaitInKea(mac, "10.123.0.50")
 	fx.awaitInKea("00:02:12:00:00:0a", "10.123.0.110")
 	fx.await(r, isReady, isSynced)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.awaitSnapshots(2)
-	for _, found := range append(lostReservations(), lostMachines()...) {
-		t.Error(found)
-	}
+	return absent, append(lostReservations(), lostMachines()...)
 }
 
 // TestSubnetsThatComeLater: a reservation made while Kea has no subnets is no error and not lost.

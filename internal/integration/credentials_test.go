@@ -89,7 +89,7 @@ func (fx *fixture) credentials(pc interface {
 // checkUntold makes sure that secret texts, plain or in base64, are nowhere in what the provider writes.
 func (fx *fixture) checkUntold(secrets ...string) {
 	fx.t.Helper()
-	metrics, err := get(fx.t.Context(), "http://"+fx.provider.metrics+"/metrics")
+	metrics, err := fx.provider.scrape(fx.t.Context())
 	if err != nil {
 		fx.t.Fatal(err)
 	}

@@ -130,6 +130,8 @@ type provider struct {
 	metrics string // the address
 	logFile string
 	cmd     *exec.Cmd
+
+	lastScrape lastScrape
 }
 
 // startProvider starts the provider's program and waits until it is ready. The

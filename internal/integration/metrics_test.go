@@ -7,7 +7,33 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"sync"
+	"time"
 )
+
+// lastScrape is the most recent response of a provider's metrics endpoint.
+type lastScrape struct {
+	mu      sync.Mutex // guards the fields, and is held during a request
+	started time.Time
+	text    string
+}
+
+// scrape returns metrics that were collected after the call began. Concurrent calls share a request,
+// because collecting the metrics of all tests is expensive with the race detector.
+func (p *provider) scrape(ctx context.Context) (string, error) {
+	called, last := time.Now(), &p.lastScrape
+	last.mu.Lock()
+	defer last.mu.Unlock()
+	if last.started.After(called) {
+		return last.text, nil
+	}
+	started := time.Now()
+	text, err := get(ctx, "http://"+p.metrics+"/metrics")
+	if err == nil {
+		last.started, last.text = started, text
+	}
+	return text, err
+}
 
 // sentCommand is a command to a server of a provider configuration.
 type sentCommand struct{ config, server, command string }
@@ -20,7 +46,7 @@ var label = regexp.MustCompile(`(\w+)="([^"]*)"`)
 
 // commands counts the commands that the provider has sent, as its metrics tell.
 func (p *provider) commands(ctx context.Context) (map[sentCommand]int, error) {
-	text, err := get(ctx, "http://"+p.metrics+"/metrics")
+	text, err := p.scrape(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the provider's metrics: %w", err)
 	}

@@ -7,11 +7,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,7 +33,16 @@ import (
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
-	prometheus := testenv.StartPrometheus(t, p.scrapeConfig())
+	// A scrape has a time limit, which the shared provider can exceed on a busy machine. So the test reads
+	// the metrics without a limit, and Prometheus scrapes the latest copy.
+	var metrics atomic.Pointer[string]
+	metrics.Store(new(""))
+	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/plain; version=0.0.4")
+		_, _ = io.WriteString(w, *metrics.Load())
+	}))
+	t.Cleanup(target.Close)
+	prometheus := testenv.StartPrometheus(t, scrapeConfig(t, target.Listener.Addr().String()))
 	p.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr("10.123.0.60")})
 	p.lease(mac, "10.123.0.101")
 	elsewhere, waits := p.static("elsewhere", "10.123.0.50"), p.reservation("waits", params{HWAddress: macOf(1)})
@@ -44,6 +57,11 @@ func TestMonitoring(t *testing.T) {
 
 	all, found := monitored(t, p.namespace), map[string]string{}
 	testenv.Eventually(t, "data for every expression of monitoring/", func(ctx context.Context) error {
+		own, err := p.ownMetrics(ctx)
+		if err != nil {
+			return err
+		}
+		metrics.Store(&own)
 		var errs []error
 		for _, expr := range all {
 			data, err := query(ctx, prometheus, expr)
@@ -59,20 +77,26 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// scrapeConfig writes the configuration of a Prometheus that keeps only the provider's metrics for
-// this fixture, so that the metrics of other tests cannot stand in for them.
-func (fx *fixture) scrapeConfig() string {
-	fx.t.Helper()
-	file := filepath.Join(fx.t.TempDir(), "prometheus.yaml")
-	text := fmt.Sprintf(`
-scrape_configs:
-- job_name: provider-kea
-  scrape_interval: 2s
-  static_configs: [{targets: [%q]}]
-  metric_relabel_configs: [{source_labels: [config], regex: %q, action: keep}]
-`, fx.provider.metrics, fx.namespace)
+// ownMetrics returns the provider's metrics for this fixture, so that the metrics of other tests cannot
+// stand in for them.
+func (fx *fixture) ownMetrics(ctx context.Context) (string, error) {
+	text, err := fx.provider.scrape(ctx)
+	var own strings.Builder
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, `config="`+fx.namespace+`"`) {
+			own.WriteString(line)
+		}
+	}
+	return own.String(), err
+}
+
+// scrapeConfig writes the configuration of a Prometheus that scrapes an address.
+func scrapeConfig(t *testing.T, address string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "prometheus.yaml")
+	text := fmt.Sprintf("scrape_configs: [{job_name: provider-kea, scrape_interval: 2s, static_configs: [{targets: [%q]}]}]", address)
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		fx.t.Fatal(err)
+		t.Fatal(err)
 	}
 	return file
 }

@@ -73,7 +73,7 @@ func (fx *fixture) awaitOrphans(want int64) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("%d orphans", want), func(ctx context.Context) error {
 		pc := fx.clusterConfig()
-		text, err := get(ctx, "http://"+fx.provider.metrics+"/metrics")
+		text, err := fx.provider.scrape(ctx)
 		if err := errors.Join(err, fx.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)); err != nil {
 			return err
 		}

@@ -120,7 +120,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		return p
 	case len(lost) > 0:
 		slices.Sort(lost)
-		f = &finding{OpaqueOption, fmt.Sprintf("Kea does not return the content of option %s", strings.Join(slices.Compact(lost), ", "))}
+		f = &finding{OpaqueOption, fmt.Sprintf("Kea does not return the content of %s", strings.Join(slices.Compact(lost), ", "))}
 	case partner != "":
 		f = s.awaiting(partner)
 	default:

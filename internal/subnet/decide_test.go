@@ -209,7 +209,7 @@ func TestDecide(t *testing.T) {
 		},
 		"OpaqueOption": {
 			reason:  "A write would erase an option whose content Kea does not return.",
-			desired: newDesired(), want: subnet.OpaqueOption, message: "vendor-encapsulated-options",
+			desired: newDesired(), want: subnet.OpaqueOption, message: "content of option 43 (vendor-encapsulated-options)",
 			views: []subnet.View{on("kea1", func() *kea.SubnetConfig {
 				c := has(id, nil)
 				c.OptionData = []kea.OptionData{{Name: "vendor-encapsulated-options", Code: 43, Space: kea.DefaultSpace, CSVFormat: new(false)}}

@@ -205,6 +205,9 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 			return nil
 		})
 	}
+	if _, found := out[connection.DefaultRef]; !found && only == (connection.Ref{}) && len(l.Network.Environment.URLs) > 0 {
+		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
+	}
 	if len(out) == 0 && only != (connection.Ref{}) {
 		return nil, fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists which there are", only)
 	}

@@ -222,6 +222,7 @@ func TestOrphanLister(t *testing.T) {
 		reason string
 		there  []client.Object
 		only   connection.Ref
+		env    connection.Environment
 		want   []string
 		err    string
 	}{
@@ -238,6 +239,10 @@ func TestOrphanLister(t *testing.T) {
 			want: []string{"b ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
 		"Missing": {reason: "One that does not exist is an error.", there: []client.Object{config("a", full)}, only: refOf("b"), err: `cannot find ClusterProviderConfig "b"`},
+		"NotGenerated": {
+			reason: "Servers in KEA_URL that were not read must not look free of orphans.",
+			env:    connection.Environment{URLs: []string{"http://kea.example"}}, err: "start the provider once",
+		},
 		"Refused": {
 			reason: "A tenant's may not lead everywhere, and the others are listed.", there: []client.Object{config("a", pair), tenant, reservation(withMAC(writtenMAC))},
 			want: []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"}, err: `cannot read server kea1 of ProviderConfig "own": `,
@@ -255,7 +260,7 @@ func TestOrphanLister(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			orphans, err := OrphanLister{Reader: c, Network: connection.Network{TenantHosts: hosts}}.List(t.Context(), tc.only)
+			orphans, err := OrphanLister{Reader: c, Network: connection.Network{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
 			if !hasText(err, tc.err) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}

@@ -44,7 +44,7 @@ func main() {
 		kong.Name("provider"),
 		kong.Description("A Crossplane provider that makes DHCPv4 host reservations and subnets in ISC Kea managed resources.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
-		kong.UsageOnError(),
+		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
 	)
 	ctx.FatalIfErrorf(ctx.Run())

@@ -33,6 +33,7 @@ func TestProgramOutput(t *testing.T) {
 		"OperatorFlags":      {args: "--leader-elect --metrics-secure=false --enable-http2 --zap-devel --webhook-cert-path=/certs", want: noCluster},
 		"EmptyVariables":     {env: "MAX_CONCURRENT_RECONCILES= LOG_LEVEL= KEA_URL= KEA_PORT=", want: noCluster},
 		"InvalidLevel":       {args: "--log-level=loud", want: `LOG_LEVEL or --log-level is "loud"`},
+		"NegativeWorkers":    {env: "MAX_CONCURRENT_RECONCILES=-3", want: "MAX_CONCURRENT_RECONCILES or --max-concurrent-reconciles is -3"},
 		"InvalidTimeout":     {env: "KEA_URL=http://kea KEA_TIMEOUT_SECONDS=soon", want: `KEA_TIMEOUT_SECONDS is "soon"`},
 		"MissingCAFile":      {env: "KEA_URL=https://kea KEA_TLS_ENABLED=true KEA_TLS_CA_FILE=ca.crt", want: `KEA_TLS_CA_FILE "ca.crt"`},
 		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none"`},

@@ -87,6 +87,9 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if err != nil {
 		return err
 	}
+	if c.MaxConcurrentReconciles < 0 {
+		return fmt.Errorf("MAX_CONCURRENT_RECONCILES or --max-concurrent-reconciles is %d, but must not be negative", c.MaxConcurrentReconciles)
+	}
 	if c.settings, err = loadSettings(); err != nil {
 		return err
 	}

@@ -129,7 +129,7 @@ func (s *source) flags(command string) [][]string {
 			}
 			continue
 		}
-		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 {
+		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 || !f.Names[0].IsExported() {
 			continue
 		}
 		name := tag.Get("name")

@@ -118,6 +118,7 @@ type SecretKeyReference struct {
 // +kubebuilder:validation:XValidation:rule="self.source != 'Secret' || has(self.secretRef)",message="source: Secret needs secretRef: name the Secret that holds username and password, or set source to None"
 // +kubebuilder:validation:XValidation:rule="self.source != 'None' || !has(self.secretRef)",message="source: None takes no secretRef: set source to Secret, or leave secretRef out"
 // +kubebuilder:validation:XValidation:rule="self.source != 'Environment' || !has(self.secretRef)",message="source: Environment takes no secretRef: set source to Secret, or leave secretRef out"
+// +structType=atomic
 type Credentials struct {
 	// Source of the credentials: None, Secret or Environment. Environment uses the
 	// login and the certificates from the provider's KEA_* variables. It is allowed only

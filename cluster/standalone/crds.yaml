@@ -207,6 +207,7 @@ spec:
                 required:
                 - source
                 type: object
+                x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: 'source: Secret needs secretRef: name the Secret that holds
                     username and password, or set source to None'
@@ -325,6 +326,7 @@ spec:
                       required:
                       - source
                       type: object
+                      x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
                       - message: 'source: Secret needs secretRef: name the Secret
                           that holds username and password, or set source to None'
@@ -2460,6 +2462,7 @@ spec:
                 required:
                 - source
                 type: object
+                x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: 'source: Secret needs secretRef: name the Secret that holds
                     username and password, or set source to None'
@@ -2564,6 +2567,7 @@ spec:
                       required:
                       - source
                       type: object
+                      x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
                       - message: 'source: Secret needs secretRef: name the Secret
                           that holds username and password, or set source to None'

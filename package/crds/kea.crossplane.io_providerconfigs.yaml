@@ -103,6 +103,7 @@ spec:
                 required:
                 - source
                 type: object
+                x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: 'source: Secret needs secretRef: name the Secret that holds
                     username and password, or set source to None'
@@ -207,6 +208,7 @@ spec:
                       required:
                       - source
                       type: object
+                      x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
                       - message: 'source: Secret needs secretRef: name the Secret
                           that holds username and password, or set source to None'

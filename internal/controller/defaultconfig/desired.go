@@ -48,9 +48,16 @@ func desired(s environment.Settings) (*unstructured.Unstructured, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot convert the environment to %s: %w", connection.DefaultRef, err)
 	}
-	out := &unstructured.Unstructured{Object: map[string]any{"spec": fields}}
-	out.SetGroupVersionKind(v1alpha1.ClusterProviderConfigGroupVersionKind)
-	out.SetName(connection.DefaultRef.Name)
+	out := emptyObject()
+	out.Object["spec"] = fields
 	out.SetLabels(map[string]string{labelManagedBy: manager})
 	return out, nil
+}
+
+// emptyObject returns an object that contains only the kind and the name.
+func emptyObject() *unstructured.Unstructured {
+	out := &unstructured.Unstructured{}
+	out.SetGroupVersionKind(v1alpha1.ClusterProviderConfigGroupVersionKind)
+	out.SetName(connection.DefaultRef.Name)
+	return out
 }

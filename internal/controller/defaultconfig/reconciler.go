@@ -4,12 +4,15 @@ package defaultconfig
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	corev1 "k8s.io/api/core/v1"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -28,50 +31,87 @@ const (
 	// staleVersion is older than any stored object. The API server ignores it when an apply creates the
 	// object, and reports a conflict if a user has created the object in the meantime.
 	staleVersion = "1"
+
+	// recreateDelay lets a user recreate a deleted object with its edits, such as spec.access, before
+	// the provider creates one without them.
+	recreateDelay = 5 * time.Second
 )
 
 // reconciler has one worker and one request, so its fields need no lock.
 type reconciler struct {
-	client  client.Client
+	client client.Client
+	// reader reads from the API server, because cached objects have no managed fields.
+	reader  client.Reader
 	log     logging.Logger
 	shard   connection.Shard
 	desired *unstructured.Unstructured
 
+	// existed records whether the previous reconcile found the object.
+	existed bool
 	// skipReason is the last logged reason for leaving the object alone.
 	skipReason string
 }
 
 // Reconcile applies the desired object unless it belongs to a user or to another process.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	current := &v1alpha1.ClusterProviderConfig{}
-	err := r.client.Get(ctx, req.NamespacedName, current)
-	missing := kerrors.IsNotFound(err)
-	switch {
-	case missing:
-		current.SetLabels(r.desired.GetLabels())
-		current.SetResourceVersion(staleVersion)
-	case err != nil:
-		return reconcile.Result{}, fmt.Errorf("cannot get %s: %w", connection.DefaultRef, err)
+	// The provider's role allows list, but not get.
+	list := &v1alpha1.ClusterProviderConfigList{}
+	if err := r.reader.List(ctx, list, client.MatchingFields{metav1.ObjectNameField: req.Name}); err != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot read %s: %w", connection.DefaultRef, err)
 	}
+	existed := r.existed
+	r.existed = len(list.Items) > 0
+	switch {
+	case r.existed:
+		return reconcile.Result{}, r.update(ctx, &list.Items[0])
+	case existed:
+		return reconcile.Result{RequeueAfter: recreateDelay}, nil
+	default:
+		return reconcile.Result{}, r.create(ctx)
+	}
+}
+
+func (r *reconciler) create(ctx context.Context) error {
+	if r.skip(r.desired) {
+		return nil
+	}
+	if err := r.apply(ctx, r.desired.DeepCopy(), staleVersion); err != nil {
+		return err
+	}
+	r.log.Info("Created the provider configuration from the KEA_* variables")
+	return nil
+}
+
+func (r *reconciler) update(ctx context.Context, current *v1alpha1.ClusterProviderConfig) error {
 	if r.skip(current) || meta.WasDeleted(current) {
-		return reconcile.Result{}, nil
+		return nil
+	}
+	if hasAppliedServers(current) {
+		// Server-side apply has merged the user's manifest with the provider's fields. Applying an empty
+		// object removes these fields and the label, which leaves exactly the manifest.
+		return r.apply(ctx, emptyObject(), current.GetResourceVersion())
 	}
 	applied := r.desired.DeepCopy()
-	applied.SetResourceVersion(current.GetResourceVersion())
-	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(manager), client.ForceOwnership); err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot apply %s from the KEA_* variables: %w", connection.DefaultRef, err)
+	if err := r.apply(ctx, applied, current.GetResourceVersion()); err != nil {
+		return err
 	}
-	switch {
-	case missing:
-		r.log.Info("Created the provider configuration from the KEA_* variables")
-	case applied.GetGeneration() != current.GetGeneration():
+	if applied.GetGeneration() != current.GetGeneration() {
 		r.log.Info("Updated the provider configuration from the KEA_* variables. To edit it yourself, remove its label " + labelManagedBy)
 	}
-	return reconcile.Result{}, nil
+	return nil
+}
+
+// apply stores the API server's response in object.
+func (r *reconciler) apply(ctx context.Context, object *unstructured.Unstructured, resourceVersion string) error {
+	object.SetResourceVersion(resourceVersion)
+	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(manager), client.ForceOwnership); err != nil {
+		return fmt.Errorf("cannot apply %s from the KEA_* variables: %w", connection.DefaultRef, err)
+	}
+	return nil
 }
 
 // skip reports whether the provider must leave the object alone, and logs each new reason.
-func (r *reconciler) skip(pc *v1alpha1.ClusterProviderConfig) bool {
+func (r *reconciler) skip(pc client.Object) bool {
 	reason := ""
 	switch {
 	case belongsToUser(pc):
@@ -86,9 +126,24 @@ func (r *reconciler) skip(pc *v1alpha1.ClusterProviderConfig) bool {
 	return reason != ""
 }
 
-// belongsToUser reports whether a user created the object or took it over. kubectl apply keeps
-// existing labels, so its annotation also indicates a takeover.
+// belongsToUser reports whether a user created the object or took it over. A client-side kubectl apply
+// keeps existing labels, so its annotation also indicates a takeover.
 func belongsToUser(pc client.Object) bool {
 	_, applied := pc.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
 	return applied || pc.GetLabels()[labelManagedBy] != manager
+}
+
+// hasAppliedServers reports whether another field manager, such as Flux, has applied spec.servers.
+func hasAppliedServers(pc client.Object) bool {
+	return slices.ContainsFunc(pc.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+		if entry.Manager == manager || entry.Operation != metav1.ManagedFieldsOperationApply || entry.FieldsV1 == nil {
+			return false
+		}
+		var fields struct {
+			Spec struct {
+				Servers json.RawMessage `json:"f:servers"`
+			} `json:"f:spec"`
+		}
+		return json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) == nil && fields.Spec.Servers != nil
+	})
 }

@@ -7,11 +7,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -22,11 +23,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// emptyCache is a client whose cache has not seen any object yet.
-type emptyCache struct{ client.Client }
+// outdatedReader answers as if no object had been created yet.
+type outdatedReader struct{ client.Reader }
 
-func (emptyCache) Get(_ context.Context, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
-	return kerrors.NewNotFound(schema.GroupResource{}, key.Name)
+func (outdatedReader) List(context.Context, client.ObjectList, ...client.ListOption) error {
+	return nil
 }
 
 // TestReconcile uses a real API server, because the result depends on server-side apply.
@@ -41,22 +42,22 @@ func TestReconcile(t *testing.T) {
 		t.Fatal(err)
 	}
 	const environmentURL, storedURL = "https://environment.example.com", "https://stored.example.com"
-	object, err := desired(environment.Settings{Connection: connection.Environment{URLs: []string{environmentURL}}, ClientClasses: []string{}})
+	object, err := desired(environment.Settings{Connection: connection.Environment{URLs: []string{environmentURL}, Username: "kea"}, ClientClasses: []string{}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ours := map[string]string{labelManagedBy: manager}
 	cases := map[string]struct {
-		stored     *metav1.ObjectMeta
-		selector   string
-		staleCache bool
-		wantURL    string
-		wantLog    string
+		stored   *metav1.ObjectMeta
+		selector string
+		outdated bool
+		wantURL  string
+		wantLog  string
 	}{
 		"Missing":        {wantURL: environmentURL, wantLog: "Created"},
 		"Outdated":       {stored: &metav1.ObjectMeta{Labels: ours}, wantURL: environmentURL, wantLog: "Updated"},
 		"CreatedByUser":  {stored: &metav1.ObjectMeta{}, wantURL: storedURL, wantLog: "a user manages"},
-		"CreatedJustNow": {stored: &metav1.ObjectMeta{}, staleCache: true, wantURL: storedURL},
+		"CreatedJustNow": {stored: &metav1.ObjectMeta{}, outdated: true, wantURL: storedURL},
 		"TakenByHelm":    {stored: &metav1.ObjectMeta{Labels: map[string]string{labelManagedBy: "Helm"}}, wantURL: storedURL, wantLog: "a user manages"},
 		"TakenByKubectl": {
 			stored:  &metav1.ObjectMeta{Labels: ours, Annotations: map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}},
@@ -81,15 +82,15 @@ func TestReconcile(t *testing.T) {
 				t.Fatal(err)
 			}
 			log := &logstest.Recorder{}
-			r := &reconciler{client: kube, log: log, shard: shard, desired: object}
-			if tc.staleCache {
-				r.client = emptyCache{kube}
+			r := &reconciler{client: kube, reader: kube, log: log, shard: shard, desired: object}
+			if tc.outdated {
+				r.reader = outdatedReader{}
 			}
 			key := client.ObjectKey{Name: "default"}
 			for range 2 { // The second reconcile must not log again.
 				_, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
-				if tc.staleCache && !kerrors.IsConflict(err) || !tc.staleCache && err != nil {
-					t.Fatalf("got the error %v, want a conflict: %t", err, tc.staleCache)
+				if tc.outdated && !kerrors.IsConflict(err) || !tc.outdated && err != nil {
+					t.Fatalf("got the error %v, want a conflict: %t", err, tc.outdated)
 				}
 			}
 			got, gotURL := &v1alpha1.ClusterProviderConfig{}, ""
@@ -108,5 +109,50 @@ func TestReconcile(t *testing.T) {
 				t.Errorf("want one line with %q, got %q", tc.wantLog, log.Lines(""))
 			}
 		})
+	}
+
+	// The remaining steps start from the object that the provider created.
+	r := &reconciler{client: kube, reader: kube, log: &logstest.Recorder{}, desired: object}
+	pc := &v1alpha1.ClusterProviderConfig{}
+	request := reconcile.Request{NamespacedName: client.ObjectKey{Name: "default"}}
+	reconcileAfter := func(err error) {
+		t.Helper()
+		if err == nil {
+			_, err = r.Reconcile(t.Context(), request)
+		}
+		if *pc = (v1alpha1.ClusterProviderConfig{}); err == nil {
+			err = kube.Get(t.Context(), request.NamespacedName, pc)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	applyAsUser := func(spec string) error {
+		manifest := `{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "ClusterProviderConfig", "metadata": {"name": "default"}, "spec": ` + spec + `}`
+		return kube.Patch(t.Context(), pc, client.RawPatch(types.ApplyPatchType, []byte(manifest)), client.FieldOwner("flux"), client.ForceOwnership)
+	}
+	reconcileAfter(kube.DeleteAllOf(t.Context(), &v1alpha1.ClusterProviderConfig{}))
+
+	pc.Spec.Credentials = v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: "ns", Name: "login"}}
+	reconcileAfter(kube.Update(t.Context(), pc))
+	if got := pc.Spec.Credentials; got != (v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}) {
+		t.Errorf("an edit of the credentials was not reverted: %+v", got)
+	}
+
+	if err := kube.Delete(t.Context(), pc); err != nil {
+		t.Fatal(err)
+	}
+	if result, err := r.Reconcile(t.Context(), request); err != nil || result.RequeueAfter != recreateDelay || !kerrors.IsNotFound(kube.Get(t.Context(), request.NamespacedName, pc)) {
+		t.Errorf("the user got no time to recreate the deleted object: %+v, %v", result, err)
+	}
+	reconcileAfter(nil)
+
+	reconcileAfter(applyAsUser(`{"snapshotInterval": "5s"}`))
+	if belongsToUser(pc) || pc.Spec.SnapshotInterval.Seconds() != 5 {
+		t.Errorf("applying one other field must change only that field: %+v", pc)
+	}
+	reconcileAfter(applyAsUser(`{"servers": [{"name": "mine", "url": "` + storedURL + `"}]}`))
+	if !belongsToUser(pc) || len(pc.Spec.Servers) != 1 || pc.Spec.Servers[0].Name != "mine" || pc.Spec.Credentials.Source != xpv2.CredentialsSourceNone {
+		t.Errorf("the object must equal the user's manifest: %+v", pc)
 	}
 }

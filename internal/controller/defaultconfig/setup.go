@@ -35,7 +35,10 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.
 	if err != nil {
 		return err
 	}
-	r := &reconciler{client: mgr.GetClient(), log: log.WithValues("providerConfig", connection.DefaultRef.Path()), shard: shard, desired: object}
+	r := &reconciler{
+		client: mgr.GetClient(), reader: mgr.GetAPIReader(), shard: shard, desired: object,
+		log: log.WithValues("providerConfig", connection.DefaultRef.Path()),
+	}
 	isDefault := predicate.NewPredicateFuncs(func(o client.Object) bool { return o.GetName() == object.GetName() })
 	edited := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	// A missing object causes no event.

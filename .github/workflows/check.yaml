@@ -4,13 +4,15 @@ on:
   push: {branches: [main]}
   pull_request:
   schedule: [{cron: "0 3 * * 6"}]
+  workflow_call: # by the release workflow
 permissions: {contents: read}
 jobs:
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     # Debian has Kea and what hack/cluster is made of. That runs a kubelet, which makes control groups.
-    container: {image: "golang:1.26-trixie", options: --privileged --cgroupns=host}
+    # --init reaps exited background servers; as zombies they would look alive to the scripts in hack/.
+    container: {image: "golang:1.26-trixie", options: --init --privileged --cgroupns=host}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false} # the end-to-end test builds the released version

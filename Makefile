@@ -36,18 +36,64 @@ INSTALL := cluster/rbac/clusterrole.yaml cluster/rbac/clusterrolebinding.yaml \
            cluster/crossplane/deploymentruntimeconfig.yaml cluster/crossplane/provider.yaml
 install = $(call joined,cluster/rbac and cluster/crossplane) $(INSTALL) | sed 's|REGISTRY/provider-kea:VERSION|$(1)/provider-kea:$(2)|'
 
+##@ General
+
 .PHONY: help
-help: ## Show the targets.
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+help: ## Show this help.
+	@echo 'Usage: make TARGET [VARIABLE=value ...]'
+	@awk 'BEGIN {FS = ":.*## "} /^##@ / {printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## / {printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+.PHONY: clean
+clean: ## Stop the local servers and remove _output.
+	hack/kea down
+	hack/kubernetes down
+	hack/cluster down
+	rm -rf $(OUTPUT)
+
+##@ Run locally
 
 # On a new machine all of this is built from scratch: side by side, because a build that links or
 # downloads leaves a core to the others.
 together = @$(MAKE) --no-print-directory -j4
 
 .PHONY: demo
-demo: ## Pin two machines on a local control plane and a real Kea, and keep them running.
+demo: ## Reserve addresses for two machines on a local control plane and Kea; runs until Ctrl-C.
 	$(together) build kubernetes kea
 	hack/demo $(OUTPUT)/provider
+
+.PHONY: kea-up
+kea-up: ## Start a local Kea and print the variables to export: eval "$(make -s kea-up)".
+	@hack/kea up >/dev/null
+	@hack/kea env
+
+.PHONY: kea-down
+kea-down: ## Stop the local Kea and delete its data.
+	@hack/kea down
+
+.PHONY: run
+run: build ## Run the provider against the current kubectl context, with KEA_URL=... and flags in ARGS=...
+	$(OUTPUT)/provider $(ARGS)
+
+##@ Deploy to the current kubectl context
+
+.PHONY: install
+install: ## Install the provider's CRDs, and VitiStack's if they are missing.
+	@hack/deploy install
+
+.PHONY: uninstall
+uninstall: ## Delete the CRDs that make install installs; refuses while resources exist.
+	@hack/deploy uninstall
+
+# make exports the variables of its command line, so IMG reaches the script without shell quoting.
+.PHONY: deploy
+deploy: ## Deploy the image IMG=... without Crossplane, configured by your KEA_* variables.
+	@hack/deploy deploy
+
+.PHONY: undeploy
+undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources and reservations.
+	@hack/deploy undeploy
+
+##@ Test
 
 # Packages with goroutines of their own are tested with the race detector, which makes a test several times
 # slower. -short leaves out the tests of internal/reservation/apply that are tried without it. All others are
@@ -61,7 +107,7 @@ SLOW := ./internal/integration ./internal/kea
 TEST := test -count=1 -vet=off -timeout 30m
 
 .PHONY: test
-test: servers ## Run every test against the real servers.
+test: servers ## Run all tests against real servers.
 	@CGO_ENABLED=1 go build -race -o /dev/null ./cmd/provider # Three of what follows would compile it at the same time.
 	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
 
@@ -75,19 +121,9 @@ test-others:
 	go $(TEST) -trimpath ./internal/reservation/apply $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
 	go -C hack/xpkg $(TEST) -trimpath ./...
 
-.PHONY: faults
-faults: ## Have every fault meet every command and every write, which make test does with a part of them.
-	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
-	go test -count=1 -timeout 1h ./internal/controller/keareservation -run '^TestAPIFaults$$' -every-fault
-
-.PHONY: fuzz
-fuzz: TIME ?= 1m
-fuzz: ## Fuzz what reads input of Kea or of users, each target for TIME=1m, or 10000x.
-	@hack/fuzz '$(TIME)'
-
 .PHONY: e2e
 ifneq ($(REGISTRY),)
-e2e: ## Follow a real DHCP client in hack/cluster's cluster, or in KUBECONFIG's with REGISTRY=...
+e2e: ## Run the end-to-end test in hack/cluster, or in the KUBECONFIG cluster with REGISTRY=host:port.
 	@hack/kea bin >/dev/null
 	REGISTRY='$(REGISTRY)' CGO_ENABLED=0 go -C test/e2e $(TEST) -trimpath -v .
 else
@@ -105,12 +141,45 @@ e2e-programs: kea
 	@hack/released build >/dev/null
 	@CGO_ENABLED=0 go -C test/e2e test -trimpath -c -o /dev/null .
 
+.PHONY: examples
+examples: ## Validate and render the examples and the Helm chart.
+	@hack/crossplane bin >/dev/null
+	CGO_ENABLED=0 go -C test/functions $(TEST) -trimpath ./...
+
+.PHONY: servers
+servers: ## Download or build the control plane, Kea and Prometheus that the tests use.
+	$(together) kubernetes kea prometheus
+
+.PHONY: kubernetes
+kubernetes:
+	@hack/kubernetes bin >/dev/null
+
+.PHONY: kea
+kea:
+	@hack/kea bin >/dev/null
+
+.PHONY: prometheus
+prometheus:
+	@hack/prometheus bin >/dev/null
+
+##@ Build and release
+
+.PHONY: generate
+generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tables in docs/.
+	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen object:headerFile=hack/boilerplate.go.txt paths=./apis/... paths=./internal/vitistack/...
+	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen crd:crdVersions=v1 paths=./apis/... output:crd:artifacts:config=package/crds
+	cat package/crds/*.yaml >cluster/standalone/crds.yaml
+	sed -i.old 's|newTag: [^ ]*|newTag: $(RELEASE)|' cluster/standalone/kustomization.yaml && rm cluster/standalone/kustomization.yaml.old
+	@$(call install,$(PLACEHOLDER),$(RELEASE)) >cluster/install.yaml
+	hack/chart $(RELEASE)
+	CGO_ENABLED=0 go run -trimpath ./hack/docs
+
 .PHONY: build
-build: ## Build the provider into _output/provider.
+build: ## Build the provider as _output/provider.
 	CGO_ENABLED=0 go build -trimpath -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
 
 .PHONY: xpkg
-xpkg: ## Make the Crossplane package in _output/xpkg, for Linux on ARCHS="amd64 arm64". VERSION=... overrides git's.
+xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERSION from git).
 	@# Of the same commit and VERSION, with the same Go, the same package, whatever folder or machine.
 	for arch in $(ARCHS); do \
 	  GOOS=linux GOARCH=$$arch CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false \
@@ -119,7 +188,7 @@ xpkg: ## Make the Crossplane package in _output/xpkg, for Linux on ARCHS="amd64 
 	$(XPKG) build ../.. '$(VERSION)' '$(shell git rev-parse HEAD 2>/dev/null)' $(ARCHS)
 
 .PHONY: push
-push: registry xpkg ## Push the package and the Helm chart to REGISTRY=..., and write _output/install.yaml. VERSION=... is the tag; COSIGN_KEY=file signs both.
+push: registry xpkg ## Push the package and Helm chart to REGISTRY=... with the tag VERSION=...; COSIGN_KEY=file signs them.
 	$(XPKG) push ../.. '$(REGISTRY)/provider-kea:$(VERSION)' | tee $(OUTPUT)/pushed
 	$(XPKG) push-chart ../.. '$(VERSION)' '$(REGISTRY)/charts/provider-kea' | tee -a $(OUTPUT)/pushed
 	$(if $(COSIGN_KEY),$(SIGN) $$(cat $(OUTPUT)/pushed))
@@ -127,7 +196,7 @@ push: registry xpkg ## Push the package and the Helm chart to REGISTRY=..., and 
 	@echo 'to install it: kubectl apply -f $(OUTPUT)/install.yaml'
 
 .PHONY: release
-release: version xpkg ## Make the files of release VERSION=v1.2.3 in _output/release. REGISTRY=... is where its install.yaml gets the package.
+release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/release; install.yaml refers to REGISTRY=...
 	rm -rf $(OUTPUT)/release && mkdir $(OUTPUT)/release
 	cp $(ARCHS:%=$(OUTPUT)/xpkg/provider-kea-linux-%.xpkg) $(OUTPUT)/release
 	$(XPKG) chart ../.. '$(VERSION)' ../../$(OUTPUT)/release
@@ -147,29 +216,21 @@ version:
 registry:
 	@[ -n "$(REGISTRY)" ] || { echo 'make push: say where to, as in REGISTRY=$(PLACEHOLDER)' >&2; exit 1; }
 
-.PHONY: generate
-generate: ## Generate deep copies, CRDs, tables in docs/, and what in cluster/ and charts/ is made of other files.
-	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen object:headerFile=hack/boilerplate.go.txt paths=./apis/... paths=./internal/vitistack/...
-	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen crd:crdVersions=v1 paths=./apis/... output:crd:artifacts:config=package/crds
-	cat package/crds/*.yaml >cluster/standalone/crds.yaml
-	sed -i.old 's|newTag: [^ ]*|newTag: $(RELEASE)|' cluster/standalone/kustomization.yaml && rm cluster/standalone/kustomization.yaml.old
-	@$(call install,$(PLACEHOLDER),$(RELEASE)) >cluster/install.yaml
-	hack/chart $(RELEASE)
-	CGO_ENABLED=0 go run -trimpath ./hack/docs
-
-.PHONY: examples
-examples: ## Validate and render the examples and the Helm chart.
-	@hack/crossplane bin >/dev/null
-	CGO_ENABLED=0 go -C test/functions $(TEST) -trimpath ./...
+##@ Static analysis
 
 .PHONY: lint
-lint: ## Run golangci-lint with the project's configuration, and actionlint.
+lint: ## Run golangci-lint and actionlint.
 	$(TOOLS) github.com/rhysd/actionlint/cmd/actionlint -shellcheck= -pyflakes=
 	for module in $(MODULES); do echo $$module; (cd $$module && $(LINTER) run); done
 
+.PHONY: go-security-scan gosec
+go-security-scan: ## Run only the gosec security checks of make lint (alias: gosec).
+	for module in $(MODULES); do echo $$module; (cd $$module && $(LINTER) run --enable-only gosec); done
+gosec: go-security-scan
+
 # govulncheck ends in the same way whether it found something or could not look.
 .PHONY: vulncheck
-vulncheck: ## Look for known vulnerabilities in what the provider calls. VULNDB=... is a copy of Go's database.
+vulncheck: ## Check for known vulnerabilities with govulncheck; VULNDB=... selects a copy of the database.
 	@log=$$(mktemp); trap 'rm -f "$$log"' EXIT; \
 	$(VULNCHECK) $(if $(VULNDB),-db '$(VULNDB)') ./... 2>&1 | tee "$$log" || { \
 	  ! grep -q 'fetching vulnerabilities' "$$log" || \
@@ -177,18 +238,30 @@ vulncheck: ## Look for known vulnerabilities in what the provider calls. VULNDB=
 	  exit 1; \
 	}
 
+##@ Long-running tests and benchmarks
+
+.PHONY: faults
+faults: ## Run the full fault-injection matrix (make test runs a sample).
+	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
+	go test -count=1 -timeout 1h ./internal/controller/keareservation -run '^TestAPIFaults$$' -every-fault
+
+.PHONY: fuzz
+fuzz: TIME ?= 1m
+fuzz: ## Run each fuzz target for TIME=1m, or for a number of inputs (TIME=10000x).
+	@hack/fuzz '$(TIME)'
+
 SIZE ?= 1k
 RUNS ?= 1
 
 .PHONY: bench
-bench: servers ## Measure what a fleet of SIZE=1k, 10k or 50k machines costs, RUNS=1 times, and write docs/design/benchmarks.md. OPERATOR=file is kea-operator's program to compare with.
+bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update docs/design/benchmarks.md; OPERATOR=file compares with kea-operator.
 	go test -run '^$$' -bench Fleet -benchtime 1x -timeout 24h ./test/bench -size='$(SIZE)' -runs='$(RUNS)' -write $(if $(PROFILES),-profiles='$(abspath $(PROFILES))') $(if $(OPERATOR),-operator='$(abspath $(OPERATOR))')
 
 SEED ?= 0
 
 .PHONY: chaos
 chaos: TIME ?= 10m
-chaos: servers ## Have random faults meet random work for TIME=10m, as SEED=n decides; see test/chaos. HISTORY=file plays one again.
+chaos: servers ## Inject random faults for TIME=10m with SEED=n; HISTORY=file replays a run.
 	@mkdir -p '$(OUTPUT)'
 	CGO_ENABLED=1 go test -race -count=1 -timeout 24h ./test/chaos -run '^TestChaos$$' -v -artifacts -outputdir='$(abspath $(OUTPUT))' $(if $(HISTORY),-history='$(abspath $(HISTORY))',-time='$(TIME)' -seed='$(SEED)' -shrink=10m)
 
@@ -196,7 +269,7 @@ FLEET ?= 5000
 
 .PHONY: soak
 soak: TIME ?= 1h
-soak: servers ## Have FLEET=5000 reservations live for TIME=1h, with changes and faults, and see that the provider does not grow.
+soak: servers ## Check for resource leaks with FLEET=5000 reservations over TIME=1h.
 	@mkdir -p '$(OUTPUT)'
 	go test -timeout 24h ./test/chaos -run '^$$' -bench Soak -benchtime 1x -artifacts -outputdir='$(abspath $(OUTPUT))' -time='$(TIME)' -seed='$(SEED)' -fleet='$(FLEET)'
 
@@ -204,28 +277,5 @@ GROUPS ?= 20
 HOSTS ?= 50000
 
 .PHONY: bench-groups
-bench-groups: ## Measure what GROUPS=20 provider configurations of HOSTS=50000 reservations each cost one process, without Kubernetes. It prints.
+bench-groups: ## Benchmark GROUPS=20 provider configurations with HOSTS=50000 reservations each, without Kubernetes.
 	go test -run '^$$' -bench Sets -benchtime 1x -timeout 1h ./internal/connection -groups='$(GROUPS)' -hosts='$(HOSTS)'
-
-.PHONY: servers
-servers: ## Get the control plane, the Kea and the Prometheus that tests run against.
-	$(together) kubernetes kea prometheus
-
-.PHONY: kubernetes
-kubernetes:
-	@hack/kubernetes bin >/dev/null
-
-.PHONY: kea
-kea:
-	@hack/kea bin >/dev/null
-
-.PHONY: prometheus
-prometheus:
-	@hack/prometheus bin >/dev/null
-
-.PHONY: clean
-clean: ## Remove what was built in the tree, and stop what hack/ started.
-	hack/kea down
-	hack/kubernetes down
-	hack/cluster down
-	rm -rf $(OUTPUT)

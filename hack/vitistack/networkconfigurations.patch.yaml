@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# JSON patch that `make install` applies to the CRD in the Go module github.com/vitistack/crds. It
+# adds the fields of VitiStack's current API (github.com/vitistack/common) that the provider uses.
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/networkNamespaceName
+  value: {type: string}
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/status/properties/networkInterfaces/items/properties/ipAllocated
+  value: {type: boolean}
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/status/properties/networkInterfaces/items/properties/allocationMethod
+  value: {type: string, enum: [dhcp, static]}
+- op: add
+  path: /spec/versions/0/schema/openAPIV3Schema/properties/status/properties/networkInterfaces/items/properties/allocationExpiry
+  value: {type: string, format: date-time}

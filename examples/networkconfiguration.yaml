@@ -1,8 +1,10 @@
 # With VitiStack, a NetworkConfiguration is enough: the provider creates a
 # KeaReservation for each of its hardware addresses, and reports the addresses in
-# its status. Valid for github.com/vitistack/crds v0.3.5; its successor
-# github.com/vitistack/common has neither clusterIdentifier, nor environment, nor
-# provider in a NetworkNamespace's spec.
+# its status.
+#
+# This file applies with VitiStack's current CRDs (github.com/vitistack/common) and
+# with the CRDs that `make install` creates. The older github.com/vitistack/crds
+# v0.3.5 also requires the three fields that are commented out below.
 apiVersion: vitistack.io/v1alpha1
 kind: NetworkNamespace
 metadata:
@@ -14,11 +16,13 @@ metadata:
 spec:
   datacenterIdentifier: dc1
   supervisorIdentifier: sv1
-  clusterIdentifier: cluster1
-  environment: test
-  provider: example
-# The subnet is status.ipv4Prefix. VitiStack's NetworkNamespace controller sets
-# it, so it is not written here; until it is there, the NetworkConfiguration waits.
+  # clusterIdentifier: cluster1
+  # environment: test
+  # provider: example
+# The NetworkConfiguration waits until VitiStack sets the subnet in status.ipv4Prefix.
+# In a cluster without VitiStack's controllers, set it yourself:
+#
+#   kubectl -n default patch networknamespace example --subresource=status --type=merge -p '{"status": {"ipv4Prefix": "10.123.0.0/24"}}'
 ---
 apiVersion: vitistack.io/v1alpha1
 kind: NetworkConfiguration

@@ -3,12 +3,16 @@
 package targets
 
 import (
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 const (
@@ -36,6 +40,7 @@ func TestCluster(t *testing.T) {
 		run  func(*testing.T, shell)
 	}{
 		{"Install", install},
+		{"Run", run},
 		{"DeployRefuses", deployRefuses},
 		{"Deploy", deploy},
 		{"Undeploy", undeploy},
@@ -54,12 +59,45 @@ func install(t *testing.T, sh shell) {
 	sh.succeeds(t, applyExample)
 	// Manifests for github.com/vitistack/crds remain valid.
 	sh.succeeds(t, `sed -E 's/# (clusterIdentifier|environment|provider):/\1:/' examples/networkconfiguration.yaml | kubectl apply -f -`, "example configured")
-	sh.succeeds(t, `kubectl apply -f examples/keareservation-static.yaml -f - <<Y
-apiVersion: kea.crossplane.io/v1alpha1
-kind: ClusterProviderConfig
-metadata: {name: default, finalizers: [in-use.crossplane.io]}
-spec: {servers: [{name: kea1, url: "http://kea1.example.com:8000"}], credentials: {source: None}}
-Y`)
+}
+
+// run follows "Running the provider locally" in CONTRIBUTING.md. It leaves resources with finalizers behind.
+func run(t *testing.T, sh shell) {
+	address, err := testenv.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(address)
+	dir := t.TempDir()
+	sh = sh.with("STATE_DIR="+dir, "PORT="+port, "DIR="+dir)
+	defer sh.succeeds(t, "make kea-down")
+	sh.succeeds(t, `make kea-up >"$DIR/exports"; . "$DIR/exports"
+		for n in 1 2; do
+			curl -fsS -u "$KEA_BASIC_AUTH_USERNAME:$KEA_BASIC_AUTH_PASSWORD" -H 'Content-Type: application/json' "$KEA_URL" \
+				-d '{"command": "lease4-add", "arguments": {"ip-address": "10.123.0.10'$n'", "hw-address": "00:02:12:34:57:0'$n'"}}'
+		done
+		make build OUTPUT="$DIR"`)
+
+	// In another directory, the provider does not read the developer's .env file.
+	provider := sh.command(`. "$DIR/exports"
+		exec make -f "$PWD/Makefile" -C "$DIR" --old-file=build run OUTPUT=. ARGS='--metrics-bind-address=0 --health-probe-bind-address=0'`)
+	var log strings.Builder
+	provider.Stdout, provider.Stderr = &log, &log
+	if err := provider.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		_ = provider.Process.Signal(syscall.SIGTERM) // make passes the signal on
+		_ = provider.Wait()
+		if t.Failed() {
+			t.Logf("make run:\n%s", &log)
+		}
+	}()
+
+	sh.succeeds(t, `eval "$(sed -n 's/^#   kubectl/kubectl/p' examples/networkconfiguration.yaml)"
+		kubectl wait --for=condition=Ready --timeout=5m networkconfiguration/machine01`)
+	sh.prints(t, "kubectl get networkconfiguration machine01 -o jsonpath='{.status.networkInterfaces[*].ipv4Addresses[*]}'", "10.123.0.101", "10.123.0.102")
+	sh.eventually(t, "kubectl get clusterproviderconfig default -o jsonpath={.metadata.finalizers} | grep in-use")
 }
 
 func deployRefuses(t *testing.T, sh shell) {
@@ -147,9 +185,9 @@ func uninstall(t *testing.T, sh shell) {
 	limited.eventually(t, "kubectl get crds")
 	limited.fails(t, "make uninstall", "cannot list clusterproviderconfigs.kea.crossplane.io")
 
-	out := sh.fails(t, "make uninstall", "clusterproviderconfigs.kea.crossplane.io: 1", "keareservations.kea.crossplane.io: 1", "networkconfigurations.vitistack.io: 1")
+	out := sh.fails(t, "make uninstall", "clusterproviderconfigs.kea.crossplane.io: 1", "keareservations.kea.crossplane.io: 2", "networkconfigurations.vitistack.io: 1")
 	sh.prints(t, listCRDs, allCRDs...)
-	// No provider is running to remove the finalizer.
+	// No provider is running to remove the finalizers.
 	sh.succeeds(t, strings.Join(remedyLine.FindAllString(out, -1), "\n"))
 	sh.succeeds(t, "make uninstall")
 	sh.prints(t, listCRDs)

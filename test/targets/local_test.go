@@ -3,33 +3,16 @@
 package targets
 
 import (
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 func TestHelp(t *testing.T) {
 	shell{}.succeeds(t, "make", "\nRun locally\n", "\n  kea-up ", "\n  deploy ", "\n  e2e ", "\n  go-security-scan ")
 	shell{}.succeeds(t, "make -n gosec", "--enable-only gosec")
-}
-
-func TestKeaUp(t *testing.T) {
-	address, err := testenv.FreeAddress()
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(address)
-	sh := shell{"STATE_DIR=" + t.TempDir(), "PORT=" + port}
-	t.Cleanup(func() { sh.succeeds(t, "make kea-down") })
-
-	sh.succeeds(t, `exports=$(make kea-up); eval "$exports"
-		curl -fsS -u "$KEA_BASIC_AUTH_USERNAME:$KEA_BASIC_AUTH_PASSWORD" -H 'Content-Type: application/json' -d '{"command": "subnet4-list"}' "$KEA_URL"`, "10.123.0.0/24")
-	sh.succeeds(t, "make kea-down")
-	sh.fails(t, "hack/kea env", "Kea is not running")
+	shell{}.succeeds(t, "make -n run", "go build")
 }
 
 // TestKubernetesSources checks the order of hack/kubernetes' sources, with stubs in place of micromamba and of the

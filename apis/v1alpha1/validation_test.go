@@ -40,15 +40,14 @@ func TestMain(m *testing.M) {
 }
 
 func run(m *testing.M) (code int, err error) {
-	vitistack, err := vitistackCRDs()
-	if err != nil {
-		return 0, err
-	}
+	// The examples are written for VitiStack's current CRDs.
+	vitistack := filepath.Join(testenv.Root(), "internal", "vitistack", "testdata")
 	crossplane, err := crossplaneCRDs()
 	if err != nil {
 		return 0, err
 	}
-	cp, stop, err := testenv.NewControlPlane(crdsDir(), vitistack, crossplane)
+	cp, stop, err := testenv.NewControlPlane(crdsDir(), crossplane,
+		filepath.Join(vitistack, "networkconfigurations.yaml"), filepath.Join(vitistack, "networknamespaces-v0.8.70.yaml"))
 	if err != nil {
 		return 0, err
 	}
@@ -68,22 +67,6 @@ func run(m *testing.M) (code int, err error) {
 }
 
 func crdsDir() string { return filepath.Join(testenv.Root(), "package", "crds") }
-
-// vitistackCRDs returns the folder of the CRDs in VitiStack's module, of the
-// version in go.mod.
-func vitistackCRDs() (string, error) {
-	cmd := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/vitistack/crds")
-	cmd.Dir, cmd.Stderr = testenv.Root(), os.Stderr
-	out, err := cmd.Output()
-	dir := strings.TrimSpace(string(out))
-	if err == nil && dir == "" {
-		err = errors.New("it is not downloaded")
-	}
-	if err != nil {
-		return "", fmt.Errorf("cannot find the module github.com/vitistack/crds: run `go mod download github.com/vitistack/crds`: %w", err)
-	}
-	return filepath.Join(dir, "crds"), nil
-}
 
 // crossplaneCRDs returns the folder of Crossplane's own CRDs.
 func crossplaneCRDs() (string, error) {

@@ -4,7 +4,6 @@ package functions
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"net"
 	"os"
@@ -38,18 +37,6 @@ func run(t *testing.T, name string, args ...string) string {
 func crossplane(t *testing.T) string {
 	t.Helper()
 	return strings.TrimSpace(run(t, "../../hack/crossplane", "bin"))
-}
-
-// moduleDir gives the folder of a module that the module in dir requires, after
-// downloading it where it is not in the cache yet.
-func moduleDir(t *testing.T, dir, module string) string {
-	t.Helper()
-	var m struct{ Dir string }
-	out := run(t, "go", "-C", dir, "mod", "download", "-json", module)
-	if err := json.Unmarshal([]byte(out), &m); err != nil {
-		t.Fatalf("cannot read what go says about %s: %v", module, err)
-	}
-	return m.Dir
 }
 
 // startFunctions builds and starts the functions that the example names, until the

@@ -72,7 +72,13 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 
 	versions := kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")
 	kubectl(t, "patch", crd, "--type=json", `--patch=[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]`)
-	must("upgrade")
+	// The first revision rendered this Secret. From here on it is the user's.
+	const existing = "--set=kea.credentials.existingSecret=" + providerName
+	secret := func() string {
+		return kubectl(t, "-n", providerName, "get", "secret", providerName, "--output=jsonpath={.metadata.uid} {.data}")
+	}
+	provided := secret()
+	must("upgrade", existing)
 	if diff := cmp.Diff(versions, kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")); diff != "" {
 		t.Errorf("helm upgrade does not upgrade the CRD of KeaReservations: -want, +got:\n%s", diff)
 	}
@@ -85,11 +91,11 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 	w.awaitHeld(t, plainMAC, netip.MustParseAddr("10.123.0.50"))
 	w.awaitHeld(t, keptMAC, netip.MustParseAddr("10.123.0.51"))
 	left := kubectl(t, "get", "deployments,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,secrets,jobs,leases", "--all-namespaces", "--output=name")
-	if strings.Contains(left, "provider-kea") {
+	if strings.Contains(strings.Replace(left, "secret/provider-kea\n", "", 1), "provider-kea") {
 		t.Errorf("helm uninstall leaves something behind:\n%s", left)
 	}
 
-	must("install", "--take-ownership", "--set=kea.servers[0].name=other")
+	must("install", "--take-ownership", "--set=kea.servers[0].name=other", existing, "--set=kea.credentials.password=")
 	if name := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.servers[*].name}"); name != "other" {
 		t.Errorf("the ClusterProviderConfig that was kept has the server %s, and not that of the new installation", name)
 	}
@@ -106,5 +112,9 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 	w.awaitFree(t, keptMAC)
 	kubectl(t, "delete", "clusterproviderconfigs", "default", "--timeout=60s")
 	must("uninstall", "--no-hooks")
+	if diff := cmp.Diff(provided, secret()); diff != "" {
+		t.Errorf("Helm changed the Secret that the user named as existing: -want, +got:\n%s", diff)
+	}
+	kubectl(t, "-n", providerName, "delete", "secret", providerName)
 	kubectl(t, "delete", "--filename="+filepath.Join(testenv.Root(), "package", "crds"), "--ignore-not-found", "--timeout=60s")
 }

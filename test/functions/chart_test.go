@@ -89,6 +89,22 @@ servers: [{name: kea1, url: "https://kea1:8000"}]
 credentials: {source: Secret, secretRef: {namespace: provider-kea, name: a}}
 tls: {caSecretRef: {namespace: provider-kea, name: b, key: ca.crt}, clientCertificateSecretRef: {namespace: provider-kea, name: c}}`,
 		},
+		"ExistingSecretWithTheChartsName": {
+			reason: "The chart should not render a Secret that the user provides.",
+			values: `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {existingSecret: provider-kea}, tls: {existingSecret: provider-kea}}`,
+			config: `
+servers: [{name: kea1, url: "https://kea1:8000"}]
+credentials: {source: Secret, secretRef: {namespace: provider-kea, name: provider-kea}}
+tls: {caSecretRef: {namespace: provider-kea, name: provider-kea, key: ca.crt}}`,
+		},
+		"InlineBesideExistingSecret": {
+			reason: "Inline credentials should go into another Secret if the user provides the Secret provider-kea.",
+			values: `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {username: me}, tls: {clientCertificateSecret: provider-kea}}`,
+			config: `
+servers: [{name: kea1, url: "https://kea1:8000"}]
+credentials: {source: Secret, secretRef: {namespace: provider-kea, name: provider-kea-1}}
+tls: {clientCertificateSecretRef: {namespace: provider-kea, name: provider-kea}}`,
+		},
 		"ServersAlone": {
 			reason: "A server may want neither credentials nor TLS.",
 			values: `kea: {servers: [{name: kea1, url: "http://kea1:8000"}]}`,

@@ -2,8 +2,11 @@
 {{- with .Values.kea }}
 {{- if .servers }}
 {{- $namespace := $.Release.Namespace }}
-{{- $credentials := .credentials.existingSecret | default (ternary "provider-kea" "" (ne (print .credentials.username .credentials.password) "")) }}
-{{- $ca := .tls.existingSecret | default (ternary "provider-kea" "" (ne .tls.ca "")) }}
+{{- $inlineCredentials := and (not .credentials.existingSecret) (or .credentials.username .credentials.password) }}
+{{- $inlineCA := and (not .tls.existingSecret) .tls.ca }}
+{{- $secret := include "provider-kea.secretName" $ }}
+{{- $credentials := .credentials.existingSecret | default (and $inlineCredentials $secret) }}
+{{- $ca := .tls.existingSecret | default (and $inlineCA $secret) }}
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:
@@ -27,13 +30,13 @@ spec:
     clientCertificateSecretRef: {namespace: {{ $namespace }}, name: {{ . }}}
     {{- end }}
   {{- end }}
-{{- if or (eq $credentials "provider-kea") (eq $ca "provider-kea") }}
+{{- if or $inlineCredentials $inlineCA }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   namespace: {{ $namespace }}
-  name: provider-kea
+  name: {{ $secret }}
 stringData: {{ dict "username" .credentials.username "password" .credentials.password "ca.crt" .tls.ca | toJson }}
 {{- end }}
 {{- end }}

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"golang.org/x/sync/errgroup"
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -31,7 +33,7 @@ import (
 // helmCommands are the commands that the Helm chart runs.
 type helmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions, and end. The Helm chart runs it before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait until no provider runs, remove its finalizers from all KeaReservations, KeaSubnets and provider configurations, and end. Kea is not asked. The Helm chart runs it when it has been uninstalled."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait until no provider runs, remove its finalizers from all KeaReservations, KeaSubnets and provider configurations, and end. Kea is not asked. Does nothing while the provider's Deployment exists. The Helm chart runs it when it has been uninstalled."`
 }
 
 // applyCRDsCommand is a hook of the Helm chart. Helm itself never changes a CRD.
@@ -46,7 +48,37 @@ func (applyCRDsCommand) Run(ctx context.Context) error {
 	return applyCRDs(ctx, c)
 }
 
+// applyCRDs applies all CRDs, or none if Crossplane owns any of them.
 func applyCRDs(ctx context.Context, c client.Client) error {
+	// A dry run returns the existing owners, so the hook needs no permission to read CRDs.
+	err := forEachCRD(func(crd *unstructured.Unstructured) error {
+		if err := applyCRD(ctx, c, crd, client.DryRunAll); err != nil {
+			return err
+		}
+		for _, owner := range crd.GetOwnerReferences() {
+			if owner.Kind == "ProviderRevision" || owner.Kind == "ManagedResourceDefinition" {
+				return fmt.Errorf("the CustomResourceDefinition %s belongs to the %s %s: Crossplane runs the provider in this cluster, so upgrade its package instead, see docs/install.md", crd.GetName(), owner.Kind, owner.Name)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return forEachCRD(func(crd *unstructured.Unstructured) error { return applyCRD(ctx, c, crd) })
+}
+
+// applyCRD applies a CRD, and replaces it with the API server's response.
+func applyCRD(ctx context.Context, c client.Client, crd *unstructured.Unstructured, o ...client.ApplyOption) error {
+	o = append(o, client.FieldOwner("provider-kea"), client.ForceOwnership)
+	if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(crd), o...); err != nil {
+		return fmt.Errorf("cannot apply the CustomResourceDefinition %s: %w", crd.GetName(), err)
+	}
+	return nil
+}
+
+// forEachCRD calls f with each CRD of the chart, until f returns an error.
+func forEachCRD(f func(*unstructured.Unstructured) error) error {
 	return fs.WalkDir(charts.CRDs, ".", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -59,10 +91,7 @@ func applyCRDs(ctx context.Context, c client.Client) error {
 		if err := yaml.Unmarshal(data, &crd.Object); err != nil {
 			return fmt.Errorf("cannot read %s: %w", path, err)
 		}
-		if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(crd), client.FieldOwner("provider-kea"), client.ForceOwnership); err != nil {
-			return fmt.Errorf("cannot apply the CustomResourceDefinition %s: %w", crd.GetName(), err)
-		}
-		return nil
+		return f(crd)
 	})
 }
 
@@ -82,8 +111,18 @@ func (r *removeFinalizersCommand) Run(ctx context.Context) error {
 }
 
 func removeFinalizers(ctx context.Context, c client.Client, namespace string) error {
+	// Argo CD can run the hook while the Deployment exists. Its pods would never exit, and the hook would wait forever.
+	deployment := &appsv1.Deployment{}
+	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "provider-kea"}, deployment)
+	if err == nil && deployment.DeletionTimestamp == nil {
+		_, err := fmt.Fprintf(os.Stdout, "The Deployment %s/%s still exists, so no finalizer was removed.\n", namespace, deployment.Name)
+		return err
+	}
+	if client.IgnoreNotFound(err) != nil && !kerrors.IsForbidden(err) { // The role of an older chart does not allow the request.
+		return fmt.Errorf("cannot check whether the provider's Deployment in the namespace %s exists: %w", namespace, err)
+	}
 	// A running provider would add the finalizers again.
-	err := wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
+	err = wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
 		pods := &corev1.PodList{}
 		err := c.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{"app.kubernetes.io/name": "provider-kea"})
 		return err == nil && len(pods.Items) == 0, err

@@ -4,16 +4,19 @@ package main
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -38,6 +41,7 @@ func TestHelmHooks(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Run("ApplyCRDs", func(t *testing.T) { testApplyCRDs(t, c) })
+	t.Run("CrossplaneOwnsCRDs", func(t *testing.T) { testCrossplaneOwnsCRDs(t, c) })
 	t.Run("RemoveFinalizers", func(t *testing.T) { testRemoveFinalizers(t, c) })
 }
 
@@ -69,6 +73,33 @@ func testApplyCRDs(t *testing.T, c client.Client) {
 	}
 }
 
+// testCrossplaneOwnsCRDs checks that no CRD is changed if Crossplane owns one of them.
+func testCrossplaneOwnsCRDs(t *testing.T, c client.Client) {
+	patch := func(name, patch string) *extv1.CustomResourceDefinition {
+		crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		if err := c.Patch(t.Context(), crd, client.RawPatch(types.JSONPatchType, []byte(patch))); err != nil {
+			t.Fatal(err)
+		}
+		return crd
+	}
+	// The outdated CRD is applied before the owned one.
+	outdated := patch("clusterproviderconfigs."+v1alpha1.Group, `[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]`)
+	owned := v1alpha1.KeaSubnetGroupResource.String()
+	for _, owner := range []string{
+		`"apiVersion": "pkg.crossplane.io/v1", "kind": "ProviderRevision"`,
+		`"apiVersion": "apiextensions.crossplane.io/v1alpha1", "kind": "ManagedResourceDefinition"`,
+	} {
+		patch(owned, `[{"op": "add", "path": "/metadata/ownerReferences", "value": [{`+owner+`, "name": "a", "uid": "1"}]}]`)
+		if err := applyCRDs(t.Context(), c); err == nil || !strings.Contains(err.Error(), "Crossplane runs the provider") {
+			t.Errorf("applyCRDs(...) with the owner %s: %v", owner, err)
+		}
+		patch(owned, `[{"op": "remove", "path": "/metadata/ownerReferences"}]`)
+	}
+	if diff := cmp.Diff(outdated.Spec, patch(outdated.Name, "[]").Spec); diff != "" {
+		t.Errorf("applyCRDs(...) changed a CRD: -want, +got:\n%s", diff)
+	}
+}
+
 // testRemoveFinalizers: the provider's finalizers are removed when its pods are gone, and nobody else's.
 func testRemoveFinalizers(t *testing.T, c client.Client) {
 	const others = "example.com/others"
@@ -87,7 +118,12 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	pod := &corev1.Pod{ObjectMeta: meta("provider-kea"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}}}
 	pod.Labels = map[string]string{"app.kubernetes.io/name": "provider-kea"}
 	lease := &coordinationv1.Lease{ObjectMeta: meta(leaseName)}
-	for _, o := range append([]client.Object{pod, lease}, objects...) {
+	deployment := &appsv1.Deployment{ObjectMeta: meta("provider-kea"), Spec: appsv1.DeploymentSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()},
+	}}
+	deployment.Finalizers, deployment.Spec.Replicas = []string{others}, new(int32(0))
+	for _, o := range append([]client.Object{deployment, pod, lease}, objects...) {
 		testenv.Eventually(t, "an object to be created", func(ctx context.Context) error { return c.Create(ctx, o) }) // The kinds are new.
 	}
 	finalizers := func() [][]string {
@@ -102,6 +138,15 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}
 
 	before := finalizers()
+	patient, stop := context.WithTimeout(t.Context(), testenv.Patience)
+	defer stop()
+	if err := removeFinalizers(patient, c, "default"); err != nil {
+		t.Errorf("removeFinalizers(...) while the Deployment exists: %v", err)
+	}
+	// The Deployment stays Terminating, as in a foreground deletion.
+	if err := c.Delete(t.Context(), deployment); err != nil {
+		t.Fatal(err)
+	}
 	soon, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	if err := removeFinalizers(soon, c, "default"); err == nil {

@@ -3,9 +3,12 @@
 package functions
 
 import (
+	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -15,21 +18,45 @@ import (
 
 const chart = "../../charts/provider-kea"
 
-// helm gives the path of Helm.
+// helmDir runs hack/cluster once, because the tests call Helm many times.
+var helmDir = sync.OnceValues(func() ([]byte, error) {
+	cmd := exec.Command("../../hack/cluster", "helm")
+	cmd.Stderr = os.Stderr
+	return cmd.Output()
+})
+
+// helm returns the path of Helm.
 func helm(t *testing.T) string {
 	t.Helper()
-	return filepath.Join(strings.TrimSpace(run(t, "../../hack/cluster", "helm")), "helm")
+	dir, err := helmDir()
+	if err != nil {
+		t.Fatalf("cannot build Helm: %v", err)
+	}
+	return filepath.Join(strings.TrimSpace(string(dir)), "helm")
 }
 
-// template gives what the chart installs with these values.
-func template(t *testing.T, values string) map[string]map[string]any {
+// template returns the objects that the chart in dir renders with these values.
+func template(t *testing.T, values, dir string, flags ...string) map[string]map[string]any {
+	t.Helper()
+	var stderr bytes.Buffer
+	cmd := templateCommand(t, values, dir, flags...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil || strings.Contains(stderr.String(), "warning") {
+		t.Fatalf("helm template with %s: %v\n%s", values, err, &stderr)
+	}
+	return objects(t, string(out))
+}
+
+func templateCommand(t *testing.T, values, dir string, flags ...string) *exec.Cmd {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	if err := os.WriteFile(file, []byte(values), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	// Without a cluster, Helm takes Kubernetes for a version that it does not run in.
-	return objects(t, run(t, helm(t), "template", "provider-kea", chart, "--namespace=provider-kea", "--no-hooks", "--kube-version=1.31", "--values="+file))
+	args := []string{"template", "provider-kea", dir, "--namespace=provider-kea", "--kube-version=1.31", "--values=" + file}
+	return exec.CommandContext(t.Context(), helm(t), append(args, flags...)...)
 }
 
 // objects gives the objects of manifests by their kind and name.
@@ -59,7 +86,12 @@ func TestChart(t *testing.T) {
 			delete(want, name)
 		}
 	}
-	if diff := cmp.Diff(want, template(t, "")); diff != "" {
+	got := template(t, "", chart, "--no-hooks")
+	// Only the chart can replace a release of kea-operator. TestChartSettings checks these fields.
+	pod, _ := lookUp(got, podSpec).(map[string]any)
+	delete(pod, "affinity")
+	delete(pod, "enableServiceLinks")
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("The chart should install what cluster/standalone does: -want, +got:\n%s", diff)
 	}
 }
@@ -113,7 +145,7 @@ tls: {clientCertificateSecretRef: {namespace: provider-kea, name: provider-kea}}
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := template(t, tc.values)
+			got := template(t, tc.values, chart)
 			for _, part := range []struct{ object, field, want string }{{config, "spec", tc.config}, {secret, "stringData", tc.secret}} {
 				var want any
 				if err := yaml.Unmarshal([]byte(part.want), &want); err != nil {

@@ -1,45 +1,156 @@
-{{- define "image" -}}
-{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- /*
+With --reuse-values, Helm replaces this chart's values.yaml with that of the previous chart, which may be kea-operator's.
+Any value can therefore be missing. The templates contain the defaults, and read nested values as in (.Values.a).b.
+*/ -}}
+
+{{- define "provider-kea.image" -}}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | toJson }}
+{{- end }}
+
+{{- define "provider-kea.serviceAccountName" -}}
+{{ (.Values.serviceAccount).name | default "provider-kea" | toString }}
+{{- end }}
+
+{{- /* A value as text. toString would write large numbers with an exponent. */ -}}
+{{- define "provider-kea.text" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else if not (kindIs "invalid" .) }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{- /* Labels or annotations as a JSON object of strings. --set creates booleans and numbers. */ -}}
+{{- define "provider-kea.strings" -}}
+{{- $strings := dict }}
+{{- range $key, $value := . }}
+{{- if not (kindIs "invalid" $value) }}
+{{- $_ := set $strings $key (include "provider-kea.text" $value) }}
+{{- end }}
+{{- end }}
+{{- toJson $strings }}
+{{- end }}
+
+{{- /* "true" if a switch is on. A switch is a boolean or a string, and the string "false" is true in an if. */ -}}
+{{- define "provider-kea.on" -}}
+{{ if has (toString . | lower) (list "true" "t" "1") }}true{{ end }}
+{{- end }}
+
+{{- /* "true" if a switch is off. A switch that is not set is neither on nor off. */ -}}
+{{- define "provider-kea.off" -}}
+{{ if has (toString . | lower) (list "false" "f" "0") }}true{{ end }}
+{{- end }}
+
+{{- /* The map .defaults with the fields of .value, as JSON. A field that is null removes the default. */ -}}
+{{- define "provider-kea.override" -}}
+{{- $result := deepCopy .defaults }}
+{{- range $key, $value := .value }}
+{{- if kindIs "invalid" $value }}
+{{- $_ := unset $result $key }}
+{{- else }}
+{{- $_ := set $result $key $value }}
+{{- end }}
+{{- end }}
+{{- toJson $result }}
+{{- end }}
+
+{{- /* The probe .value as JSON. By default, it requests .path. */ -}}
+{{- define "provider-kea.probe" -}}
+{{- $probe := include "provider-kea.override" (dict "defaults" dict "value" .value) | fromJson }}
+{{- if not (or $probe.exec $probe.grpc $probe.tcpSocket) }}
+{{- $_ := set $probe "httpGet" (merge ($probe.httpGet | default dict) (dict "path" .path "port" "probes")) }}
+{{- end }}
+{{- /* kea-operator serves its probes on another port. */}}
+{{- range compact (list $probe.httpGet $probe.tcpSocket) }}
+{{- if has (toString .port) (list "9995" "health") }}
+{{- $_ := set . "port" "probes" }}
+{{- end }}
+{{- end }}
+{{- toJson $probe }}
+{{- end }}
+
+{{- /* The fields that the pods of the provider and of the hooks have in common. */ -}}
+{{- define "provider-kea.pod" -}}
+{{- $defaults := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") -}}
+securityContext: {{ include "provider-kea.override" (dict "defaults" $defaults "value" .Values.podSecurityContext) }}
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ include "provider-kea.strings" . }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- /* The fields that the containers of the provider and of the hooks have in common. */ -}}
+{{- define "provider-kea.container" -}}
+{{- $defaults := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ include "provider-kea.image" . }}
+{{- with .Values.image.pullPolicy }}
+imagePullPolicy: {{ toJson . }}
+{{- end }}
+resources: {{ toJson .Values.resources }}
+securityContext: {{ include "provider-kea.override" (dict "defaults" $defaults "value" .Values.securityContext) }}
+{{- end }}
+
+{{- /*
+The provider's affinity as JSON: the user's, and an anti-affinity to kea-operator's pods.
+
+Helm creates new objects before it deletes old ones, and kea-operator has no leader election. All Linux nodes are one
+topology domain of kubernetes.io/os, so the scheduler starts the provider only after kea-operator has exited. The
+scheduler applies the rule in both directions: after helm rollback, kea-operator waits for the provider to exit.
+*/ -}}
+{{- define "provider-kea.affinity" -}}
+{{- $affinity := deepCopy (.Values.affinity | default dict) }}
+{{- $anti := $affinity.podAntiAffinity | default dict }}
+{{- $terms := $anti.requiredDuringSchedulingIgnoredDuringExecution | default list }}
+{{- $selectors := list (dict "app.kubernetes.io/name" "kea-operator") }}
+{{- /* kea-operator's chart puts nameOverride into this label. */}}
+{{- with .Values.nameOverride }}
+{{- $selectors = append $selectors (dict "app.kubernetes.io/name" (toString . | trunc 63 | trimSuffix "-") "app.kubernetes.io/instance" $.Release.Name) }}
+{{- end }}
+{{- range $selectors }}
+{{- $terms = append $terms (dict "topologyKey" "kubernetes.io/os" "labelSelector" (dict "matchLabels" .)) }}
+{{- end }}
+{{- set $affinity "podAntiAffinity" (set $anti "requiredDuringSchedulingIgnoredDuringExecution" $terms) | toJson }}
 {{- end }}
 
 {{- /* The annotations of an object that exists while a hook runs. */ -}}
-{{- define "hook" -}}
+{{- define "provider-kea.hook" -}}
 helm.sh/hook: {{ . }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
-{{- /* A hook that runs a command of the provider: the image has no other program. Its ServiceAccount has its name. */ -}}
-{{- define "job" -}}
+{{- /* A hook Job that runs a command of the provider. The Job and its ServiceAccount are both called .name. */ -}}
+{{- define "provider-kea.job" -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  namespace: {{ .root.Release.Namespace }}
+  namespace: {{ .root.Release.Namespace | toJson }}
   name: {{ .name }}
   annotations:
-    {{- include "hook" .hook | nindent 4 }}
-    helm.sh/hook-weight: "1" # after what it needs
+    {{- include "provider-kea.hook" .hook | nindent 4 }}
+    helm.sh/hook-weight: "1" # after its ServiceAccount and roles
     helm.sh/hook-output-log-policy: hook-failed
 spec:
+  {{- with .backoffLimit }}
+  backoffLimit: {{ . }}
+  {{- end }}
   template:
     spec:
       serviceAccountName: {{ .name }}
       restartPolicy: Never
-      {{- with .root.Values.imagePullSecrets }}
-      imagePullSecrets: {{ toJson . }}
+      {{- include "provider-kea.pod" .root | nindent 6 }}
+      {{- /* A pod anti-affinity between replicas could keep the hook from running beside them. */}}
+      {{- with (.root.Values.affinity).nodeAffinity }}
+      affinity: {{ dict "nodeAffinity" . | toJson }}
       {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        seccompProfile: {type: RuntimeDefault}
       containers:
       - name: provider
-        image: {{ include "image" .root }}
+        {{- include "provider-kea.container" .root | nindent 8 }}
         args: [{{ .command }}]
-        resources: {{ toJson .root.Values.resources }}
         env:
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities: {drop: [ALL]}
 {{- end }}

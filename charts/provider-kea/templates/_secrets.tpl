@@ -1,7 +1,10 @@
 {{- /* The names of the Secrets in the release's namespace that the user provides, as a JSON list. */ -}}
 {{- define "provider-kea.existingSecrets" -}}
 {{- $kea := .Values.kea }}
-{{- $names := list $kea.credentials.existingSecret $kea.tls.existingSecret $kea.tls.clientCertificateSecret }}
+{{- $names := list ($kea.credentials).existingSecret ($kea.auth).existingSecret ($kea.tls).existingSecret ($kea.tls).clientCertificateSecret }}
+{{- if eq (($kea.tls).secretNamespace | default .Release.Namespace) .Release.Namespace }}
+{{- $names = append $names ($kea.tls).secretName }}
+{{- end }}
 {{- range .Values.imagePullSecrets }}
 {{- $names = append $names .name }}
 {{- end }}
@@ -34,4 +37,19 @@ Helm would overwrite the user's Secret, and later delete it.
 {{- end }}
 {{- end }}
 {{- required "The Secret provider-kea and its numbered alternatives belong to others. Store the credentials in a Secret of your own, and set the existingSecret values." $name }}
+{{- end }}
+
+{{- /* The inline credentials that are in use, as a JSON object. Empty if there are none. */ -}}
+{{- define "provider-kea.secretData" -}}
+{{- $kea := .Values.kea }}
+{{- $credentials := ternary $kea.auth $kea.credentials (not $kea.servers) | default dict }}
+{{- $data := dict "username" (include "provider-kea.text" $credentials.username) "password" (include "provider-kea.text" $credentials.password) }}
+{{- $inline := and (not $credentials.existingSecret) (or $data.username $data.password) }}
+{{- if $kea.servers }}
+{{- if or $inline (and ($kea.tls).ca (not $kea.tls.existingSecret)) }}
+{{- set $data "ca.crt" (($kea.tls).ca | default "") | toJson }}
+{{- end }}
+{{- else if and $kea.url $inline $data.username }}
+{{- toJson $data }}
+{{- end }}
 {{- end }}

@@ -1,43 +1,36 @@
 # SPDX-License-Identifier: Apache-2.0
-{{- with .Values.kea }}
-{{- if .servers }}
-{{- $namespace := $.Release.Namespace }}
-{{- $inlineCredentials := and (not .credentials.existingSecret) (or .credentials.username .credentials.password) }}
-{{- $inlineCA := and (not .tls.existingSecret) .tls.ca }}
-{{- $secret := include "provider-kea.secretName" $ }}
-{{- $credentials := .credentials.existingSecret | default (and $inlineCredentials $secret) }}
-{{- $ca := .tls.existingSecret | default (and $inlineCA $secret) }}
+{{- /* With kea.url, the provider creates this object: Helm cannot, in an upgrade that also brings the CRD. */}}
+{{- $kea := .Values.kea }}
+{{- if $kea.servers }}
+{{- $namespace := .Release.Namespace | toJson }}
+{{- $secret := include "provider-kea.secretName" . }}
+{{- $credentials := ($kea.credentials).existingSecret | default (and (or ($kea.credentials).username ($kea.credentials).password) $secret) }}
+{{- $ca := ($kea.tls).existingSecret | default (and ($kea.tls).ca $secret) }}
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:
   name: default
   annotations:
-    # KeaReservations and KeaSubnets need it to be removed from Kea, whoever does that after this installation.
+    # KeaReservations and KeaSubnets outlive the release, and cannot be removed from Kea without this object.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
-  servers: {{ toJson .servers }}
+  servers: {{ toJson $kea.servers }}
+  {{- with include "provider-kea.hosts" . | fromJson }}
+  hosts: {{ toJson . }}
+  {{- end }}
   {{- with $credentials }}
   credentials:
     source: Secret
-    secretRef: {namespace: {{ $namespace }}, name: {{ . }}}
+    secretRef: {namespace: {{ $namespace }}, name: {{ toJson . }}}
   {{- end }}
-  {{- if or $ca .tls.clientCertificateSecret }}
+  {{- if or $ca ($kea.tls).clientCertificateSecret }}
   tls:
     {{- with $ca }}
-    caSecretRef: {namespace: {{ $namespace }}, name: {{ . }}, key: ca.crt}
+    caSecretRef: {namespace: {{ $namespace }}, name: {{ toJson . }}, key: ca.crt}
     {{- end }}
-    {{- with .tls.clientCertificateSecret }}
-    clientCertificateSecretRef: {namespace: {{ $namespace }}, name: {{ . }}}
+    {{- with $kea.tls.clientCertificateSecret }}
+    clientCertificateSecretRef: {namespace: {{ $namespace }}, name: {{ toJson . }}}
     {{- end }}
   {{- end }}
-{{- if or $inlineCredentials $inlineCA }}
----
-apiVersion: v1
-kind: Secret
-metadata:
-  namespace: {{ $namespace }}
-  name: {{ $secret }}
-stringData: {{ dict "username" .credentials.username "password" .credentials.password "ca.crt" .tls.ca | toJson }}
-{{- end }}
-{{- end }}
 {{- end }}

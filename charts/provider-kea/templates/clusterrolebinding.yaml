@@ -10,5 +10,5 @@ roleRef:
   name: provider-kea
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
-  name: provider-kea
+  namespace: {{ .Release.Namespace | toJson }}
+  name: {{ include "provider-kea.serviceAccountName" . | toJson }}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Helm installs crds/ where there are none, and never changes them. Where an earlier version has left others, this does.
+# helm install creates the CRDs in crds/, but helm upgrade neither creates nor changes them. This hook does both.
 {{- $names := list }}
 {{- $outdated := false }}
 {{- range $file, $content := .Files.Glob "crds/*.yaml" }}
@@ -15,41 +15,37 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-crds
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-crds
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 rules:
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   resourceNames: {{ toJson $names }}
-  verbs: [patch]
-# What is to be created has no name yet that a rule could ask for.
-- apiGroups: [apiextensions.k8s.io]
-  resources: [customresourcedefinitions]
-  verbs: [create]
+  verbs: [create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: provider-kea-crds
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: provider-kea-crds
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-crds
 ---
-{{ include "job" (dict "root" . "hook" $hook "name" "provider-kea-crds" "command" "apply-crds") }}
+{{ include "provider-kea.job" (dict "root" . "hook" $hook "name" "provider-kea-crds" "command" "apply-crds" "backoffLimit" 2) }}
 {{- end }}

@@ -1,56 +1,49 @@
 # SPDX-License-Identifier: Apache-2.0
-{{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "clusterproviderconfigs.kea.crossplane.io" }}
-{{- range dig "metadata" "ownerReferences" list $crd }}
-{{- if eq .kind "ProviderRevision" }}
-{{- fail "Crossplane runs the provider in this cluster: upgrade its package instead, see docs/install.md" }}
+# A test compares the default Deployment with cluster/standalone/deployment.yaml.
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- $selector := dict "app.kubernetes.io/name" "provider-kea" }}
+{{- $labels := include "provider-kea.strings" .Values.podLabels | fromJson | merge (deepCopy $selector) }}
+{{- $annotations := dict "prometheus.io/scrape" "true" "prometheus.io/port" "8080" "prometheus.io/path" "/metrics" }}
+{{- with and .Values.kea.url (include "provider-kea.secretData" .) }}
+{{- /* New credentials restart the pods. derivePassword uses scrypt, which makes it slow to guess them from the checksum. */}}
+{{- $_ := set $annotations "checksum/credentials" (derivePassword 1 "maximum" . $.Release.Name $.Release.Namespace | sha256sum) }}
 {{- end }}
-{{- end }}
-# As cluster/standalone/deployment.yaml, which a test compares with it.
+{{- $annotations = include "provider-kea.override" (dict "defaults" $annotations "value" .Values.podAnnotations) | fromJson }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea
-  labels: {app.kubernetes.io/name: provider-kea}
+  labels: {{ toJson $selector }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ coalesce $settings.replicaCount $settings.replicas "1" | atoi }}
   selector:
-    matchLabels: {app.kubernetes.io/name: provider-kea}
+    matchLabels: {{ toJson $selector }}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: provider-kea}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "8080"
-        prometheus.io/path: /metrics
+      labels: {{ toJson $labels }}
+      annotations: {{ include "provider-kea.strings" $annotations }}
     spec:
-      serviceAccountName: provider-kea
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{ toJson . }}
+      serviceAccountName: {{ include "provider-kea.serviceAccountName" . | toJson }}
+      enableServiceLinks: false # A Service named kea would set KEA_PORT.
+      affinity: {{ include "provider-kea.affinity" . }}
+      {{- include "provider-kea.pod" . | nindent 6 }}
+      {{- with .Values.volumes }}
+      volumes: {{ toJson . }}
       {{- end }}
-      securityContext:
-        runAsNonRoot: true # the image's user is 65532
-        seccompProfile: {type: RuntimeDefault}
       containers:
       - name: provider
-        image: {{ include "image" . }}
-        args: {{ prepend .Values.args "--leader-election" | toJson }}
+        {{- include "provider-kea.container" . | nindent 8 }}
+        args: {{ include "provider-kea.args" . }}
+        env:
+        {{- range include "provider-kea.env" . | fromJsonArray }}
+        - {{ toJson . }}
+        {{- end }}
         ports:
         - {name: metrics, containerPort: 8080}
         - {name: probes, containerPort: 8081}
-        livenessProbe:
-          httpGet: {path: /healthz, port: probes}
-        readinessProbe:
-          httpGet: {path: /readyz, port: probes}
-        resources: {{ toJson .Values.resources }}
-        env:
-        {{- range $name, $value := .Values.env }}
-        - {name: {{ $name }}, value: {{ $value | toString | toJson }}}
+        livenessProbe: {{ include "provider-kea.probe" (dict "path" "/healthz" "value" .Values.livenessProbe) }}
+        readinessProbe: {{ include "provider-kea.probe" (dict "path" "/readyz" "value" .Values.readinessProbe) }}
+        {{- with .Values.volumeMounts }}
+        volumeMounts: {{ toJson . }}
         {{- end }}
-        # Where the lease of the leader election is.
-        - name: POD_NAMESPACE
-          valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-        securityContext:
-          allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
-          capabilities: {drop: [ALL]}

@@ -8,6 +8,9 @@ revisions do not render the object.
 {{- range include "provider-kea.existingSecrets" . | fromJsonArray }}
 {{- $objects = append $objects (lookup "v1" "Secret" $.Release.Namespace .) }}
 {{- end }}
+{{- if include "provider-kea.off" (.Values.serviceAccount).create }}
+{{- $objects = append $objects (lookup "v1" "ServiceAccount" .Release.Namespace (include "provider-kea.serviceAccountName" .)) }}
+{{- end }}
 {{- range $objects }}
 {{- /* In a subchart, the release's other objects belong to the parent chart. */}}
 {{- if and (include "provider-kea.owns" (dict "root" $ "object" .)) (or $.Chart.IsRoot (eq .metadata.name "provider-kea")) }}

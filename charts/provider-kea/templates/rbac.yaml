@@ -57,12 +57,6 @@ rules:
 # What Crossplane's RBAC manager would grant, as far as the provider uses it; the
 # rest is in cluster/rbac. Objects that are kept in a cache are listed and watched,
 # and never got one by one.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  namespace: {{ .Release.Namespace }}
-  name: provider-kea
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -120,13 +114,13 @@ roleRef:
   name: provider-kea-standalone
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
-  name: provider-kea
+  namespace: {{ .Release.Namespace | toJson }}
+  name: {{ include "provider-kea.serviceAccountName" . | toJson }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea
 rules:
 # The lease of the leader election. What is to be created has no name yet that a rule could ask for.
@@ -141,7 +135,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -149,8 +143,8 @@ roleRef:
   name: provider-kea
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
-  name: provider-kea
+  namespace: {{ .Release.Namespace | toJson }}
+  name: {{ include "provider-kea.serviceAccountName" . | toJson }}
 ---
 # What those may do who have one of Kubernetes' own roles view, edit and admin in a
 # namespace. With Crossplane, its roles crossplane-view and crossplane-edit have it.

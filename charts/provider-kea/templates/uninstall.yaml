@@ -1,20 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 # KeaReservations, KeaSubnets and provider configurations outlive the provider. With its finalizers nobody could delete them then.
+{{- if not (include "provider-kea.off" (.Values.uninstallHook).enabled) }}
 {{- $hook := "post-delete" }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-uninstall
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-uninstall
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keasubnets, clusterproviderconfigs, providerconfigs]
@@ -25,25 +26,29 @@ kind: ClusterRoleBinding
 metadata:
   name: provider-kea-uninstall
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: provider-kea-uninstall
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-uninstall
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-uninstall
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 rules:
-# Whether the provider still runs: it would put the finalizers back.
+# Whether the provider is still installed or running: it would add the finalizers again.
+- apiGroups: [apps]
+  resources: [deployments]
+  resourceNames: [provider-kea]
+  verbs: [get]
 - apiGroups: [""]
   resources: [pods]
   verbs: [list]
@@ -56,17 +61,18 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-uninstall
   annotations:
-    {{- include "hook" $hook | nindent 4 }}
+    {{- include "provider-kea.hook" $hook | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: provider-kea-uninstall
 subjects:
 - kind: ServiceAccount
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea-uninstall
 ---
-{{ include "job" (dict "root" . "hook" $hook "name" "provider-kea-uninstall" "command" "remove-finalizers") }}
+{{ include "provider-kea.job" (dict "root" . "hook" $hook "name" "provider-kea-uninstall" "command" "remove-finalizers") }}
+{{- end }}

@@ -1,0 +1,138 @@
+{{- /* All values that are set, as a JSON object of text by path, for example {"kea.tls.insecure": "true"}. */ -}}
+{{- define "provider-kea.settings" -}}
+{{- $settings := dict }}
+{{- include "provider-kea.flatten" (dict "into" $settings "prefix" "" "values" .Values) }}
+{{- toJson $settings }}
+{{- end }}
+
+{{- define "provider-kea.flatten" -}}
+{{- range $key, $value := .values }}
+{{- if kindIs "map" $value }}
+{{- include "provider-kea.flatten" (dict "into" $.into "prefix" (print $.prefix $key ".") "values" $value) }}
+{{- else if not (has (toJson $value) (list "null" `""` "[]")) }}
+{{- $_ := set $.into (print $.prefix $key) (include "provider-kea.text" $value) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* spec.hosts of the ClusterProviderConfig as JSON, from kea.hosts and its alias hosts. */ -}}
+{{- define "provider-kea.hosts" -}}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- $hosts := dict }}
+{{- range $field := list "storage" "shared" "dhcp4Only" "persist" }}
+{{- with get $settings (print "kea.hosts." $field) | default (get $settings (print "hosts." $field)) }}
+{{- $_ := set $hosts $field (ternary . (include "provider-kea.on" . | eq "true") (has $field (list "storage" "persist"))) }}
+{{- end }}
+{{- end }}
+{{- toJson $hosts }}
+{{- end }}
+
+{{- /* The environment variable that each value sets, by the value's path. */ -}}
+{{- define "provider-kea.variables" -}}
+logging.level: LOG_LEVEL
+maxConcurrentReconciles: MAX_CONCURRENT_RECONCILES
+kea.strictDefaults: KEA_STRICT_DEFAULTS
+{{- if .Values.kea.url }}
+kea.url: KEA_URL
+kea.port: KEA_PORT
+kea.secondaryUrl: KEA_SECONDARY_URL
+kea.secondaryUrls: KEA_SECONDARY_URLS
+kea.timeoutSeconds: KEA_TIMEOUT_SECONDS
+kea.disableKeepalives: KEA_DISABLE_KEEPALIVES
+kea.requireClientClasses: KEA_REQUIRE_CLIENT_CLASSES
+kea.tls.enabled: KEA_TLS_ENABLED
+kea.tls.insecure: KEA_TLS_INSECURE
+kea.tls.serverName: KEA_TLS_SERVER_NAME
+kea.tls.caFile: KEA_TLS_CA_FILE
+kea.tls.certFile: KEA_TLS_CERT_FILE
+kea.tls.keyFile: KEA_TLS_KEY_FILE
+kea.tls.secretName: KEA_TLS_SECRET_NAME
+kea.tls.secretNamespace: KEA_TLS_SECRET_NAMESPACE
+{{- range list "hosts" "kea.hosts" }}
+{{ . }}.storage: KEA_HOSTS_STORAGE
+{{ . }}.shared: KEA_HOSTS_SHARED
+{{ . }}.dhcp4Only: KEA_HOSTS_DHCP4_ONLY
+{{ . }}.persist: KEA_HOSTS_PERSIST
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* The value env as a JSON list of Kubernetes EnvVars. The value is such a list, or a map. */ -}}
+{{- define "provider-kea.userEnv" -}}
+{{- $env := list }}
+{{- if kindIs "slice" .Values.env }}
+{{- /* A list replaces the map in values.yaml, and with it this default. */}}
+{{- $defaults := list (dict "name" "GOMEMLIMIT" "value" "900MiB") }}
+{{- range .Values.env }}
+{{- $variable := deepCopy . }}
+{{- if hasKey . "value" }}
+{{- $_ := set $variable "value" (include "provider-kea.text" .value) }}
+{{- end }}
+{{- if eq .name "GOMEMLIMIT" }}
+{{- $defaults = list }}
+{{- end }}
+{{- $env = append $env $variable }}
+{{- end }}
+{{- $env = concat $defaults $env }}
+{{- else }}
+{{- range $name, $value := include "provider-kea.strings" .Values.env | fromJson }}
+{{- $env = append $env (dict "name" $name "value" $value) }}
+{{- end }}
+{{- end }}
+{{- toJson $env }}
+{{- end }}
+
+{{- /* The provider's environment as a JSON list. The user's variables replace the chart's. */ -}}
+{{- define "provider-kea.env" -}}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- $chart := dict "POD_NAMESPACE" (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" "metadata.namespace"))) }}
+{{- if .Values.kea.url }}
+{{- /* As in kea-operator's chart, an empty port leaves the URLs as they are. */}}
+{{- $_ := set $chart "KEA_PORT" (dict "value" (ternary "" "8000" (hasKey .Values.kea "port"))) }}
+{{- $auth := .Values.kea.auth | default dict }}
+{{- $keys := dict "KEA_BASIC_AUTH_USERNAME" "username" "KEA_BASIC_AUTH_PASSWORD" "password" }}
+{{- range $name, $key := $keys }}
+{{- if $auth.existingSecret }}
+{{- $ref := dict "name" $auth.existingSecret "key" (get $auth (print $key "Key") | default $key) }}
+{{- $_ := set $chart $name (dict "valueFrom" (dict "secretKeyRef" $ref)) }}
+{{- else if include "provider-kea.secretData" $ }}
+{{- $ref := dict "name" (include "provider-kea.secretName" $) "key" $key }}
+{{- $_ := set $chart $name (dict "valueFrom" (dict "secretKeyRef" $ref)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- /* The paths are sorted, so kea.hosts replaces hosts. */}}
+{{- range $path, $name := include "provider-kea.variables" . | fromYaml }}
+{{- with get $settings $path }}
+{{- $_ := set $chart $name (dict "value" .) }}
+{{- end }}
+{{- end }}
+{{- $env := include "provider-kea.userEnv" . | fromJsonArray }}
+{{- range $env }}
+{{- $_ := unset $chart .name }}
+{{- end }}
+{{- range $name, $variable := $chart }}
+{{- $env = append $env (set $variable "name" $name) }}
+{{- end }}
+{{- toJson $env }}
+{{- end }}
+
+{{- /* The provider's arguments as a JSON list. If a flag is repeated, the last one applies. */ -}}
+{{- define "provider-kea.args" -}}
+{{- $args := list "--leader-election" }}
+{{- /* The flag would override the variable. */}}
+{{- $variable := false }}
+{{- range include "provider-kea.userEnv" . | fromJsonArray }}
+{{- $variable = or $variable (eq .name "MANAGE_SUBNETS") }}
+{{- end }}
+{{- if $variable }}
+{{- else if include "provider-kea.off" .Values.manageSubnets }}
+{{- $args = append $args "--manage-subnets=false" }}
+{{- else if or .Values.kea.url (include "provider-kea.on" .Values.manageSubnets) }}
+{{- $args = append $args "--manage-subnets" }}
+{{- end }}
+{{- range concat (.Values.args | default list) (.Values.extraArgs | default list) }}
+{{- $args = append $args (include "provider-kea.text" .) }}
+{{- end }}
+{{- toJson $args }}
+{{- end }}

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: Apache-2.0
+{{- /* The apply-crds hook repeats this check for tools in which lookup returns nothing, such as Argo CD. */}}
+{{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "clusterproviderconfigs.kea.crossplane.io" }}
+{{- range dig "metadata" "ownerReferences" list $crd }}
+{{- if eq .kind "ProviderRevision" }}
+{{- fail "Crossplane runs the provider in this cluster: upgrade its package instead, see docs/install.md" }}
+{{- end }}
+{{- end }}
+
+{{- /* The hook would start a second kea-operator. */}}
+{{- if hasSuffix "kea-operator" .Values.image.repository }}
+{{- fail (printf "image.repository is %s, which is kea-operator's image. Set image.repository and image.tag to provider-kea's image." .Values.image.repository) }}
+{{- end }}
+
+{{- if and .Values.kea.url .Values.kea.servers }}
+{{- fail "kea.url and kea.servers are both set. Remove one of them, for example with --set kea.servers=null." }}
+{{- end }}
+
+{{- /* The provider would reject these values only after the upgrade has removed the previous pods. */}}
+{{- if .Values.kea.url }}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- range $path, $limit := dict "kea.port" 65535 "kea.timeoutSeconds" 300 }}
+{{- if gt (get $settings $path | atoi) $limit }}
+{{- fail (printf "%s is %s, but must be at most %d." $path (get $settings $path) $limit) }}
+{{- end }}
+{{- end }}
+{{- if and (include "provider-kea.on" (.Values.kea.tls).enabled) (ne (hasKey $settings "kea.tls.certFile") (hasKey $settings "kea.tls.keyFile")) }}
+{{- fail "Only one of kea.tls.certFile and kea.tls.keyFile is set. Set both or neither." }}
+{{- end }}
+{{- $hosts := include "provider-kea.hosts" . | fromJson }}
+{{- if and $hosts.shared (eq (get $hosts "storage") "Memory") }}
+{{- fail "kea.hosts.shared requires a hosts-database. Set kea.hosts.storage to Database or Auto." }}
+{{- end }}
+{{- end }}
+
+{{- /* By convention the pod would use the ServiceAccount default, which all pods of the namespace share. */}}
+{{- if and (include "provider-kea.off" (.Values.serviceAccount).create) (not .Values.serviceAccount.name) }}
+{{- fail "serviceAccount.create is false, but serviceAccount.name is empty. Set it to the ServiceAccount that receives the provider's permissions, or set serviceAccount.create=true." }}
+{{- end }}
+{{- if has (include "provider-kea.serviceAccountName" .) (list "provider-kea-crds" "provider-kea-uninstall") }}
+{{- fail (printf "serviceAccount.name is %s, which a hook of this chart creates and deletes. Choose another name." .Values.serviceAccount.name) }}
+{{- end }}

@@ -1,0 +1,472 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package functions
+
+import (
+	"encoding/json"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
+)
+
+// Defaults that helm upgrade --reuse-values uses instead of the chart's values.yaml.
+const (
+	releasedDefaults = "testdata/released-values.txt" // TestValidate reads every .yaml file as a manifest.
+	operatorDefaults = "../e2e/testdata/kea-operator/values.yaml"
+)
+
+// Paths for lookUp.
+const (
+	deployment = "Deployment/provider-kea "
+	podMeta    = deployment + "spec template metadata "
+	podSpec    = deployment + "spec template spec "
+	container  = podSpec + "containers provider "
+	env        = container + "env "
+	crdsPod    = "Job/provider-kea-crds spec template spec "
+	cleanupPod = "Job/provider-kea-uninstall spec template spec "
+	hosts      = "ClusterProviderConfig/default spec hosts"
+)
+
+// lookUp returns the field at a path of keys, or nil. In a list, a key is an item's name or index.
+func lookUp(value any, path string) any {
+	for key := range strings.FieldsSeq(path) {
+		switch v := value.(type) {
+		case map[string]map[string]any:
+			if value = v[key]; v[key] == nil {
+				return nil
+			}
+		case map[string]any:
+			value = v[key]
+		case []any:
+			value = nil
+			for i, item := range v {
+				if lookUp(item, "name") == key || strconv.Itoa(i) == key {
+					value = item
+				}
+			}
+		default:
+			return nil
+		}
+	}
+	return value
+}
+
+var ignoredValue = regexp.MustCompile(`(?m)^  (\S+): `)
+
+func TestChartSettings(t *testing.T) {
+	const servers = `servers: [{name: kea1, url: "http://kea1:8000"}]`
+	const antiAffinity = `{topologyKey: kubernetes.io/os, labelSelector: {matchLabels: {app.kubernetes.io/name: kea-operator}}}`
+	cases := map[string]struct {
+		reason   string
+		defaults string // replaces values.yaml
+		values   string
+		// want contains YAML by path. null means that the field or object does not exist.
+		want map[string]string
+		// ignored are the values that the install notes list.
+		ignored []string
+	}{
+		"Defaults": {
+			reason: "The provider should wait for kea-operator's pods to exit, and the optional objects should be off.",
+			want: map[string]string{
+				podSpec + "affinity":           `podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [` + antiAffinity + `]}`,
+				podSpec + "enableServiceLinks": `false`,
+				cleanupPod + "restartPolicy":   `Never`,
+			},
+		},
+		"KeaOperatorREADME": {
+			reason: "kea.url should imply port 8000 and --manage-subnets, and the release should need no CRD.",
+			values: `kea: {url: "https://kea1", secondaryUrl: "https://kea2", tls: {insecure: true}, auth: {existingSecret: kea-credentials}}`,
+			want: map[string]string{
+				container + "args": `[--leader-election, --manage-subnets]`,
+				env: `
+- {name: GOMEMLIMIT, value: 900MiB}
+- {name: KEA_BASIC_AUTH_PASSWORD, valueFrom: {secretKeyRef: {name: kea-credentials, key: password}}}
+- {name: KEA_BASIC_AUTH_USERNAME, valueFrom: {secretKeyRef: {name: kea-credentials, key: username}}}
+- {name: KEA_PORT, value: "8000"}
+- {name: KEA_SECONDARY_URL, value: "https://kea2"}
+- {name: KEA_TLS_INSECURE, value: "true"}
+- {name: KEA_URL, value: "https://kea1"}
+- {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}`,
+				"ClusterProviderConfig/default": `null`,
+				"Secret/provider-kea":           `null`,
+			},
+		},
+		"Variables": {
+			reason: "Each value should set its variable, whether it is a string, a boolean or a number.",
+			values: `
+manageSubnets: "false"
+maxConcurrentReconciles: 5
+logging: {level: debug}
+hosts: {storage: Database, shared: true, persist: Never}
+kea:
+  url: kea1
+  secondaryUrls: kea2,kea3
+  port: ""
+  timeoutSeconds: 30
+  disableKeepalives: false
+  requireClientClasses: a,b
+  strictDefaults: "true"
+  hosts: {shared: false, dhcp4Only: "true"}
+  tls: {enabled: "true", insecure: "false", serverName: kea, caFile: /ca, certFile: /crt, keyFile: /key}`,
+			want: map[string]string{
+				container + "args": `[--leader-election, --manage-subnets=false]`,
+				env: `
+- {name: GOMEMLIMIT, value: 900MiB}
+- {name: KEA_DISABLE_KEEPALIVES, value: "false"}
+- {name: KEA_HOSTS_DHCP4_ONLY, value: "true"}
+- {name: KEA_HOSTS_PERSIST, value: Never}
+- {name: KEA_HOSTS_SHARED, value: "false"}
+- {name: KEA_HOSTS_STORAGE, value: Database}
+- {name: KEA_PORT, value: ""}
+- {name: KEA_REQUIRE_CLIENT_CLASSES, value: "a,b"}
+- {name: KEA_SECONDARY_URLS, value: "kea2,kea3"}
+- {name: KEA_STRICT_DEFAULTS, value: "true"}
+- {name: KEA_TIMEOUT_SECONDS, value: "30"}
+- {name: KEA_TLS_CA_FILE, value: /ca}
+- {name: KEA_TLS_CERT_FILE, value: /crt}
+- {name: KEA_TLS_ENABLED, value: "true"}
+- {name: KEA_TLS_INSECURE, value: "false"}
+- {name: KEA_TLS_KEY_FILE, value: /key}
+- {name: KEA_TLS_SERVER_NAME, value: kea}
+- {name: KEA_URL, value: kea1}
+- {name: LOG_LEVEL, value: debug}
+- {name: MAX_CONCURRENT_RECONCILES, value: "5"}
+- {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}`,
+			},
+			ignored: []string{"hosts.shared"},
+		},
+		"InlinePassword": {
+			reason: "A password should be in a Secret, and not in the one that the user provides.",
+			values: `kea: {url: kea1, auth: {username: "a: b\n---", password: 12345678901}, tls: {secretName: provider-kea}}`,
+			want: map[string]string{
+				"Secret/provider-kea":              `null`,
+				"Secret/provider-kea-1 stringData": `{username: "a: b\n---", password: "12345678901"}`,
+				env + "KEA_BASIC_AUTH_PASSWORD":    `{name: KEA_BASIC_AUTH_PASSWORD, valueFrom: {secretKeyRef: {name: provider-kea-1, key: password}}}`,
+				env + "KEA_TLS_SECRET_NAME value":  `provider-kea`,
+			},
+		},
+		"ExistingAuthSecret": {
+			reason: "kea.auth.existingSecret should replace the inline credentials.",
+			values: `kea: {url: kea1, auth: {existingSecret: provider-kea, passwordKey: "123", username: a, password: b}, tls: {secretName: tls, secretNamespace: other}}`,
+			want: map[string]string{
+				"Secret/provider-kea":                     `null`,
+				"Secret/provider-kea-1":                   `null`,
+				env + "KEA_BASIC_AUTH_PASSWORD valueFrom": `secretKeyRef: {name: provider-kea, key: "123"}`,
+				env + "KEA_TLS_SECRET_NAMESPACE value":    `other`,
+			},
+			ignored: []string{"kea.auth.password", "kea.auth.username"},
+		},
+		"Servers": {
+			reason: "With kea.servers, hosts should be part of the ClusterProviderConfig, which Argo CD should not prune.",
+			values: `{manageSubnets: true, hosts: {storage: Database, shared: "false"}, kea: {` + servers + `, hosts: {dhcp4Only: true}, port: 1, auth: {password: a}}}`,
+			want: map[string]string{
+				hosts: `{storage: Database, shared: false, dhcp4Only: true}`,
+				"ClusterProviderConfig/default metadata annotations": `{helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: Prune=false}`,
+				container + "args": `[--leader-election, --manage-subnets]`,
+				env + "KEA_PORT":   `null`,
+			},
+			ignored: []string{"kea.auth.password", "kea.port"},
+		},
+		"Pod": {
+			reason: "The usual values should apply to the provider. Those that decide whether a pod can run should apply to the hooks too.",
+			values: `
+replicaCount: 0
+image: {pullPolicy: Always}
+nodeSelector: {infra: true}
+tolerations: [{operator: Exists}]
+priorityClassName: high
+affinity:
+  nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: []}
+  podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}
+podLabels: {team: 10000000, app.kubernetes.io/name: other}
+podAnnotations: {note: "a: {b}\n", prometheus.io/scrape: false, prometheus.io/path: null}
+podSecurityContext: {fsGroup: 1000680000, seccompProfile: null}
+securityContext: {readOnlyRootFilesystem: false}
+livenessProbe: {tcpSocket: {port: health}}
+readinessProbe: {periodSeconds: 3}
+volumes: [{name: tls, emptyDir: {}}]
+volumeMounts: [{name: tls, mountPath: /tls}]
+args: [--debug]
+extraArgs: [--max-removal-percent, 20]`,
+			want: map[string]string{
+				deployment + "spec replicas":   `0`,
+				podMeta + "labels":             `{team: "10000000", app.kubernetes.io/name: provider-kea}`,
+				podMeta + "annotations":        `{note: "a: {b}\n", prometheus.io/scrape: "false", prometheus.io/port: "8080"}`,
+				podSpec + "nodeSelector":       `{infra: "true"}`,
+				podSpec + "tolerations":        `[{operator: Exists}]`,
+				podSpec + "priorityClassName":  `high`,
+				podSpec + "securityContext":    `{fsGroup: 1000680000, runAsNonRoot: true}`,
+				podSpec + "volumes":            `[{name: tls, emptyDir: {}}]`,
+				container + "volumeMounts":     `[{name: tls, mountPath: /tls}]`,
+				container + "imagePullPolicy":  `Always`,
+				container + "securityContext":  `{readOnlyRootFilesystem: false, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}`,
+				container + "livenessProbe":    `tcpSocket: {port: probes}`,
+				container + "readinessProbe":   `{periodSeconds: 3, httpGet: {path: /readyz, port: probes}}`,
+				container + "args":             `[--leader-election, --debug, --max-removal-percent, "20"]`,
+				crdsPod + "nodeSelector":       `{infra: "true"}`,
+				crdsPod + "affinity":           `nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: []}`,
+				cleanupPod + "tolerations":     `[{operator: Exists}]`,
+				cleanupPod + "securityContext": `{fsGroup: 1000680000, runAsNonRoot: true}`,
+				podSpec + "affinity": `
+nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: []}
+podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}, ` + antiAffinity + `]}`,
+			},
+			ignored: []string{"podLabels.app.kubernetes.io/name"},
+		},
+		"NameOverride": {
+			reason: "The provider should wait for a kea-operator whose pods have another name label.",
+			values: `{nameOverride: dhcp, fullnameOverride: dhcp}`,
+			want: map[string]string{
+				podSpec + "affinity podAntiAffinity requiredDuringSchedulingIgnoredDuringExecution 1 labelSelector": `matchLabels: {app.kubernetes.io/name: dhcp, app.kubernetes.io/instance: provider-kea}`,
+			},
+			ignored: []string{"fullnameOverride", "nameOverride"},
+		},
+		"EnvList": {
+			reason: "env should accept a list, whose variables replace the chart's.",
+			values: `
+kea: {url: kea1}
+logging: {level: info}
+env: [{name: LOG_LEVEL, valueFrom: {configMapKeyRef: {name: a, key: b}}}, {name: MANAGE_SUBNETS, value: false}]`,
+			want: map[string]string{
+				env + "LOG_LEVEL":            `{name: LOG_LEVEL, valueFrom: {configMapKeyRef: {name: a, key: b}}}`,
+				env + "MANAGE_SUBNETS value": `"false"`,
+				env + "GOMEMLIMIT value":     `900MiB`,
+				container + "args":           `[--leader-election]`,
+			},
+			ignored: []string{"logging.level"},
+		},
+		"ServiceAccount": {
+			reason: "The ServiceAccount should be configurable.",
+			values: `serviceAccount: {name: kea, annotations: {a: 1}, automount: "false"}`,
+			want: map[string]string{
+				"ServiceAccount/kea metadata annotations":         `{a: "1"}`,
+				"ServiceAccount/kea automountServiceAccountToken": `false`,
+				"ServiceAccount/provider-kea":                     `null`,
+			},
+		},
+		"ExistingServiceAccount": {
+			reason: "An existing ServiceAccount should receive the permissions, and should not be rendered.",
+			values: `serviceAccount: {create: "false", name: kea, annotations: {a: b}}`,
+			want: map[string]string{
+				"ServiceAccount/kea":                                              `null`,
+				"ServiceAccount/provider-kea":                                     `null`,
+				podSpec + "serviceAccountName":                                    `kea`,
+				"RoleBinding/provider-kea subjects 0 name":                        `kea`,
+				"ClusterRoleBinding/provider-kea-standalone subjects 0 name":      `kea`,
+				"ClusterRoleBinding/provider-kea-standalone-rbac subjects 0 name": `kea`,
+			},
+			ignored: []string{"serviceAccount.annotations.a"},
+		},
+		"Monitoring": {
+			reason: "The monitoring objects should work in any namespace.",
+			values: `
+podMonitor: {enabled: true, namespace: monitoring, labels: {release: prometheus}, interval: 15s}
+prometheusRule: {enabled: "true"}
+dashboard: {enabled: true, namespace: grafana, annotations: {folder: Kea}}`,
+			want: map[string]string{
+				"PodMonitor/provider-kea metadata": `{namespace: monitoring, name: provider-kea, labels: {release: prometheus}, annotations: {}}`,
+				"PodMonitor/provider-kea spec": `
+namespaceSelector: {matchNames: [provider-kea]}
+selector: {matchLabels: {app.kubernetes.io/name: provider-kea}}
+podMetricsEndpoints: [{port: metrics, interval: 15s}]`,
+				"PrometheusRule/provider-kea metadata namespace": `provider-kea`,
+				"ConfigMap/provider-kea-dashboard metadata":      `{namespace: grafana, name: provider-kea-dashboard, labels: {grafana_dashboard: "1"}, annotations: {folder: Kea}}`,
+			},
+		},
+		"NoUninstallHook": {
+			reason: "The post-delete hook should be optional.",
+			values: `uninstallHook: {enabled: false}`,
+			want:   map[string]string{"Job/provider-kea-uninstall": `null`, "ClusterRole/provider-kea-uninstall": `null`},
+		},
+		"NoEffect": {
+			reason: "The install notes should list unknown values, and values whose condition is not met.",
+			values: `
+nodeSelektor: {a: b}
+global: {a: b}
+hosts: {shared: true}
+logging: {verbosity: debug}
+podMonitor: {interval: 1m}
+replicas: 3
+replicaCount: 2
+kea: {credentials: {password: a}, tls: {ca: a, insecure: true}}`,
+			ignored: []string{
+				"hosts.shared", "kea.credentials.password", "kea.tls.ca", "kea.tls.insecure", "logging.verbosity", "nodeSelektor.a", "podMonitor.interval", "replicas",
+			},
+		},
+		"ReleasedValues": {
+			reason: "replicas and env as a map should keep working.",
+			values: `{replicas: 2, env: {POLL_INTERVAL: 5m, DEBUG: true, GOMEMLIMIT: null}}`,
+			want:   map[string]string{deployment + "spec replicas": `2`, env + "DEBUG value": `"true"`, env + "GOMEMLIMIT": `null`},
+		},
+		"ReuseReleasedValues": {
+			reason:   "New values should work although --reuse-values hides their defaults.",
+			defaults: releasedDefaults,
+			values:   `{replicaCount: 2, kea: {url: kea1, auth: {existingSecret: a}}, securityContext: {runAsUser: 1}, dashboard: {enabled: true}}`,
+			want: map[string]string{
+				deployment + "spec replicas":                          `2`,
+				env + "KEA_PORT value":                                `"8000"`,
+				env + "KEA_BASIC_AUTH_USERNAME valueFrom":             `secretKeyRef: {name: a, key: username}`,
+				container + "securityContext readOnlyRootFilesystem":  `true`,
+				"ConfigMap/provider-kea-dashboard metadata namespace": `provider-kea`,
+				cleanupPod + "restartPolicy":                          `Never`,
+			},
+		},
+		"ReuseKeaOperatorValues": {
+			reason:   "All of kea-operator's defaults should either apply or be listed.",
+			defaults: operatorDefaults,
+			values:   `{image: {repository: example.com/provider-kea}, kea: {url: "https://kea1", tls: {caFile: /ca}}}`,
+			want: map[string]string{
+				container + "livenessProbe":    `httpGet: {path: /healthz, port: probes}`,
+				env + "KEA_TLS_INSECURE value": `"false"`,
+				podSpec + "serviceAccountName": `provider-kea`,
+			},
+			ignored: []string{
+				"autoscaling.enabled", "development", "ingress.enabled", "kea.auth.passwordKey", "kea.auth.usernameKey", "kea.tls.caFile", "logging.jsonLogging", "service.type",
+			},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := template(t, tc.values, withNotes(t, tc.defaults))
+			for path, text := range tc.want {
+				var want any
+				if err := yaml.Unmarshal([]byte(text), &want); err != nil {
+					t.Fatal(err)
+				}
+				if diff := cmp.Diff(want, lookUp(got, path)); diff != "" {
+					t.Errorf("%s\n%s: -want, +got:\n%s", tc.reason, path, diff)
+				}
+			}
+			notes, _ := lookUp(got, "Notes/notes text").(string)
+			var ignored []string
+			for _, match := range ignoredValue.FindAllStringSubmatch(notes, -1) {
+				ignored = append(ignored, match[1])
+			}
+			if diff := cmp.Diff(tc.ignored, ignored); diff != "" || notes == "" {
+				t.Errorf("%s\nThe values without effect: -want, +got:\n%s\n%s", tc.reason, diff, notes)
+			}
+		})
+	}
+}
+
+// withNotes returns a copy of the chart that renders its install notes as an object, because helm
+// template does not print them. If defaults is not empty, that file replaces values.yaml.
+func withNotes(t *testing.T, defaults string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(chart)); err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]string{
+		"templates/notes.yaml": `{apiVersion: v1, kind: Notes, metadata: {name: notes}, text: {{ include (print .Template.BasePath "/NOTES.txt") . | toJson }} }`,
+	}
+	if defaults != "" {
+		files["values.yaml"] = readFile(t, defaults)
+	}
+	for name, text := range files {
+		if err := os.WriteFile(dir+"/"+name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func readFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// TestChartReusedDefaults checks that helm upgrade --reuse-values renders the same objects as a new installation.
+func TestChartReusedDefaults(t *testing.T) {
+	const values = `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {username: a, password: b}}`
+	if diff := cmp.Diff(template(t, values, withNotes(t, "")), template(t, values, withNotes(t, releasedDefaults))); diff != "" {
+		t.Errorf("-values.yaml, +%s:\n%s", releasedDefaults, diff)
+	}
+}
+
+// TestChartNewPassword checks that a new password restarts the pods, which read it only when they start.
+func TestChartNewPassword(t *testing.T) {
+	pod := func(password string) string {
+		objects := template(t, `kea: {url: kea1, auth: {username: a, password: `+password+`}}`, chart)
+		text, err := json.Marshal(lookUp(objects, deployment+"spec template"))
+		if err != nil || strings.Contains(string(text), password) {
+			t.Fatalf("The pod template should not contain the password: %v\n%s", err, text)
+		}
+		return string(text)
+	}
+	if first := pod("first-password"); first != pod("first-password") || first == pod("second-password") {
+		t.Error("The pod template should change if and only if the password changes.")
+	}
+}
+
+// TestChartMonitoring checks that Helm does not alter the templates inside the alerts and the dashboard.
+func TestChartMonitoring(t *testing.T) {
+	got := template(t, `{prometheusRule: {enabled: true}, dashboard: {enabled: true}}`, chart)
+	const spec = "PrometheusRule/provider-kea spec"
+	if diff := cmp.Diff(lookUp(objects(t, readFile(t, "../../monitoring/rules.yaml")), spec), lookUp(got, spec)); diff != "" {
+		t.Errorf("The alert rules: -want, +got:\n%s", diff)
+	}
+	dashboard, _ := lookUp(got, "ConfigMap/provider-kea-dashboard data provider-kea.json").(string)
+	if diff := cmp.Diff(strings.TrimSpace(readFile(t, "../../monitoring/dashboard.json")), strings.TrimSpace(dashboard)); diff != "" {
+		t.Errorf("The dashboard: -want, +got:\n%s", diff)
+	}
+}
+
+// TestChartInvalidValues checks that Helm refuses values with which the provider could not run, before it changes anything.
+func TestChartInvalidValues(t *testing.T) {
+	cases := map[string]struct{ values, want string }{
+		"KeaOperatorImage":      {`image: {repository: example.com/viti-kea-operator}`, "is kea-operator's image"},
+		"URLAndServers":         {`kea: {url: kea1, servers: [{name: a, url: b}]}`, "kea.url and kea.servers are both set"},
+		"UnnamedServiceAccount": {`serviceAccount: {create: false}`, "serviceAccount.name is empty"},
+		"HookServiceAccount":    {`serviceAccount: {create: false, name: provider-kea-crds}`, "a hook of this chart"},
+		"Misspelled":            {`kea: {auth: {pasword: a}}`, "pasword"},
+		"Switch":                {`kea: {tls: {insecure: "no"}}`, "insecure"},
+		"Port":                  {`kea: {url: kea1, port: "80000"}`, "kea.port is 80000"},
+		"Timeout":               {`kea: {url: kea1, timeoutSeconds: 301}`, "kea.timeoutSeconds is 301"},
+		"CertificateWithoutKey": {`kea: {url: kea1, tls: {enabled: true, certFile: /crt}}`, "kea.tls.keyFile"},
+		"SharedMemory":          {`{hosts: {shared: true}, kea: {url: kea1, hosts: {storage: Memory}}}`, "kea.hosts.shared requires"},
+		"LogLevel":              {`logging: {level: loud}`, "level"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			out, err := templateCommand(t, tc.values, chart).CombinedOutput()
+			if err == nil || !strings.Contains(string(out), tc.want) {
+				t.Errorf("helm template with %s: want an error with %q, got %v:\n%.500s", tc.values, tc.want, err, out)
+			}
+		})
+	}
+}
+
+// TestChartREADME checks that the README describes every value of the schema.
+func TestChartREADME(t *testing.T) {
+	var schema any
+	if err := json.Unmarshal([]byte(readFile(t, chart+"/values.schema.json")), &schema); err != nil {
+		t.Fatal(err)
+	}
+	readme := readFile(t, chart+"/README.md")
+	var check func(path []string, node any)
+	check = func(path []string, node any) {
+		if ref, ok := lookUp(node, "$ref").(string); ok {
+			node = lookUp(schema, strings.ReplaceAll(ref[1:], "/", " "))
+		}
+		properties, _ := lookUp(node, "properties").(map[string]any)
+		for name, property := range properties {
+			check(append(slices.Clone(path), name), property)
+		}
+		// hosts is an alias of kea.hosts.
+		if name := strings.Join(path, "."); len(properties) == 0 && path[0] != "hosts" && !strings.Contains(readme, "`"+name+"`") {
+			t.Errorf("The chart's README does not describe %s.", name)
+		}
+	}
+	check(nil, schema)
+}

@@ -24,7 +24,7 @@ import (
 // helm runs Helm as a user does, for the provider's chart, which make push has pushed.
 func (w *world) helm(t *testing.T, command string, args ...string) (string, error) {
 	t.Helper()
-	args = append([]string{command, providerName, "--namespace=" + providerName, "--timeout=90s"}, args...)
+	args = append([]string{command, providerName, "--namespace=" + providerName}, args...)
 	if command != "uninstall" {
 		values := filepath.Join(t.TempDir(), "values.yaml")
 		text := fmt.Sprintf(`
@@ -34,11 +34,22 @@ kea: {servers: [{name: kea1, url: %q}], credentials: {username: %s, password: %s
 		if err := os.WriteFile(values, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		args = append(args, "oci://"+w.registry+"/charts/provider-kea", "--plain-http", "--version="+thisBuild[1:], "--create-namespace", "--values="+values)
+		args = slices.Concat(args, w.pushedChart(), []string{"--create-namespace", "--values=" + values})
 	}
+	return runHelm(t, args...)
+}
+
+// pushedChart returns the arguments that select the chart in the registry.
+func (w *world) pushedChart() []string {
+	return []string{"oci://" + w.registry + "/charts/provider-kea", "--plain-http", "--version=" + thisBuild[1:]}
+}
+
+// runHelm runs Helm, and logs and returns its output.
+func runHelm(t *testing.T, args ...string) (string, error) {
+	t.Helper()
 	start := time.Now()
-	out, err := exec.CommandContext(t.Context(), "helm", args...).CombinedOutput()
-	t.Logf("helm %s, %.1f s:\n%s", command, time.Since(start).Seconds(), out)
+	out, err := exec.CommandContext(t.Context(), "helm", append(args, "--timeout=90s")...).CombinedOutput()
+	t.Logf("helm %s, %.1f s:\n%s", args[0], time.Since(start).Seconds(), out)
 	return string(out), err
 }
 

@@ -59,6 +59,7 @@ func TestProvider(t *testing.T) {
 		{"DeletedByMistake", "One that was deleted with all it has made hangs nowhere once it is back, and machines have their addresses.", deletedByMistake},
 		{"Uninstall", "What is documented leaves nothing behind.", uninstall},
 		{"Chart", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which takes nothing from Kea.", chart},
+		{"FromKeaOperator", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", fromKeaOperator},
 	}
 	for _, s := range steps {
 		start := time.Now()

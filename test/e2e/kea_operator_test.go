@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// The names that kea-operator's README uses.
+const (
+	operatorName      = "kea-operator"
+	operatorRelease   = "vitistack-kea-operator"
+	operatorNamespace = "vitistack"
+)
+
+// fromKeaOperator upgrades a release of a stand-in for kea-operator's chart, and rolls it back. The
+// cluster has none of the provider's CRDs. The test creates the reservations that kea-operator would.
+func fromKeaOperator(t *testing.T, w *world) {
+	must := func(command string, args ...string) string {
+		t.Helper()
+		out, err := runHelm(t, append([]string{command, operatorRelease, "--namespace=" + operatorNamespace}, args...)...)
+		if err != nil {
+			t.Fatalf("helm %s: %v", command, err)
+		}
+		return out
+	}
+	server, err := url.Parse(w.kea.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	kubectl(t, "create", "namespace", operatorNamespace)
+	kubectl(t, "-n", operatorNamespace, "create", "secret", "generic", "kea-credentials", "--from-literal=user="+username, "--from-literal=password="+password)
+	programs := w.watchPrograms(t)
+	must("install", filepath.Join("testdata", operatorName),
+		"--set=standInImage="+w.registry+"/function-auto-ready:"+thisBuild,
+		"--set=kea.url=http://"+server.Hostname()+",kea.port="+server.Port(),
+		"--set=kea.auth.existingSecret=kea-credentials,kea.auth.usernameKey=user",
+		"--set-string=kea.tls.insecure=false",
+		"--set=readinessProbe.httpGet.port=9995,readinessProbe.periodSeconds=1,service.type=NodePort")
+
+	// kea-operator reserves an address, or only a hardware address if the device has no lease yet.
+	const reservedMAC, leasedMAC = "00:02:12:34:5c:01", "00:02:12:34:5c:02"
+	addresses := map[string]netip.Addr{reservedMAC: netip.MustParseAddr("10.123.0.60"), leasedMAC: {}}
+	for mac, address := range addresses {
+		if err := w.at.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: address}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	addresses[leasedMAC] = w.wire.device(t, leasedMAC).obtain()
+	networkConfiguration(t, machines, "migrated", reservedMAC, leasedMAC)
+	checkAddresses := func(when string) {
+		t.Helper()
+		for mac, want := range addresses {
+			if got, err := w.held(t.Context(), mac); err != nil || got != want {
+				t.Errorf("%s, Kea reserves %s for %s instead of %s: %v", when, got, mac, want, err)
+			}
+		}
+	}
+	programs.awaitRunning(t, operatorName)
+
+	notes := must("upgrade", append(w.pushedChart(), "--reset-then-reuse-values", "--set=image.repository="+w.registry+"/provider-kea", "--set=kea.hosts.dhcp4Only=true")...)
+	if !strings.Contains(notes, "service.type: ") {
+		t.Error("the install notes do not list service.type, which has no effect")
+	}
+	programs.awaitRunning(t, providerName)
+	w.awaitMachine(t, machines, "migrated")
+	checkAddresses("after the upgrade")
+	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: machines, Name: "network"}, "Ready", corev1.ConditionTrue)
+	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.hosts.dhcp4Only}"); got != "true" {
+		t.Errorf("kea.hosts.dhcp4Only has no effect: spec.hosts.dhcp4Only is %q", got)
+	}
+	if log := kubectl(t, "-n", operatorNamespace, "logs", "deployment/"+providerName); containsError(log) {
+		t.Errorf("the log contains an error or a secret:\n%s", log)
+	}
+
+	must("rollback")
+	programs.awaitRunning(t, operatorName)
+	documented(t, "rollback")
+	checkAddresses("after the rollback")
+	if diff := cmp.Diff([]string{operatorName, providerName, operatorName}, programs.history); diff != "" {
+		t.Errorf("the programs that ran, in order: -want, +got:\n%s", diff)
+	}
+	must("uninstall")
+}
+
+// A programWatch follows which programs have a pod that can write to Kea.
+type programWatch struct {
+	events <-chan watch.Event
+	// pods contains the pods that are assigned to a node and have not exited, by name.
+	pods map[string]*corev1.Pod
+	// history lists each program when it starts.
+	history []string
+}
+
+func (w *world) watchPrograms(t *testing.T) *programWatch {
+	t.Helper()
+	// The namespace is new, so the watch can start at any resource version.
+	pods, err := w.client.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(operatorNamespace), client.HasLabels{nameLabel},
+		&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pods.Stop)
+	return &programWatch{events: pods.ResultChan(), pods: map[string]*corev1.Pod{}}
+}
+
+const nameLabel = "app.kubernetes.io/name"
+
+// awaitRunning reads events until a pod of the program is ready. The test fails if any event shows
+// pods of both programs.
+func (p *programWatch) awaitRunning(t *testing.T, program string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), testenv.Patience)
+	defer cancel()
+	for {
+		pod, err := p.next(ctx)
+		if err != nil {
+			t.Fatalf("while waiting for %s to run: %v", program, err)
+		}
+		if p.pods[pod.Name] != nil && pod.Labels[nameLabel] == program && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+		}) {
+			return
+		}
+	}
+}
+
+// next records the next event, and returns its pod.
+func (p *programWatch) next(ctx context.Context) (*corev1.Pod, error) {
+	var event watch.Event
+	select {
+	case event = <-p.events:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	pod, ok := event.Object.(*corev1.Pod)
+	if !ok {
+		return nil, fmt.Errorf("the watch ended: %v", event.Object)
+	}
+	if event.Type == watch.Deleted || pod.Spec.NodeName == "" || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+		delete(p.pods, pod.Name)
+		return pod, nil
+	}
+	for _, other := range p.pods {
+		if other.Labels[nameLabel] != pod.Labels[nameLabel] {
+			return nil, errors.New("the pods " + other.Name + " and " + pod.Name + " can write to Kea at the same time")
+		}
+	}
+	if len(p.pods) == 0 {
+		p.history = append(p.history, pod.Labels[nameLabel])
+	}
+	p.pods[pod.Name] = pod
+	return pod, nil
+}

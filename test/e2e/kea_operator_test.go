@@ -90,6 +90,10 @@ func fromKeaOperator(t *testing.T, w *world) {
 	if log := kubectl(t, "-n", operatorNamespace, "logs", "deployment/"+providerName); containsError(log) {
 		t.Errorf("the log contains an error or a secret:\n%s", log)
 	}
+	args := append(w.pushedChart(), "--namespace="+operatorNamespace, "--dry-run=server", "--take-ownership", "--set=kea.servers[0].name=a,kea.servers[0].url="+w.kea.URL)
+	if out, err := runHelm(t, append([]string{"upgrade", operatorRelease}, args...)...); err == nil || !strings.Contains(out, "an upgrade cannot replace its settings") {
+		t.Errorf("an upgrade to kea.servers, which would have no effect, was not refused: %v", err)
+	}
 
 	must("rollback")
 	programs.awaitRunning(t, operatorName)

@@ -91,8 +91,10 @@ func fromKeaOperator(t *testing.T, w *world) {
 		t.Errorf("the log contains an error or a secret:\n%s", log)
 	}
 	args := append(w.pushedChart(), "--namespace="+operatorNamespace, "--dry-run=server", "--take-ownership", "--set=kea.servers[0].name=a,kea.servers[0].url="+w.kea.URL)
-	if out, err := runHelm(t, append([]string{"upgrade", operatorRelease}, args...)...); err == nil || !strings.Contains(out, "an upgrade cannot replace its settings") {
-		t.Errorf("an upgrade to kea.servers, which would have no effect, was not refused: %v", err)
+	for command, release := range map[string]string{"upgrade": operatorRelease, "install": "another"} {
+		if out, err := runHelm(t, append([]string{command, release}, args...)...); err == nil || !strings.Contains(out, "Helm cannot replace its settings") {
+			t.Errorf("helm %s with kea.servers, which would keep the generated settings, was not refused: %v", command, err)
+		}
 	}
 
 	must("rollback")

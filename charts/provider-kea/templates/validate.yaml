@@ -16,11 +16,11 @@
 {{- fail "kea.url and kea.servers are both set. Remove one of them, for example with --set kea.servers=null." }}
 {{- end }}
 
-{{- /* helm upgrade --take-ownership would adopt the object without changing its spec. */}}
-{{- if and .Values.kea.servers .Release.IsUpgrade (.Capabilities.APIVersions.Has "kea.crossplane.io/v1alpha1/ClusterProviderConfig") }}
+{{- /* With --take-ownership, the object would keep generated settings such as insecureSkipVerify. */}}
+{{- if and .Values.kea.servers (.Capabilities.APIVersions.Has "kea.crossplane.io/v1alpha1/ClusterProviderConfig") }}
 {{- $config := lookup "kea.crossplane.io/v1alpha1" "ClusterProviderConfig" "" "default" }}
 {{- if eq (dig "metadata" "labels" "app.kubernetes.io/managed-by" "" $config) "provider-kea" }}
-{{- fail "kea.servers is set, but the provider created ClusterProviderConfig/default from kea.url, and an upgrade cannot replace its settings. Keep kea.url, or run helm uninstall and then helm install --take-ownership. Uninstalling keeps all resources and all data in Kea." }}
+{{- fail "kea.servers is set, but the provider created ClusterProviderConfig/default from kea.url, and Helm cannot replace its settings. Keep kea.url, or run helm uninstall, then kubectl delete clusterproviderconfigs.kea.crossplane.io default, then helm install. These steps keep the KeaReservations, the KeaSubnets and all data in Kea." }}
 {{- end }}
 {{- end }}
 

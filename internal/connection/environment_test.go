@@ -173,3 +173,19 @@ func TestEnvironmentKeepAlives(t *testing.T) {
 		t.Errorf("keep-alives are disabled for the environment's server: %t, and for another server: %t", named, other)
 	}
 }
+
+// TestMissingLoginHint checks the remedy for HTTP 401 when no login is configured.
+func TestMissingLoginHint(t *testing.T) {
+	t.Parallel()
+	tenant := Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "team", Name: "kea"}
+	for ref, want := range map[Ref]string{
+		DefaultRef: "no login was sent: set spec.credentials, or KEA_BASIC_AUTH_USERNAME and KEA_BASIC_AUTH_PASSWORD",
+		tenant:     "no login was sent: set spec.credentials",
+	} {
+		cfg, _ := Resolve(&v1alpha1.ProviderConfigSpec{Servers: environmentSpec().Servers}, ref.Namespace, Secrets{})
+		Network{Environment: Environment{URLs: []string{environmentURL}}}.Apply(ref, &cfg)
+		if got := cfg.Servers[0].Kea.LoginHint; got != want {
+			t.Errorf("%s: got the hint %q, want %q", ref, got, want)
+		}
+	}
+}

@@ -46,7 +46,14 @@ func (n Network) Apply(ref Ref, cfg *servers.Config) {
 		if ref.Namespace != "" {
 			n.TenantHosts.restrict(s)
 		}
-		s.Kea.DisableKeepAlives = n.Environment.DisableKeepAlives && slices.Contains(n.Environment.URLs, s.Kea.URL)
+		inEnvironment := ref.Namespace == "" && slices.Contains(n.Environment.URLs, s.Kea.URL)
+		s.Kea.DisableKeepAlives = inEnvironment && n.Environment.DisableKeepAlives
+		if s.Kea.Username == "" {
+			s.Kea.LoginHint = "no login was sent: set spec.credentials"
+			if inEnvironment {
+				s.Kea.LoginHint += ", or KEA_BASIC_AUTH_USERNAME and KEA_BASIC_AUTH_PASSWORD"
+			}
+		}
 	}
 }
 

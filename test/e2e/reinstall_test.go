@@ -114,13 +114,20 @@ func deletedByMistake(t *testing.T, w *world) {
 		}
 		return nil
 	})
-	w.awaitMachine(t, machines, "fleet")
-	after := w.state(t)
-	for _, mac := range []string{eth0, eth1} {
-		if diff := cmp.Diff(before.Reservations[mac], after.Reservations[mac]); diff != "" {
-			t.Errorf("the reservation of %s: -before, +after:\n%s", mac, diff)
+	// The machine's status can still be Ready from before the deletion, so wait for Kea itself.
+	testenv.Eventually(t, "Kea to contain the machine's reservations again", func(ctx context.Context) error {
+		after, err := w.look(ctx)
+		if err != nil {
+			return err
 		}
-	}
+		for _, mac := range []string{eth0, eth1} {
+			if diff := cmp.Diff(before.Reservations[mac], after.Reservations[mac]); diff != "" {
+				return fmt.Errorf("the reservation of %s: -before, +after:\n%s", mac, diff)
+			}
+		}
+		return nil
+	})
+	w.awaitMachine(t, machines, "fleet")
 }
 
 // uids tells the KeaReservations that there are from those that had their names.

@@ -98,10 +98,11 @@ func fromKeaOperator(t *testing.T, w *world) {
 	}
 
 	must("rollback")
+	documented(t, "reschedule")
 	programs.awaitRunning(t, operatorName)
 	documented(t, "rollback")
 	checkAddresses("after the rollback")
-	if diff := cmp.Diff([]string{operatorName, providerName, operatorName}, programs.history); diff != "" {
+	if diff := cmp.Diff([]string{operatorName, providerName, operatorName}, slices.Compact(programs.history)); diff != "" {
 		t.Errorf("the programs that ran, in order: -want, +got:\n%s", diff)
 	}
 	must("uninstall")

@@ -186,9 +186,9 @@ const (
 	// ReasonProbeSucceeded means that a server answers, accepts the credentials,
 	// and has what is needed.
 	ReasonProbeSucceeded xpv2.ConditionReason = "ProbeSucceeded"
-	// ReasonSecretUnusable means that a Secret, or a key of it, is missing or
-	// wrong, or that the credentials from the environment cannot be used. Correct the
-	// Secret or the variable that the message names.
+	// ReasonSecretUnusable means that the credentials or certificates from a Secret or
+	// from the environment are missing or invalid. Correct the Secret or the variable
+	// that the message names.
 	ReasonSecretUnusable xpv2.ConditionReason = "SecretUnusable"
 	// ReasonUnreachable means that Kea does not answer: it is down, the address
 	// is wrong, or TLS fails. The message says which.

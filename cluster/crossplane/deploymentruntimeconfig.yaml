@@ -29,7 +29,7 @@ spec:
             readinessProbe:
               httpGet: {path: /readyz, port: probes}
             resources:
-              requests: {cpu: 100m, memory: 96Mi} # 70 MB at 1,000 machines
+              requests: {cpu: 100m, memory: 96Mi} # 80 MB at 1,000 machines
               limits: {memory: 1Gi} # 600 MB at 50,000. No limit of CPU: it would slow down what is seldom, and brief
             env:
             # Go's collector works harder near the limit, instead of being killed there.

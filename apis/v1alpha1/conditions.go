@@ -17,6 +17,28 @@ const (
 	TypeLeaseConfirmed xpv2.ConditionType = "LeaseConfirmed"
 )
 
+// Condition types that KeaReservations and KeaSubnets share.
+const (
+	// TypeWarning reports a setting that Kea accepts but that is unlikely to work as
+	// intended. The condition is present, with status True, only while there is a warning.
+	TypeWarning xpv2.ConditionType = "Warning"
+)
+
+// Reasons of the Warning condition. The reason is that of the first warning; the message
+// lists all warnings.
+const (
+	// ReasonUndefinedClass means that the resource names a client class that Kea does not
+	// define. Define the class in Kea, or correct its name.
+	ReasonUndefinedClass xpv2.ConditionReason = "UndefinedClass"
+	// ReasonRouterAddress means that a router lies inside a pool or outside the subnet, or
+	// that a reservation uses a router's address. Change the router, the pool or the
+	// reserved address.
+	ReasonRouterAddress xpv2.ConditionReason = "RouterAddress"
+	// ReasonOptionProblem means that clients do not receive a DHCP option as it is written.
+	// Correct the option that the message names.
+	ReasonOptionProblem xpv2.ConditionReason = "OptionProblem"
+)
+
 // Condition types of a KeaSubnet, beside Ready, Synced and Replicated.
 const (
 	// TypePersisted reports whether Kea keeps the subnet over a restart by itself. The

@@ -25,6 +25,8 @@ type Configuration struct {
 	// AddressesUnique is whether Kea refuses a host reservation with an address that another one of
 	// the same place has (ip-reservations-unique); false if it does not say so.
 	AddressesUnique bool
+	// Backend is whether Kea reads part of its configuration from a database (config-control).
+	Backend bool
 	// Subnets are all subnets by subnet-id, with the settings that they inherit.
 	Subnets map[uint32]SubnetPolicy
 	// OpaqueOptions are all options of the configuration, host reservations in memory included,
@@ -45,6 +47,8 @@ type HostDatabase struct {
 // Those that the subnet inherits from its shared network and from the global level are included.
 type SubnetPolicy struct {
 	Prefix netip.Prefix
+	// HAServerName is ha-server-name in the user-context of the subnet or of its shared network.
+	HAServerName string
 	// Options are known in full.
 	Options SubnetOptions
 	// ReservationsGlobal is whether Kea looks for global host reservations (subnet-id 0).
@@ -106,6 +110,9 @@ type wireConfiguration struct {
 	Classes        wireClasses    `json:"client-classes"`
 	Networks       []wireNetwork  `json:"shared-networks"`
 	Subnets        []wireSubnet   `json:"subnet4"`
+	Control        struct {
+		Databases []struct{} `json:"config-databases"`
+	} `json:"config-control"`
 }
 
 // wireLevel has the members that can be set globally, for a shared network and for a subnet. Kea 3.0.3 writes
@@ -116,6 +123,13 @@ type wireLevel struct {
 	OutOfPool *bool        `json:"reservations-out-of-pool"`
 	Options   levelOptions `json:"option-data"`
 	Hosts     wireHosts    `json:"reservations"`
+	Context   haContext    `json:"user-context"`
+}
+
+// haContext is the part of a user-context that the high-availability hook reads. A user-context
+// may contain any JSON, so the name is not necessarily a string.
+type haContext struct {
+	ServerName any `json:"ha-server-name"`
 }
 
 type wireNetwork struct {
@@ -185,6 +199,7 @@ var defaultIdentifiers = []string{memberHWAddress, memberDUID, memberCircuitID, 
 // configuration returns the values that this package keeps, with Kea's defaults for those that are left out.
 func (w *wireConfiguration) configuration() (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
+	out.Backend = len(w.Control.Databases) > 0
 	if w.HostsDatabase != (HostDatabase{}) {
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)
 	}
@@ -193,6 +208,7 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 	}
 	lists := addressLists{}
 	global := w.over(SubnetPolicy{ReservationsInSubnet: true, Options: SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}}, lists)
+	global.HAServerName = "" // The hook does not read the global user-context.
 	for i := range w.Networks {
 		n := &w.Networks[i]
 		if err := out.addSubnets(n.Subnets, n.over(global, lists), lists); err != nil {
@@ -245,6 +261,9 @@ func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 		if from != nil {
 			*to = *from
 		}
+	}
+	if name, _ := w.Context.ServerName.(string); name != "" {
+		p.HAServerName = name
 	}
 	p.Options = w.Options.forAll(lists).Or(p.Options)
 	return p

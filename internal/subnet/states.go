@@ -29,6 +29,8 @@ const (
 	NetworkNotFound State = "NetworkNotFound"
 	// OpaqueOption means that it has an option whose content Kea does not return, and which a change would erase.
 	OpaqueOption State = "OpaqueOption"
+	// Refused means that Kea refused to write the subnet, or would refuse to start with it.
+	Refused State = "Refused"
 )
 
 // Info is the meaning of a State outside this package.
@@ -48,6 +50,7 @@ var states = map[State]Info{
 	HookMissing:    {Reason: "HookMissing"},
 	NotAllowed:     {Reason: "NotAllowed", Remedy: "who manages the provider configuration can allow it in spec.access"},
 	OwnedByAnother: {Reason: "OwnedByAnother", Remedy: "set kea.crossplane.io/adopt: \"true\" here to take it over, and delete the other resource, or choose another prefix"},
+	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
 	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "Kea would serve the clients of both by one of them: choose another prefix, or remove that subnet"},

@@ -53,7 +53,7 @@ func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (sub
 		// An unavailable server gets the subnet when it returns, before it is asked for anything
 		// else: its partner may serve by then.
 		if s := e.server(on.Name); s != nil && (on.State == subnet.ServerServed || on.State == subnet.ServerUnknown && p.State == subnet.Served) {
-			s.KeepSubnet(servers.ManagedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
+			keepSubnet(s, managedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
 		}
 	}
 	return p, nil
@@ -65,7 +65,7 @@ func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (sub
 func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
-	err = set.ChangeSubnets(func() error {
+	err = changeSubnets(set, func() error {
 		views, err := e.views(ctx, true)
 		if err != nil {
 			return err
@@ -99,7 +99,7 @@ func (e *executor) execute(ctx context.Context, steps []subnet.Step) (changed, r
 		if s == nil {
 			continue // It has just been taken out of the configuration.
 		}
-		if kept, ok := s.KeptSubnet(step.Want.ID); ok && step.Old != nil && subnet.Same(*step.Old, kept.Config) {
+		if kept, ok := keptSubnet(s, step.Want.ID); ok && step.Old != nil && subnet.Same(*step.Old, kept.Config) {
 			steps[i].Old = &kept.Config // To put it back, also the content of options that Kea does not return is needed.
 		}
 		err := e.take(ctx, s, step)
@@ -177,7 +177,7 @@ func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, 
 
 // record remembers that a server has a subnet.
 func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
-	s.KeepSubnet(servers.ManagedSubnet{Config: has, SharedNetwork: network}, true)
+	keepSubnet(s, managedSubnet{Config: has, SharedNetwork: network}, true)
 	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, e.desired.Cause()))
 }
 
@@ -208,7 +208,7 @@ func (e *executor) undo(ctx context.Context, s *servers.Server, step subnet.Step
 
 // remove deletes a subnet from a server.
 func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet) error {
-	s.ForgetSubnet(sub.ID, true)
+	forgetSubnet(s, sub.ID, true)
 	err := s.Client().DeleteSubnet(ctx, sub.ID)
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		if _, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {

@@ -43,6 +43,6 @@ func (e *executor) wasOwned(step subnet.Step) bool {
 	if s == nil {
 		return false
 	}
-	kept, ok := s.KeptSubnet(step.Want.ID)
+	kept, ok := keptSubnet(s, step.Want.ID)
 	return ok && e.isOwn(kept.Config)
 }

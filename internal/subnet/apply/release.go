@@ -40,7 +40,7 @@ func Remains(ctx context.Context, set *servers.Set, desired subnet.Desired) bool
 func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) error {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
-	return set.ChangeSubnets(func() error {
+	return changeSubnets(set, func() error {
 		own, lost, sharing, err := e.owned(ctx)
 		if err != nil || len(own)+len(lost) == 0 {
 			return err
@@ -50,7 +50,7 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 			return err
 		}
 		for _, o := range lost {
-			o.server.ForgetSubnet(o.subnet.ID, true)
+			forgetSubnet(o.server, o.subnet.ID, true)
 		}
 		if sharing && len(own) > 0 {
 			// Each serves, and a server that has lost the subnet refuses the leases of the other one.
@@ -99,7 +99,7 @@ func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing 
 			return nil, nil, false, fmt.Errorf("cannot delete the subnet while server %s cannot be used: %w", v.Server, v.Unavailable)
 		}
 		if !found || v.Config == nil {
-			if kept, ok := s.KeptSubnet(id); ok && e.isOwn(kept.Config) {
+			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
 				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix, SharedNetwork: kept.SharedNetwork}, kept.Config})
 			}
 			continue
@@ -120,10 +120,10 @@ func (e *executor) isOwn(s kea.SubnetConfig) bool {
 // keep has a subnet restored that cannot be deleted yet, also if the provider was restarted since it was observed.
 func (e *executor) keep(own []ownedSubnet) {
 	for _, o := range own {
-		if _, kept := o.server.KeptSubnet(o.subnet.ID); !kept {
+		if _, kept := keptSubnet(o.server, o.subnet.ID); !kept {
 			config := o.config.Clone()
 			config.OptionData = option.Merge(config.OptionData, e.desired.Want.OptionData, nil) // Kea does not return the content of some.
-			o.server.KeepSubnet(servers.ManagedSubnet{Config: config, SharedNetwork: o.subnet.SharedNetwork}, false)
+			keepSubnet(o.server, managedSubnet{Config: config, SharedNetwork: o.subnet.SharedNetwork}, false)
 		}
 	}
 }
@@ -246,14 +246,14 @@ func few(all map[string]bool) string {
 // another resource.
 func Forget(set *servers.Set, desired subnet.Desired) {
 	for _, s := range set.All() {
-		kept, _ := s.KeptSubnet(desired.Last.ID)
+		kept, _ := keptSubnet(s, desired.Last.ID)
 		if of, _ := ownership.MarkOf(kept.Config.UserContext); of.Resource == desired.Resource {
-			s.ForgetSubnet(desired.Last.ID, false)
+			forgetSubnet(s, desired.Last.ID, false)
 		}
 	}
 }
 
 // IsSaved reports whether every server that has a subnet keeps it over a restart.
 func IsSaved(set *servers.Set, id uint32) bool {
-	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !s.IsSubnetSaved(id) })
+	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !isSubnetSaved(s, id) })
 }

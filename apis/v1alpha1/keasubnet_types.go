@@ -360,6 +360,12 @@ type KeaSubnetObservation struct {
 	// +optional
 	HAServerName string `json:"haServerName,omitempty"`
 
+	// InheritedFields lists the settings that the subnet inherits from its shared network or
+	// from Kea's global configuration, by their names in Kea, for example valid-lifetime.
+	// +optional
+	// +listType=atomic
+	InheritedFields []string `json:"inheritedFields,omitempty"`
+
 	// Servers are the subnet's states on each Kea server.
 	// +optional
 	// +listType=map

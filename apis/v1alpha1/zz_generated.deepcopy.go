@@ -509,6 +509,11 @@ func (in *KeaSubnetObservation) DeepCopyInto(out *KeaSubnetObservation) {
 		*out = new(bool)
 		**out = **in
 	}
+	if in.InheritedFields != nil {
+		in, out := &in.InheritedFields, &out.InheritedFields
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Servers != nil {
 		in, out := &in.Servers, &out.Servers
 		*out = make([]SubnetServerObservation, len(*in))

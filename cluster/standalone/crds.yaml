@@ -2066,6 +2066,14 @@ spec:
                     description: HAServerName is the server of a high-availability
                       relationship that serves the subnet.
                     type: string
+                  inheritedFields:
+                    description: |-
+                      InheritedFields lists the settings that the subnet inherits from its shared network or
+                      from Kea's global configuration, by their names in Kea, for example valid-lifetime.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   matchClientId:
                     description: MatchClientID says whether Kea knows a device by
                       its client-id first.

@@ -44,6 +44,11 @@ type SubnetConfig struct {
 	// AdditionalClasses are evaluated once the subnet is chosen. They do not restrict who is served.
 	AdditionalClasses []string `json:"evaluate-additional-classes,omitempty"`
 	MatchClientID     *bool    `json:"match-client-id,omitzero"`
+	// Interface is the network interface of the Kea host whose directly connected clients select the
+	// subnet. Kea refuses a name that the host does not have.
+	Interface string `json:"interface,omitempty"`
+	// Authoritative makes Kea answer a request for an unknown address with DHCPNAK.
+	Authoritative *bool `json:"authoritative,omitzero"`
 
 	// The modes of host reservations: see SubnetPolicy.
 	ReservationsGlobal    *bool `json:"reservations-global,omitzero"`
@@ -77,7 +82,7 @@ func (s SubnetConfig) Clone() SubnetConfig {
 	for _, seconds := range []**uint32{&s.ValidLifetime, &s.MinValidLifetime, &s.MaxValidLifetime, &s.RenewTimer, &s.RebindTimer} {
 		*seconds = clonePointer(*seconds)
 	}
-	for _, flag := range []**bool{&s.MatchClientID, &s.ReservationsGlobal, &s.ReservationsInSubnet, &s.ReservationsOutOfPool} {
+	for _, flag := range []**bool{&s.MatchClientID, &s.Authoritative, &s.ReservationsGlobal, &s.ReservationsInSubnet, &s.ReservationsOutOfPool} {
 		*flag = clonePointer(*flag)
 	}
 	s.RelayAddresses = slices.Clone(s.RelayAddresses)

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -26,51 +27,78 @@ const (
 // commandDuration counts the commands to each server by duration and result.
 var commandDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
 	Name:    "provider_kea_command_duration_seconds",
-	Help:    "How long Kea's commands took, by provider configuration, server, command and result (ok or error).",
+	Help:    "Duration of Kea commands, by provider configuration, server, command and result (ok or error).",
 	Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5, 10},
 }, []string{labelConfig, labelServer, "command", "result"})
 
-// orphans is the number of devices with an orphan, by provider configuration.
-var orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
-	Name: "provider_kea_orphans",
-	Help: "Devices with host reservations in Kea that are marked as those of KeaReservations of this cluster which do not exist, by provider configuration.",
-}, []string{labelConfig})
+// orphans and orphanSubnets count the objects in Kea whose resources do not exist.
+var (
+	orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "provider_kea_orphans",
+		Help: "Devices whose reservations in Kea carry the marker of a KeaReservation of this cluster that does not exist.",
+	}, []string{labelConfig})
+	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "provider_kea_orphan_subnets",
+		Help: "Subnets in Kea that carry the marker of a KeaSubnet of this cluster that does not exist.",
+	}, []string{labelConfig})
+)
 
-// SetOrphans sets the number of devices with an orphan in the metric.
+// SetOrphans sets the metric for the number of devices with an orphaned reservation.
 func SetOrphans(ref Ref, n int64) { orphans.WithLabelValues(metricName(ref)).Set(float64(n)) }
 
-// ForgetOrphans removes a provider configuration from the metric of orphans.
-func ForgetOrphans(ref Ref) { orphans.DeleteLabelValues(metricName(ref)) }
+// SetOrphanSubnets sets the metric for the number of orphaned subnets.
+func SetOrphanSubnets(ref Ref, n int64) {
+	orphanSubnets.WithLabelValues(metricName(ref)).Set(float64(n))
+}
 
-func init() { // controller-runtime's registry is a global one too.
-	metrics.Registry.MustRegister(commandDuration, orphans)
+// ForgetOrphans removes a provider configuration from the orphan metrics.
+func ForgetOrphans(ref Ref) {
+	orphans.DeleteLabelValues(metricName(ref))
+	orphanSubnets.DeleteLabelValues(metricName(ref))
+}
+
+func init() { // controller-runtime's registry is global too.
+	metrics.Registry.MustRegister(commandDuration, orphans, orphanSubnets)
 }
 
 // Metrics that Sets.Collect computes.
 var (
 	configUpDesc = prometheus.NewDesc("provider_kea_config_up",
-		"1 if a server of the provider configuration serves, and its Secrets can be used; else 0.", []string{labelConfig}, nil)
+		"1 if at least one server of the provider configuration is up and the Secrets are usable, otherwise 0.", []string{labelConfig}, nil)
 	serverUpDesc = prometheus.NewDesc("provider_kea_server_up",
-		"1 if the server answers and can be used; else 0.", []string{labelConfig, labelServer}, nil)
+		"1 if the server responds and is usable, otherwise 0.", []string{labelConfig, labelServer}, nil)
 	haStateDesc = prometheus.NewDesc("provider_kea_server_ha_state",
-		"High-availability relationships in which the server has this state, as a rule one. There is none of a server that is not up.", []string{labelConfig, labelServer, "state"}, nil)
+		"Number of the server's high-availability relationships in this state. Absent while the server is down.", []string{labelConfig, labelServer, "state"}, nil)
 	reservationsDesc = prometheus.NewDesc("provider_kea_reservations",
-		"Host reservations that a server had when it was last read, of this cluster or not.", []string{labelConfig, labelServer}, nil)
+		"Host reservations on the server at the last snapshot, including unmanaged ones.", []string{labelConfig, labelServer}, nil)
+	subnetsDesc = prometheus.NewDesc("provider_kea_subnets",
+		"Subnets on the server, including unmanaged ones.", []string{labelConfig, labelServer}, nil)
 	mirrorAgeDesc = prometheus.NewDesc("provider_kea_mirror_age_seconds",
-		"How long ago all that a server holds was last read.", []string{labelConfig, labelServer}, nil)
-	conditionsDesc = prometheus.NewDesc("provider_kea_keareservation_conditions",
-		"KeaReservations by condition. Those without the condition have the status Unknown, and those whose provider configuration does not exist an empty config.", []string{labelConfig, "condition", "status", "reason"}, nil)
+		"Time since the last snapshot of the server.", []string{labelConfig, labelServer}, nil)
+	reservationConditionsDesc = prometheus.NewDesc("provider_kea_keareservation_conditions",
+		"KeaReservations by condition. A missing condition other than Warning has the status Unknown. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
+	subnetConditionsDesc = prometheus.NewDesc("provider_kea_keasubnet_conditions",
+		"KeaSubnets by condition. A missing condition other than Warning has the status Unknown. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 )
+
+// conditionsDescs contains the conditions metric of each kind.
+var conditionsDescs = map[string]*prometheus.Desc{
+	v1alpha1.KeaReservationKind: reservationConditionsDesc,
+	v1alpha1.KeaSubnetKind:      subnetConditionsDesc,
+}
 
 // Describe implements prometheus.Collector.
 func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, haStateDesc, reservationsDesc, mirrorAgeDesc, conditionsDesc} {
+	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc} {
+		out <- d
+	}
+	for _, d := range conditionsDescs {
 		out <- d
 	}
 }
 
-// Collect implements prometheus.Collector. It reports the state of each provider configuration and its servers, and the
-// conditions that SetConditions has set.
+// Collect implements prometheus.Collector. It reports the state of each provider configuration and
+// its servers, and the counts from SetConditions.
 func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 	sets.mu.Lock()
 	entries, conditions := maps.Clone(sets.entries), sets.conditions
@@ -87,7 +115,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		tried, serves := false, false
 		for _, st := range e.set.Servers() {
 			up := st.State == servers.Up
-			if st.State != "" { // It has been tried.
+			if st.State != "" { // The first snapshot has been attempted.
 				tried, serves = true, serves || up
 				gauge(serverUpDesc, oneIf(up), config, st.Name)
 			}
@@ -98,6 +126,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			}
 			if !st.LastRead.IsZero() {
 				gauge(reservationsDesc, float64(st.Reservations), config, st.Name)
+				gauge(subnetsDesc, float64(len(e.set.Mirror.Subnets(st.Name))), config, st.Name)
 				gauge(mirrorAgeDesc, time.Since(st.LastRead).Seconds(), config, st.Name)
 			}
 		}
@@ -105,17 +134,16 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			gauge(configUpDesc, oneIf(serves && e.err == nil), config)
 		}
 	}
-	// Names of configurations that do not exist would each be a time series. They share an empty one.
-	counts := map[[4]string]int{}
+	// Missing provider configurations share an empty label, which bounds the number of time series.
+	counts := map[ResourceCondition]int{}
 	for c, n := range conditions {
-		config := ""
-		if _, exists := entries[c.Config]; exists {
-			config = metricName(c.Config)
+		if _, exists := entries[c.Config]; !exists {
+			c.Config = Ref{}
 		}
-		counts[[4]string{config, string(c.Type), string(c.Status), string(c.Reason)}] += n
+		counts[c] += n
 	}
-	for labels, n := range counts {
-		gauge(conditionsDesc, float64(n), labels[:]...)
+	for c, n := range counts {
+		gauge(conditionsDescs[c.Kind], float64(n), metricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
 	}
 }
 
@@ -132,8 +160,8 @@ var knownHAStates = []string{
 	"partner-in-maintenance", "passive-backup", "ready", "syncing", "terminated", "waiting",
 }
 
-// haStates counts the relationships of a server by state. An unknown state counts as "other": a tenant's server may
-// send ever new texts, and each would be a time series.
+// haStates counts the relationships of a server by state. An unknown state counts as "other", because
+// a tenant's server could otherwise create any number of time series.
 func haStates(relationships []kea.HAStatus) map[string]int {
 	out := map[string]int{}
 	for _, r := range relationships {
@@ -146,20 +174,28 @@ func haStates(relationships []kea.HAStatus) map[string]int {
 	return out
 }
 
-// ReservationCondition is a condition of KeaReservations of a provider configuration.
-type ReservationCondition struct {
+// ResourceCondition identifies the resources of one kind and provider configuration that share a
+// condition.
+type ResourceCondition struct {
+	Kind   string
 	Config Ref
 	Type   xpv2.ConditionType
 	Status corev1.ConditionStatus
 	Reason xpv2.ConditionReason
 }
 
-// SetConditions sets the number of KeaReservations with each condition, for the metrics. The map must not be changed
-// afterwards.
-func (sets *Sets) SetConditions(counts map[ReservationCondition]int) {
+// ReservationCondition is the former name of ResourceCondition.
+type ReservationCondition = ResourceCondition
+
+// SetConditions replaces the counts of one kind in the conditions metrics.
+func (sets *Sets) SetConditions(kind string, counts map[ResourceCondition]int) {
 	sets.mu.Lock()
 	defer sets.mu.Unlock()
-	sets.conditions = counts
+	next := map[ResourceCondition]int{} // Collect reads the previous map without the lock.
+	maps.Copy(next, sets.conditions)
+	maps.DeleteFunc(next, func(c ResourceCondition, _ int) bool { return c.Kind == kind })
+	maps.Copy(next, counts)
+	sets.conditions = next
 }
 
 // forgetCommands removes a provider configuration from the metrics of commands.

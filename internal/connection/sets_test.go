@@ -333,10 +333,10 @@ func TestGauges(t *testing.T) {
 	opened.AwaitTried(ctx)
 	broken := Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "broken"}
 	sets.Fail(broken, errors.New("no Secret"))
-	notReady := func(name string, reason xpv2.ConditionReason) ReservationCondition {
-		return ReservationCondition{Config: Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}, Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason}
+	notReady := func(name string, reason xpv2.ConditionReason) ResourceCondition {
+		return ResourceCondition{Kind: v1alpha1.KeaReservationKind, Config: Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: name}, Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason}
 	}
-	sets.SetConditions(map[ReservationCondition]int{
+	sets.SetConditions(v1alpha1.KeaReservationKind, map[ResourceCondition]int{
 		notReady("a", v1alpha1.ReasonAwaitingLease): 3, notReady("missing", v1alpha1.ReasonAwaitingLease): 1, notReady("missing too", v1alpha1.ReasonAwaitingLease): 1,
 	})
 
@@ -354,6 +354,7 @@ func TestGauges(t *testing.T) {
 		"provider_kea_server_ha_state config=a server=kea1 state=hot-standby":                               2,
 		"provider_kea_server_ha_state config=a server=kea1 state=other":                                     1,
 		"provider_kea_reservations config=a server=kea1":                                                    2,
+		"provider_kea_subnets config=a server=kea1":                                                         1,
 		"provider_kea_keareservation_conditions condition=Ready config=a reason=AwaitingLease status=False": 3,
 		"provider_kea_keareservation_conditions condition=Ready config= reason=AwaitingLease status=False":  2,
 	}

@@ -171,11 +171,11 @@ func TestHeadStart(t *testing.T) {
 	})
 }
 
-// TestRivals: who waits for what another resource has hears when that goes, or leaves it.
+// TestRivals checks that rivals are enqueued when a resource is deleted or gives up its precedence.
 func TestRivals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{}, config())
-		p.r.kind.yields = func(before, now Resource) bool { return before.GetName() != now.GetName() }
+		adopter := newThing(func(r *thing) { r.Annotations = map[string]string{v1alpha1.AnnotationKeyAdopt: "true"} })
 		h := &eventHandler{kindController: p.r.kindController}
 		h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing()}, queueOf(t))
 		if len(p.r.enqueuer.pending) > 0 {
@@ -183,7 +183,7 @@ func TestRivals(t *testing.T) {
 		}
 		for name, do := range map[string]func(){
 			"Yields": func() {
-				h.Update(t.Context(), event.UpdateEvent{ObjectOld: newThing(), ObjectNew: newThing(func(r *thing) { r.Name = "b" })}, queueOf(t))
+				h.Update(t.Context(), event.UpdateEvent{ObjectOld: adopter, ObjectNew: newThing()}, queueOf(t))
 			},
 			"Gone": func() { h.Delete(t.Context(), event.DeleteEvent{Object: newThing()}, queueOf(t)) },
 		} {

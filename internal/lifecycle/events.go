@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -15,8 +16,12 @@ const (
 	// reasonAdopted means that the resource took over a reservation or subnet that already existed in
 	// Kea, so deleting the resource deletes that object. To keep the object, set
 	// spec.managementPolicies to ["Observe"] before you delete the resource. The object keeps
-	// its ownership marker, so a reservation then counts as an orphan.
+	// its ownership marker, so it then counts as an orphan.
 	reasonAdopted event.Reason = "AdoptedExternalResource"
+	// reasonContentLost means that Kea lost the reservation or subnet, and the provider restored it
+	// without an option whose content Kea does not return. Set the option's data in
+	// spec.forProvider.optionData.
+	reasonContentLost event.Reason = "ContentLost"
 )
 
 // Adopted returns the event for a resource that took over an existing object, such as a "subnet".
@@ -26,4 +31,9 @@ func Adopted(r Resource, object string) event.Event {
 		message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)
 	}
 	return event.Normal(reasonAdopted, message)
+}
+
+// ContentLost returns the event for an object that was restored without some of its content.
+func ContentLost(message string) event.Event {
+	return event.Warning(reasonContentLost, errors.New(message))
 }

@@ -67,8 +67,8 @@ type Kind[T Resource] struct {
 	Expect func(T, Scope) bool
 	// Forget drops what the servers remember about a resource that no longer uses them.
 	Forget func(T, *servers.Set)
-	// Yields reports whether an update lets other resources with the same external key take over.
-	Yields func(before, now T) bool
+	// Pause stops any work that the servers do in the background for a paused resource.
+	Pause func(T, *servers.Set)
 	// Count is called periodically with all resources that this process serves.
 	Count func([]T)
 }
@@ -110,11 +110,11 @@ type kind struct {
 	allows        func(v1alpha1.Access) bool
 	expect        func(Resource, Scope) bool
 	forget        func(Resource, *servers.Set)
-	yields        func(before, now Resource) bool
+	pause         func(Resource, *servers.Set)
 	count         func([]Resource)
 }
 
-// untyped returns the kind without its type. Its functions must get resources of the type alone.
+// untyped returns the kind without its type. Its functions accept only resources of type T.
 func (k Kind[T]) untyped() kind {
 	out := kind{
 		crd: k.CRD, gvk: k.GVK, empty: func() Resource { return k.New() }, emptyList: k.NewList,
@@ -125,7 +125,7 @@ func (k Kind[T]) untyped() kind {
 		allows:        k.Allows,
 		expect:        func(Resource, Scope) bool { return false },
 		forget:        func(Resource, *servers.Set) {},
-		yields:        func(_, _ Resource) bool { return false },
+		pause:         func(Resource, *servers.Set) {},
 		count:         func([]Resource) {},
 	}
 	if k.Expect != nil {
@@ -134,8 +134,8 @@ func (k Kind[T]) untyped() kind {
 	if k.Forget != nil {
 		out.forget = func(r Resource, set *servers.Set) { k.Forget(r.(T), set) }
 	}
-	if k.Yields != nil {
-		out.yields = func(before, now Resource) bool { return k.Yields(before.(T), now.(T)) }
+	if k.Pause != nil {
+		out.pause = func(r Resource, set *servers.Set) { k.Pause(r.(T), set) }
 	}
 	if k.Count != nil {
 		out.count = func(all []Resource) { k.Count(typed[T](all)) }
@@ -154,11 +154,11 @@ func typed[T Resource](all []Resource) []T {
 	return out
 }
 
-// restoreTime is the least time between the creation of a resource and its restoration from a backup.
+// restoreTime is the minimum time between creating a resource and restoring it from a backup.
 const restoreTime = 10 * time.Minute
 
-// IsRestored reports whether a resource was restored from a backup: the annotation that precedes a create is older than the
-// resource itself.
+// IsRestored reports whether a resource was restored from a backup, in which case its
+// external-create-pending annotation is older than the resource.
 func IsRestored(r client.Object) bool {
 	begun := meta.GetExternalCreatePending(r)
 	return !begun.IsZero() && r.GetCreationTimestamp().Sub(begun) >= restoreTime

@@ -11,6 +11,9 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 // Metrics is a prometheus.Collector of crossplane-runtime's managed resource metrics.
@@ -36,8 +39,8 @@ func (m *Metrics) Collect(out chan<- prometheus.Metric) {
 	m.states.Collect(out)
 }
 
-// stateRecorder counts the resources of a kind, and how many are Ready and Synced. crossplane-runtime's own recorder lists
-// copies of all of them, and keeps these until it lists them again: more memory than the cache.
+// stateRecorder counts the existing, Ready and Synced resources of a kind. crossplane-runtime's
+// recorder keeps a copy of every resource between counts, which takes more memory than the cache.
 type stateRecorder struct {
 	*kindController
 
@@ -59,7 +62,7 @@ func (r *stateRecorder) Start(ctx context.Context) error {
 	}
 }
 
-// record counts what this process serves, so that the sum over all processes counts each resource once.
+// record counts the resources of this shard, so the sum over all processes counts each one once.
 func (r *stateRecorder) record(ctx context.Context) {
 	var served []Resource
 	ready, synced := 0, 0
@@ -80,4 +83,24 @@ func (r *stateRecorder) record(ctx context.Context) {
 	r.metrics.states.Ready.WithLabelValues(gvk).Set(float64(ready))
 	r.metrics.states.Synced.WithLabelValues(gvk).Set(float64(synced))
 	r.kind.count(served)
+}
+
+// ConditionCounter returns a Kind.Count that reports the resources of a kind by condition. It counts
+// the conditions that all kinds share and the extra ones. A missing condition counts as Unknown,
+// except for Warning, which is normally absent.
+func ConditionCounter[T Resource](sets *connection.Sets, kind string, extra ...xpv2.ConditionType) func([]T) {
+	types := append([]xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced, v1alpha1.TypeReplicated, v1alpha1.TypeWarning}, extra...)
+	return func(all []T) { sets.SetConditions(kind, countConditions(all, kind, types)) }
+}
+
+func countConditions[T Resource](all []T, kind string, types []xpv2.ConditionType) map[connection.ResourceCondition]int {
+	out := map[connection.ResourceCondition]int{}
+	for _, r := range all {
+		for _, t := range types {
+			if c := r.GetCondition(t); t != v1alpha1.TypeWarning || c.Status == corev1.ConditionTrue {
+				out[connection.ResourceCondition{Kind: kind, Config: connection.RefOf(r), Type: t, Status: c.Status, Reason: c.Reason}]++
+			}
+		}
+	}
+	return out
 }

@@ -9,6 +9,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
 // TestHistograms checks that each of crossplane-runtime's histograms gets one sample in the life of
@@ -60,4 +62,23 @@ func samples(t *testing.T, m *Metrics) map[string]uint64 {
 		}
 	}
 	return out
+}
+
+// TestCountConditions checks that a missing condition counts as Unknown, except for Warning.
+func TestCountConditions(t *testing.T) {
+	with := func(conditions ...xpv2.Condition) *v1alpha1.KeaSubnet {
+		mg := &v1alpha1.KeaSubnet{}
+		mg.SetConditions(conditions...)
+		return mg
+	}
+	warning := xpv2.Condition{Type: v1alpha1.TypeWarning, Status: "True", Reason: v1alpha1.ReasonOptionProblem}
+	all := []*v1alpha1.KeaSubnet{with(), with(xpv2.Available()), with(xpv2.Available(), warning)}
+	got := map[string]int{}
+	for c, n := range countConditions(all, v1alpha1.KeaSubnetKind, []xpv2.ConditionType{xpv2.TypeReady, v1alpha1.TypeWarning}) {
+		got[string(c.Type)+"/"+string(c.Status)+"/"+string(c.Reason)] = n
+	}
+	want := map[string]int{"Ready/Unknown/": 1, "Ready/True/Available": 2, "Warning/True/OptionProblem": 1}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("countConditions(...): -want, +got:\n%s", diff)
+	}
 }

@@ -10,11 +10,13 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 // scheduler decides whether the managed reconciler runs for a request, and when it runs next.
@@ -93,6 +95,12 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 	if state.rerun {
 		state = &reconcileState{stored: state.stored, deleted: state.deleted}
 		result, err = s.runOnce(ctx, req, state)
+	}
+	// An event handler could not do this, because a running reconcile would undo it.
+	if state.stored.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused {
+		if set, ok := s.sets.Running(connection.RefOf(state.stored)); ok {
+			s.kind.pause(state.stored, set)
+		}
 	}
 	switch {
 	case err != nil:

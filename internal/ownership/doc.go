@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ownership says whose a host reservation is, by the mark in Kea's user-context, and which subnets and
-// reservations a resource may use. It is pure: values in, values out.
+// Package ownership decides which resource may manage a host reservation or a subnet in Kea. It
+// does no I/O.
 //
-//	user-context {"crossplane": {"cluster": …, "resource": "<namespace>/<name>", "manages": […]}} ──OwnerOf──▶ Owner
-//	Owner, fields ──WithMark──▶ user-context
-//	Grant ──IsOwn, Allows──▶ what a resource may do about it
+// The ownership marker is stored in the object's user-context:
+//
+//	{"crossplane": {"cluster": "<UID>", "resource": "<namespace>/<name>", "manages": ["<field>"]}}
+//
+// MarkOf reads the marker and WithMark writes it. A Grant contains the rights of a namespace.
+// Claimant.Decide combines the marker and the rights into one Verdict for every kind.
 package ownership

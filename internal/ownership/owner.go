@@ -10,18 +10,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// markKey is the member of a user-context that records the owner of a reservation or a subnet. Kea keeps
-// user-context as it is, in memory and in a database (contract suite, RoundTrip and SubnetConfig).
-const markKey = "crossplane"
+const (
+	// markKey is the user-context member that contains the ownership marker. Kea stores user-context
+	// unchanged, in memory and in a database (contract suite, RoundTrip and SubnetConfig).
+	markKey = "crossplane"
+	// managesKey is the list in the marker that names the managed fields.
+	managesKey = "manages"
+)
 
-// Owner is the resource that something in Kea belongs to.
+// Owner identifies the resource that an object in Kea belongs to.
 type Owner struct {
-	// Cluster is the UID of the kube-system namespace, Resource is "namespace/name".
+	// Cluster is the UID of the kube-system namespace. Resource is "namespace/name".
 	Cluster, Resource string
 }
 
-// NameFor names the owner, a resource of a kind, for another one. It does not name another cluster or its resources:
-// only people with access to Kea may know them.
+// NameFor describes the owner in a message for the resource me. It does not name other clusters or
+// their resources, which only people with access to Kea may know.
 func (o Owner) NameFor(me Owner, kind string) string {
 	switch {
 	case o.Resource == "":
@@ -33,13 +37,13 @@ func (o Owner) NameFor(me Owner, kind string) string {
 	}
 }
 
-// IsSibling reports whether an owner is in the same namespace of the same cluster.
+// IsSibling reports whether both owners are in the same namespace of the same cluster.
 func (o Owner) IsSibling(me Owner) bool {
 	namespace, _, _ := strings.Cut(me.Resource, "/")
 	return o.Cluster == me.Cluster && strings.HasPrefix(o.Resource, namespace+"/")
 }
 
-// OwnerOf returns the owner that a reservation is marked with; false if r is nil or has no mark.
+// OwnerOf returns the owner of a reservation, or false if r is nil or has no marker.
 func OwnerOf(r *kea.Reservation) (Owner, bool) {
 	if r == nil {
 		return Owner{}, false
@@ -47,8 +51,8 @@ func OwnerOf(r *kea.Reservation) (Owner, bool) {
 	return MarkOf(r.UserContext)
 }
 
-// MarkOf returns the owner in a user-context; false if that has no mark. A mark that cannot be read counts as one of an
-// unknown owner: better left alone than stolen.
+// MarkOf returns the owner in a user-context, or false if there is no marker. An unreadable marker
+// yields an unknown owner, so that the object is not adopted by accident.
 func MarkOf(userContext map[string]any) (Owner, bool) {
 	v, ok := userContext[markKey]
 	if !ok {
@@ -61,14 +65,17 @@ func MarkOf(userContext map[string]any) (Owner, bool) {
 	return o, true
 }
 
-// ManagedFields returns the names of the fields that the owner of a reservation set: see ManagedIn.
+// ManagedFields returns ManagedIn for the user-context of a reservation.
 func ManagedFields(r *kea.Reservation) []string { return ManagedIn(r.UserContext) }
 
-// ManagedIn returns the names of the fields that the owner in a user-context set: when one is removed from the spec, it is
-// reset to Kea's default, while a field set by anyone else survives.
-func ManagedIn(userContext map[string]any) []string {
+// ManagedIn returns the names of the fields that the owner has set. When such a field is removed
+// from the spec, it reverts to Kea's default. Fields that anyone else has set are preserved.
+func ManagedIn(userContext map[string]any) []string { return ListIn(userContext, managesKey) }
+
+// ListIn returns a list of strings that is stored in the marker under a key.
+func ListIn(userContext map[string]any, key string) []string {
 	fields, _ := userContext[markKey].(map[string]any)
-	list, _ := fields["manages"].([]any)
+	list, _ := fields[key].([]any)
 	var out []string
 	for _, f := range list {
 		if s, ok := f.(string); ok {
@@ -78,32 +85,62 @@ func ManagedIn(userContext map[string]any) []string {
 	return out
 }
 
-// WithMark returns a copy of a user-context with the mark of an owner that manages the named
-// fields. Other members of the user-context, and of the mark, stay.
+// WithMark returns a copy of a user-context with the marker of an owner that manages the named
+// fields. Other members of the user-context and of the marker are preserved.
 func WithMark(userContext map[string]any, o Owner, manages []string) map[string]any {
-	out := maps.Clone(userContext)
-	if out == nil {
-		out = map[string]any{}
-	}
-	fields, _ := out[markKey].(map[string]any)
-	fields = maps.Clone(fields)
-	if fields == nil {
-		fields = map[string]any{}
-	}
+	out, fields := cloneWithMarker(userContext)
 	fields["cluster"], fields["resource"] = o.Cluster, o.Resource
-	delete(fields, "manages")
-	if len(manages) > 0 {
-		list := make([]any, 0, len(manages))
-		for _, f := range slices.Sorted(slices.Values(manages)) {
-			list = append(list, f)
-		}
-		fields["manages"] = list
-	}
-	out[markKey] = fields
+	manages = slices.Clone(manages)
+	slices.Sort(manages)
+	setList(fields, managesKey, manages)
 	return out
 }
 
-// SameMark reports whether two reservations have the same mark: owner and managed fields.
+// WithList returns a copy of a marked user-context whose marker stores a list under a key. An empty
+// list removes the key. A user-context without a marker is returned unchanged.
+func WithList(userContext map[string]any, key string, values []string) map[string]any {
+	if _, marked := userContext[markKey].(map[string]any); !marked {
+		return userContext
+	}
+	out, fields := cloneWithMarker(userContext)
+	setList(fields, key, values)
+	return out
+}
+
+// WithMarkOf returns a copy of a user-context with the marker of another user-context, or without a
+// marker if the other user-context has none.
+func WithMarkOf(userContext, other map[string]any) map[string]any {
+	out, _ := cloneWithMarker(userContext)
+	delete(out, markKey)
+	if marker, marked := other[markKey]; marked {
+		out[markKey] = marker
+	}
+	return out
+}
+
+// cloneWithMarker returns a copy of a user-context, and the copy's marker for modification.
+func cloneWithMarker(userContext map[string]any) (out, marker map[string]any) {
+	out, marker = map[string]any{}, map[string]any{}
+	existing, _ := userContext[markKey].(map[string]any)
+	maps.Copy(out, userContext)
+	maps.Copy(marker, existing)
+	out[markKey] = marker
+	return out, marker
+}
+
+func setList(marker map[string]any, key string, values []string) {
+	delete(marker, key)
+	if len(values) == 0 {
+		return
+	}
+	list := make([]any, 0, len(values))
+	for _, v := range values {
+		list = append(list, v)
+	}
+	marker[key] = list
+}
+
+// SameMark reports whether two reservations have the same owner and the same managed fields.
 func SameMark(a, b *kea.Reservation) bool {
 	x, _ := OwnerOf(a)
 	y, _ := OwnerOf(b)

@@ -10,46 +10,49 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// checkOwner finds a reservation that is marked as owned by another resource.
+// verdict decides whether the resource may manage a reservation.
+func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
+	d := &s.desired
+	return ownership.Claimant{
+		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Spare: d.Spare, Held: d.WasReserved,
+	}.Decide(r.UserContext)
+}
+
+// checkOwner finds a reservation that belongs to another resource.
 func checkOwner(s *situation) *finding {
 	for _, server := range s.servers {
 		for _, r := range server.hosts() {
-			if owner, other := ownedByOther(r, s.owner, s.desired.Grant); other && !s.takes(r) {
-				return s.ownedBy(server, owner)
+			if verdict := s.verdict(r); !verdict.Allowed() && !unmarked(r) {
+				return s.ownedBy(server, r, verdict)
 			}
 		}
 	}
 	return nil
 }
 
-// takes reports whether the resource takes over a reservation that is marked as another's.
-func (s *situation) takes(r *kea.Reservation) bool {
-	owner, _ := ownership.OwnerOf(r)
-	spared := owner.Cluster == s.owner.Cluster && slices.Contains(s.desired.Spare, owner.Resource)
-	return s.desired.Adopt && s.takeover == ownership.TakeAny && !spared
-}
+// takes reports whether the resource takes over a reservation that belongs to another resource.
+func (s *situation) takes(r *kea.Reservation) bool { return s.verdict(r) == ownership.TakenOver }
 
-// ownedBy is the finding of a reservation on a server that belongs to another owner.
-func (s *situation) ownedBy(server serverViews, owner ownership.Owner) *finding {
+// ownedBy returns the finding for a reservation that belongs to another resource.
+func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict ownership.Verdict) *finding {
+	owner, _ := ownership.OwnerOf(r)
 	f := &finding{state: OwnedByAnother, server: server.name()}
 	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation"))
-	if owner.IsSibling(s.owner) {
+	switch verdict {
+	case ownership.OwnedBySibling:
 		f.state = OwnedBySibling
-		return f
-	}
-	switch s.takeover {
-	case ownership.TakeNothing:
+	case ownership.AdoptionDenied:
 		f.state = AdoptionNotAllowed
 		f.message += ", and this namespace may take over no reservation that exists already" + s.annotationIgnored("")
-	case ownership.TakeUnmarked:
+	case ownership.TakeoverDenied:
 		f.state = KeptByAnother
 		f.message += s.annotationIgnored(", and this namespace may not take over what belongs to another")
-	case ownership.TakeAny:
 	}
 	return f
 }
 
-// annotationIgnored says why the adopt annotation is ignored; "" if the resource does not have it.
+// annotationIgnored explains why the adopt annotation is ignored. It returns "" if the resource does
+// not have the annotation.
 func (s *situation) annotationIgnored(why string) string {
 	if !s.desired.Adopt {
 		return ""
@@ -57,19 +60,20 @@ func (s *situation) annotationIgnored(why string) string {
 	return why + ": the annotation kea.crossplane.io/adopt is ignored"
 }
 
-// checkUnmarked finds a reservation without a mark that the resource never held, and may not take
-// over as it is. A reservation that it held has drifted, and is restored.
+// checkUnmarked finds an unmarked reservation that the resource never held and may not adopt as it
+// is. If the resource held the reservation, the missing marker is drift and is restored.
 func checkUnmarked(s *situation) *finding {
 	if s.desired.WasReserved || s.holdsOne() {
 		return nil
 	}
+	denied := func(r *kea.Reservation) bool { return unmarked(r) && !s.verdict(r).Allowed() }
 	for _, server := range s.servers {
 		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.desired.Device, s.desired.Subnet)
-		if s.takeover == ownership.TakeNothing && slices.ContainsFunc(server.hosts(), unmarked) {
+		if slices.ContainsFunc(server.hosts(), denied) {
 			return &finding{state: AdoptionNotAllowed, server: server.name(),
 				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored("")}
 		}
-		// One that another store hides gives the device no address.
+		// A reservation that another store hides gives the device no address.
 		r := server.inForce()
 		if r != nil && unmarked(r) && s.moves(r) {
 			return &finding{state: AddressDiffers, server: server.name(),
@@ -79,8 +83,8 @@ func checkUnmarked(s *situation) *finding {
 	return nil
 }
 
-// checkPromised finds that the device has been promised another address. The desired address was
-// filled in before that was known, and gives way.
+// checkPromised finds an existing reservation whose address differs from the late-initialized one.
+// The existing reservation has precedence.
 func checkPromised(s *situation) *finding {
 	if !s.desired.LateInitialized || !s.promised.IsValid() || s.promised == s.address {
 		return nil
@@ -89,8 +93,7 @@ func checkPromised(s *situation) *finding {
 		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, s.promised, s.address)}
 }
 
-// moves reports whether a reservation would get another address, which the adopt annotation does
-// not ask for.
+// moves reports whether a reservation would change its address without the adopt annotation.
 func (s *situation) moves(r *kea.Reservation) bool {
 	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && r.IPAddress != s.address
 }
@@ -100,7 +103,7 @@ func unmarked(r *kea.Reservation) bool {
 	return !marked
 }
 
-// holdsOne reports whether a reservation has the resource's own mark, on any server.
+// holdsOne reports whether a reservation on any server has the resource's own marker.
 func (s *situation) holdsOne() bool {
 	return slices.ContainsFunc(append(slices.Clone(s.servers), s.unavailable...), func(server serverViews) bool {
 		return slices.ContainsFunc(server.hosts(), func(r *kea.Reservation) bool {
@@ -136,11 +139,11 @@ func (s *situation) othersLoss(r *kea.Reservation) bool {
 	case marked || s.desired.WasReserved:
 		return false
 	default:
-		return s.takeover == ownership.TakeNothing || differs && !s.desired.Adopt
+		return !s.verdict(r).Allowed() || differs && !s.desired.Adopt
 	}
 }
 
-// ownedByOther returns the owner of a reservation that is marked as owned by another resource.
+// ownedByOther returns the owner of a reservation that belongs to another resource.
 func ownedByOther(r *kea.Reservation, me ownership.Owner, g ownership.Grant) (ownership.Owner, bool) {
 	owner, marked := ownership.OwnerOf(r)
 	return owner, marked && !g.IsOwn(owner, me)

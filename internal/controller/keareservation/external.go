@@ -23,13 +23,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// Reasons of events about a KeaReservation, beside those of crossplane-runtime.
-const (
-	// reasonContentLost means that Kea had lost the reservation, which was restored without an option whose
-	// content Kea does not return. Set the option's data in spec.forProvider.optionData.
-	reasonContentLost event.Reason = "ContentLost"
-)
-
 // connector creates the external client of a KeaReservation.
 type connector struct {
 	*shared
@@ -55,7 +48,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaReservation) (m
 		scope.Close()
 		return nil, err
 	}
-	desired.Grant.Inherits = c.inherited(scope.Servers, desired)
+	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
 	return &external{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(mg.Status.Conditions)}, nil
 }
 
@@ -182,7 +175,7 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
 	}
 	for _, text := range result.Warnings {
-		e.recorder.Event(mg, event.Warning(reasonContentLost, errors.New(text)))
+		e.recorder.Event(mg, lifecycle.ContentLost(text))
 	}
 	if e.unpins(err, creating) {
 		mg.Spec.ForProvider.IPAddress, desired.Address = "", netip.Addr{}

@@ -116,7 +116,7 @@ func TestContentLost(t *testing.T) {
 		k.Restart()
 		time.Sleep(10 * time.Second)
 		observeAndUpdate(t, connect(t, all, lifecycle.Scope{Servers: set}, &events, mg), mg)
-		if diff := cmp.Diff(eventLog{"AdoptedExternalResource", reasonContentLost}, events); diff != "" {
+		if diff := cmp.Diff(eventLog{"AdoptedExternalResource", lifecycle.ContentLost("").Reason}, events); diff != "" {
 			t.Errorf("events: -want, +got:\n%s", diff)
 		}
 		if got := k.Reservations(kea.TargetMemory); len(got) != 1 || len(got[0].OptionData) != 0 {

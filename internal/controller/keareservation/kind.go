@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -31,7 +30,7 @@ func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 		Subnet:        func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) { return subnetOf(mg.Spec.ForProvider) },
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
-		IsBlocked:     func(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) },
+		IsBlocked:     isBlocked,
 		Connector: func(openScope lifecycle.ScopeOpener, recorder event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaReservation] {
 			return &connector{shared: s, openScope: openScope, recorder: recorder}
 		},
@@ -45,14 +44,13 @@ func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 				apply.Forget(set, desired)
 			}
 		},
-		Yields: func(before, now *v1alpha1.KeaReservation) bool {
-			return adopts(before) && (connection.RefOf(before) != connection.RefOf(now) || precedenceOf(before) > precedenceOf(now))
-		},
-		Count: func(all []*v1alpha1.KeaReservation) { s.sets.SetConditions(countConditions(all)) },
+		Count: lifecycle.ConditionCounter[*v1alpha1.KeaReservation](s.sets, v1alpha1.KeaReservationKind, v1alpha1.TypeLeaseConfirmed),
 	}
 }
 
-// externalKeyOf returns the topic of the device; "" if its hardware address cannot be read.
+func isBlocked(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) }
+
+// externalKeyOf returns the topic of the device, or "" if the hardware address is invalid.
 func externalKeyOf(mg *v1alpha1.KeaReservation) mirror.Topic {
 	device, err := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
 	if err != nil {
@@ -61,8 +59,8 @@ func externalKeyOf(mg *v1alpha1.KeaReservation) mirror.Topic {
 	return mirror.DeviceTopic(device)
 }
 
-// TopicsOf returns what a KeaReservation depends on in Kea: its device; the address that it has or would have, as one that waits
-// for an address is to hear when that becomes free; and its subnet.
+// TopicsOf returns the topics that a KeaReservation depends on: its device, its subnet, and its current
+// or intended address. A resource that waits for an address is enqueued when the address is freed.
 func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 	var out []mirror.Topic
 	add := func(t mirror.Topic, ok bool) {
@@ -93,13 +91,13 @@ func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 	for i, id := range ids {
 		add(mirror.SubnetIDTopic(id), id != 0 && (i == 0 || id != ids[0]))
 	}
-	// Its message lists the subnets that there are.
+	// The SubnetNotFound message lists the existing subnets.
 	add(mirror.AnySubnet, mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound)
 	return out
 }
 
-// creationStateOf returns what Kea may have of a KeaReservation. Its finalizer says nothing about that, since a NetworkConfiguration's
-// are created with it.
+// creationStateOf returns how far the creation has progressed. The finalizer is no evidence, because
+// the KeaReservations of a NetworkConfiguration are created with it.
 func creationStateOf(mg *v1alpha1.KeaReservation) lifecycle.CreationState {
 	switch {
 	case wasInKea(mg):
@@ -118,25 +116,25 @@ func wasInKea(mg *v1alpha1.KeaReservation) bool {
 	return mg.Status.AtProvider.IPAddress != "" || mg.Status.AtProvider.HWAddress != ""
 }
 
-// hasBegun reports whether a create is known to have begun for a KeaReservation. The annotation says so, unless the
-// KeaReservation was created with it.
+// hasBegun reports whether a create is known to have started. The external-create-pending annotation
+// is evidence of that, unless the KeaReservation was created with the annotation.
 func hasBegun(mg *v1alpha1.KeaReservation) bool {
 	return !meta.GetExternalCreatePending(mg).IsZero() && (!isFromLease(mg) || !neverReserved(mg))
 }
 
-// isFromLease reports whether the provider has created a KeaReservation with the address of the device's lease. One that was
-// restored from a backup has the address that was reserved.
+// isFromLease reports whether the provider created a KeaReservation with the address of the device's
+// lease. A KeaReservation that was restored from a backup has the reserved address instead.
 func isFromLease(mg *v1alpha1.KeaReservation) bool {
 	return mg.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(mg)
 }
 
-// hasExpectedAddress reports whether the address in the spec of a KeaReservation is only that of a lease: the provider has
-// created it with that, and reserved nothing yet. It is no wish of a user.
+// hasExpectedAddress reports whether the provider copied the address in the spec from a lease and has
+// not reserved it yet. Such an address is not user input.
 func hasExpectedAddress(mg *v1alpha1.KeaReservation) bool {
 	return isFromLease(mg) && neverReserved(mg) && mg.Spec.ForProvider.IPAddress == mg.Annotations[v1alpha1.AnnotationKeyExpectedAddress]
 }
 
-// neverReserved reports whether the status says that nothing has been reserved for a KeaReservation so far.
+// neverReserved reports whether nothing has been reserved yet, according to the status.
 func neverReserved(mg *v1alpha1.KeaReservation) bool {
 	switch mg.GetCondition(xpv2.TypeReady).Reason {
 	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease:

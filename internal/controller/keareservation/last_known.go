@@ -12,27 +12,28 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// lastKnown is how a KeaReservation stood when it was last observed, by its status and annotations.
+// lastKnown is the state of a KeaReservation at its last observation, according to its status and
+// annotations.
 type lastKnown struct {
-	// allowed means that it might use its subnet.
+	// allowed means that the resource was allowed to use its subnet.
 	allowed bool
-	// reserved means that Kea held the reservation for this resource: one without a mark is ours to remove.
-	// The reservation in the status of a resource that was never Ready, or was only observed, belongs to
-	// another owner.
+	// reserved means that Kea held the reservation for this resource, so a deletion removes it even
+	// without a marker. It is false if the resource was never Ready or observed another owner's
+	// reservation.
 	reserved bool
-	// drifts means that a difference in Kea is drift, to be restored, also where an attempt to do that has
-	// failed, or was in conflict with another host. A reservation that has another address, and was never this
-	// resource's, is not taken over without the adopt annotation.
+	// drifts means that a difference in Kea is drift and is repaired, even after a failed repair or an
+	// address conflict. Otherwise, changing the address of an existing reservation requires the adopt
+	// annotation.
 	drifts bool
-	// noAddress means that Kea held a reservation without an address for it.
+	// noAddress means that Kea held a reservation without an address for the resource.
 	noAddress bool
-	// createFailed means that the last attempt at a create has failed.
+	// createFailed means that the last create failed.
 	createFailed bool
 }
 
 func lastKnownOf(mg *v1alpha1.KeaReservation) lastKnown {
 	p, ready := mg.Status.AtProvider, mg.GetCondition(xpv2.TypeReady)
-	// A server that has the subnet had something else, which was left alone.
+	// A server with the subnet had a conflicting reservation, which was left unchanged.
 	blocked := slices.ContainsFunc(p.Servers, func(s v1alpha1.ServerObservation) bool {
 		return s.State == v1alpha1.ServerStateBlocked && s.SubnetID != nil
 	})

@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"sync/atomic"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -24,21 +23,21 @@ type shared struct {
 	remade atomic.Pointer[func(*v1alpha1.KeaReservation) bool]
 }
 
-// A Controller is that of KeaReservations.
+// A Controller reconciles KeaReservations.
 type Controller struct {
 	shared     *shared
 	controller *lifecycle.Controller[*v1alpha1.KeaReservation]
 }
 
-// Setup has the gate add the controller of KeaReservations to the manager.
+// Setup registers the KeaReservation controller with the gate, which adds it to the manager.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, all *lifecycle.Lister[*v1alpha1.KeaReservation]) *Controller {
 	s := &shared{sets: o.Sets, all: all}
 	return &Controller{shared: s, controller: lifecycle.Setup(mgr, g, o, all, s.kind())}
 }
 
-// KeepIf sets a function that reports whether another KeaReservation is about to be made for the device of one
-// that is being deleted, in the same place. The deletion waits for it then, and leaves it the reservation with
-// its address. The function reads caches alone; nil for none.
+// KeepIf sets a function that reports whether a successor of a deleted KeaReservation is about to be
+// created. The deletion then waits for the successor, which inherits the reservation. The function
+// must read only caches. nil removes the function.
 func (c *Controller) KeepIf(remade func(*v1alpha1.KeaReservation) bool) {
 	if remade == nil {
 		c.shared.remade.Store(nil)
@@ -47,8 +46,8 @@ func (c *Controller) KeepIf(remade func(*v1alpha1.KeaReservation) bool) {
 	c.shared.remade.Store(&remade)
 }
 
-// ExpectedAddress returns the address that a KeaReservation will most likely get when it is created: that of the device's
-// lease. It is not valid if none is known. It reads caches alone, and does not wait for Kea.
+// ExpectedAddress returns the address of the device's lease, which a new KeaReservation will most
+// likely reserve, or the zero Addr if no lease is known. It reads only caches.
 func (c *Controller) ExpectedAddress(ctx context.Context, mg *v1alpha1.KeaReservation) netip.Addr {
 	scope, ok := c.controller.ScopeNow(ctx, mg)
 	desired, err := desiredInScope(mg, scope)
@@ -56,19 +55,4 @@ func (c *Controller) ExpectedAddress(ctx context.Context, mg *v1alpha1.KeaReserv
 		return netip.Addr{}
 	}
 	return apply.ExpectedAddress(scope.Servers, desired)
-}
-
-// counted are the conditions that KeaReservations are counted by.
-var counted = []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced, v1alpha1.TypeReplicated, v1alpha1.TypeLeaseConfirmed}
-
-// countConditions returns the number of KeaReservations with each condition, for the metrics.
-func countConditions(all []*v1alpha1.KeaReservation) map[connection.ReservationCondition]int {
-	out := map[connection.ReservationCondition]int{}
-	for _, mg := range all {
-		for _, t := range counted {
-			c := mg.GetCondition(t)
-			out[connection.ReservationCondition{Config: connection.RefOf(mg), Type: t, Status: c.Status, Reason: c.Reason}]++
-		}
-	}
-	return out
 }

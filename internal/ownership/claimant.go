@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package ownership
+
+import "slices"
+
+// A Claimant is a resource that wants to manage an object in Kea.
+type Claimant struct {
+	// Owner is the resource's own marker.
+	Owner Owner
+	Grant Grant
+	// Takeover is the limit that Grant sets in the object's subnet.
+	Takeover Takeover
+	// Adopt is true if the resource asks to take over objects that belong to other resources.
+	Adopt bool
+	// Spare lists resources of this cluster, as "namespace/name", whose objects Adopt does not take.
+	Spare []string
+	// Held is true if the resource managed the object at its last observation. A missing marker is
+	// then drift, and needs no permission to adopt.
+	Held bool
+}
+
+// A Verdict states whether a claimant may manage an object, and why.
+type Verdict int
+
+// The first three verdicts allow the claimant to manage the object.
+const (
+	// Own means that the marker names the claimant or a resource that it inherits from.
+	Own Verdict = iota
+	// Unowned means that the object has no marker and the claimant may adopt it.
+	Unowned
+	// TakenOver means that the object belongs to another resource and the claimant takes it over.
+	TakenOver
+	// OwnedBySibling means that the object belongs to another resource in the claimant's namespace.
+	// The claimant inherits the object when that resource is deleted.
+	OwnedBySibling
+	// OwnedByAnother means that the object belongs to a resource in another namespace or cluster,
+	// and that the grant would allow a takeover.
+	OwnedByAnother
+	// TakeoverDenied means that the object belongs to a resource in another namespace or cluster,
+	// and that the grant allows only the adoption of unowned objects.
+	TakeoverDenied
+	// AdoptionDenied means that the grant allows no adoption of existing objects.
+	AdoptionDenied
+)
+
+// Allowed reports whether the claimant may manage the object.
+func (v Verdict) Allowed() bool { return v <= TakenOver }
+
+// Decide returns the verdict on an object with the given user-context.
+func (c Claimant) Decide(userContext map[string]any) Verdict {
+	owner, marked := MarkOf(userContext)
+	spared := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Spare, owner.Resource)
+	switch {
+	case !marked && (c.Held || c.Takeover >= TakeUnmarked):
+		return Unowned
+	case !marked:
+		return AdoptionDenied
+	case c.Grant.IsOwn(owner, c.Owner):
+		return Own
+	case c.Adopt && c.Takeover == TakeAny && !spared:
+		return TakenOver
+	case owner.IsSibling(c.Owner):
+		return OwnedBySibling
+	case c.Takeover == TakeAny:
+		return OwnedByAnother
+	case c.Takeover == TakeUnmarked:
+		return TakeoverDenied
+	default:
+		return AdoptionDenied
+	}
+}

@@ -2,26 +2,24 @@
 
 package kea
 
-import (
-	"slices"
-	"strconv"
-)
+import "slices"
 
 // Reason returns the text for an error of net/http.
 func Reason(https bool, err error) string { return (&Client{https: https}).reason(err) }
 
-// TextOptions are the codes and names of the options that hold one text.
-var TextOptions = textOptions
+// TextOptions returns the standard options that Whole treats as one string.
+func TextOptions() []OptionDefinition {
+	return slices.DeleteFunc(slices.Clone(standardOptions), func(d OptionDefinition) bool { return d.form != textForm })
+}
 
-// StandardOptions are the names of the options of which Unreadable knows the form.
+// StandardOptions returns the names of the options whose form Unreadable knows.
 func StandardOptions() []string {
 	var out []string
-	for codeOrName := range forms {
-		if _, err := strconv.Atoi(codeOrName); err != nil {
-			out = append(out, codeOrName)
+	for _, d := range standardOptions {
+		if d.form != otherForm {
+			out = append(out, d.Name)
 		}
 	}
-	slices.Sort(out)
 	return out
 }
 

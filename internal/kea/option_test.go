@@ -4,7 +4,6 @@ package kea_test
 
 import (
 	"encoding/hex"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -26,6 +25,7 @@ func TestWhole(t *testing.T) {
 		"NoComma":    {"There is nothing to lose.", kea.OptionData{Name: "root-path", Data: "10.0.0.5:/srv"}, "10.0.0.5:/srv", nil},
 		"List":       {"Its values are separated by commas.", kea.OptionData{Name: "domain-name-servers", Data: "10.0.0.2,10.0.0.3"}, "10.0.0.2,10.0.0.3", nil},
 		"Search":     {"The device would get none of them.", kea.OptionData{Name: "domain-search", Data: "a.example b.example"}, "a.example, b.example", nil},
+		"Domains":    {"The same applies to every list of domains.", kea.OptionData{Code: 141, Data: "a.example b.example"}, "a.example, b.example", nil},
 		"Bytes":      {"It is written as bytes already.", kea.OptionData{Name: "root-path", Data: "'a,b'", CSVFormat: new(false)}, "'a,b'", new(false)},
 		"OtherSpace": {"Another option has the same code there.", kea.OptionData{Code: 17, Space: "vendor-4491", Data: "a,b"}, "a,b", nil},
 		"OwnOption":  {"What it holds is not known.", kea.OptionData{Code: 230, Data: "a,b"}, "a,b", nil},
@@ -44,12 +44,8 @@ func TestWhole(t *testing.T) {
 func TestTextOptions(t *testing.T) {
 	k := testenv.StartKea(t, testenv.KeaOptions{})
 	c := newClient(t, kea.Config{URL: k.URL})
-	for i := 0; i < len(kea.TextOptions); i += 2 {
-		code, err := strconv.Atoi(kea.TextOptions[i])
-		if err != nil {
-			t.Fatal(err)
-		}
-		name, r := kea.TextOptions[i+1], host(hw1, "10.123.0.51")
+	for _, d := range kea.TextOptions() {
+		name, code, r := d.Name, d.Code, host(hw1, "10.123.0.51")
 		r.SubnetID = 1
 		r.OptionData = []kea.OptionData{{Name: name, Data: "no number, no name!"}, kea.OptionData{Name: name, Data: "a,b"}.Whole()}
 		if err := c.AddReservation(t.Context(), kea.TargetMemory, r); err != nil {
@@ -60,7 +56,7 @@ func TestTextOptions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o := got.OptionData[1]; int(o.Code) != code || o.Data != strings.ToUpper(hex.EncodeToString([]byte("a,b"))) {
+		if o := got.OptionData[1]; o.Code != code || o.Data != strings.ToUpper(hex.EncodeToString([]byte("a,b"))) {
 			t.Errorf("%s is option %d with %s, want %d with all of the text", name, o.Code, o.Data, code)
 		}
 		if err := c.DeleteReservation(t.Context(), kea.TargetMemory, 1, hw1); err != nil {

@@ -82,13 +82,6 @@ func Wanted(o kea.OptionData, want []kea.OptionData) bool {
 	return slices.ContainsFunc(want, func(w kea.OptionData) bool { return Same(o, w) && satisfies(o, w) })
 }
 
-// NeverSendIgnored reports whether Kea sends an option though never-send is set: empty, if there is no data (seen with a
-// DHCP client on 3.0.3).
-func NeverSendIgnored(o kea.OptionData) bool {
-	return isSet(o.NeverSend) && space(o) == kea.DefaultSpace && (slices.Contains([]uint16{3, 6, 15}, o.Code) ||
-		slices.Contains([]string{"routers", "domain-name-servers", "domain-name"}, o.Name))
-}
-
 func inBytes(o kea.OptionData) bool { return o.CSVFormat != nil && !*o.CSVFormat }
 
 func space(o kea.OptionData) string {

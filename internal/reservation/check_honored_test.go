@@ -73,7 +73,7 @@ func TestDecideHonored(t *testing.T) {
 			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
 			want: plan{
 				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
-				Message: "Kea ignores neverSend of option routers, and sends it all the same: to keep it from the device, remove it here, and set it in Kea for client classes that the device is not in, not for the subnet",
+				Message: "option routers is sent even though neverSend is set: remove the entry; to withhold the option from some clients, set it in Kea only for client classes that exclude them",
 			},
 		},
 		"NoDevice": {

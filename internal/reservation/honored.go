@@ -27,11 +27,8 @@ func checkDevice(s *situation) *finding {
 // Reservation Modes" and "Fine-Tuning DHCPv4 Host Reservation"). Unknown parts of the configuration are not
 // judged.
 func checkHonored(s *situation) *finding {
-	for _, o := range s.desired.OptionData {
-		if option.NeverSendIgnored(o) {
-			return &finding{state: IgnoredByKea, message: fmt.Sprintf("Kea ignores neverSend of %s, and sends it all the same: "+
-				"to keep it from the device, remove it here, and set it in Kea for client classes that the device is not in, not for the subnet", kea.OptionName(o))}
-		}
+	if f := s.optionFinding(option.Ignored, IgnoredByKea); f != nil {
+		return f
 	}
 	for _, server := range s.servers {
 		if message := s.ignored(server); message != "" {

@@ -12,7 +12,7 @@ import (
 // TestDecideSpelling is about values that Kea answers in another way than they were written.
 func TestDecideSpelling(t *testing.T) {
 	t.Parallel()
-	raw43 := kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)}
+	raw43 := kea.OptionData{Code: 43, Data: "010104", CSVFormat: new(false)}
 	named := func(name string, manages ...any) *kea.Reservation {
 		return host(ip(50), ownedBy(me, manages...), func(r *kea.Reservation) { r.Hostname = name })
 	}
@@ -75,7 +75,7 @@ func TestDecideSpelling(t *testing.T) {
 			reason:  "An option of the spec whose data Kea does not return is written, as long as nothing is known of a write.",
 			views:   []reservation.View{view("memory@kea1", has(with43))},
 			desired: in(ip(50), options(raw43)),
-			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false)"),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 010104 (csv-format false)"),
 		},
 		"HiddenDataNormalized": {
 			reason: "After its write it is settled: the first write had the option's code alone.",

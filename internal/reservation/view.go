@@ -38,6 +38,8 @@ type View struct {
 	// reservations; nil where they are not known.
 	Policy      *kea.SubnetPolicy
 	Identifiers []string
+	// OptionDefinitions are the entries of option-def; nil if they are unknown.
+	OptionDefinitions []kea.OptionDefinition
 
 	// Host is the device's reservation in the subnet; nil if there is none. Unreadable means that Kea has it
 	// and cannot read it any more: Host is as it was.

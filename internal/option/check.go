@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package option
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Severity tells the caller of Check how to treat a problem.
+type Severity int
+
+const (
+	// Warning means that the option is written and the resource can be Ready.
+	Warning Severity = iota
+	// Ignored means that the option is written, but does not reach clients as specified. The
+	// resource is not Ready.
+	Ignored
+	// Refused means that clients would receive a damaged value, so nothing may be written.
+	Refused
+)
+
+// Problem describes an option that Kea accepts but does not send as specified.
+type Problem struct {
+	Severity Severity
+	// Message names the option and ends with a remedy.
+	Message string
+}
+
+// Problems is the result of Check.
+type Problems []Problem
+
+// Messages returns the messages of the problems that have the given severity.
+func (p Problems) Messages(severity Severity) []string {
+	var out []string
+	for _, problem := range p {
+		if problem.Severity == severity {
+			out = append(out, problem.Message)
+		}
+	}
+	return out
+}
+
+// Check returns the problems of the desired options of one reservation, pool or subnet, at most one
+// per option. Options that Kea rejects with an error of its own are left to Kea.
+//
+// observed lists the options that Kea has for the same object, if it exists. Problems of severity
+// Refused do not depend on observed; the others are reliable once the desired options are written.
+// definitions are the entries of option-def in Kea's configuration, or nil if they are unknown.
+func Check(desired, observed []kea.OptionData, definitions []kea.OptionDefinition) Problems {
+	var out Problems
+	for i, o := range desired {
+		e := entry{OptionData: o, earlier: desired[:i], level: slices.Concat(desired, observed), definitions: definitions}
+		e.definition, e.defined = o.Definition(definitions)
+		for _, h := range observed {
+			if sameEntry(h, o) {
+				e.observed = append(e.observed, h)
+			}
+		}
+		for _, check := range checks {
+			if p := check(e); p != nil {
+				out = append(out, *p)
+				break
+			}
+		}
+	}
+	return out
+}
+
+// entry is a desired option with the context that the checks need.
+type entry struct {
+	kea.OptionData
+
+	definition  kea.OptionDefinition
+	defined     bool
+	definitions []kea.OptionDefinition
+	// earlier are the desired options that precede this one.
+	earlier []kea.OptionData
+	// level has all options of the object. Kea combines an option only with sub-options of the same
+	// object: it does not take them from an enclosing subnet.
+	level []kea.OptionData
+	// observed are Kea's entries for this option.
+	observed []kea.OptionData
+}
+
+// checks run in order of precedence. TestCheckAgainstKea confirms each with a DHCP client.
+var checks = []func(entry) *Problem{
+	checkNeverSend, checkEmpty, checkExtraValues, checkSuboptionBytes, checkVendorBytes,
+	checkExtraBytes, checkContainer, checkComputed, checkRepeated,
+}
+
+// Codes of the options that Kea treats specially.
+const (
+	codeSubnetMask       = 1
+	codeRouters          = 3
+	codeDNSServers       = 6
+	codeDomainName       = 15
+	codeLeaseTime        = 51
+	codeServerIdentifier = 54
+)
+
+func (e entry) problem(severity Severity, format string, args ...any) *Problem {
+	return &Problem{Severity: severity, Message: kea.OptionName(e.OptionData) + " " + fmt.Sprintf(format, args...)}
+}
+
+// is reports whether the entry is one of the given standard options.
+func (e entry) is(codes ...uint16) bool {
+	return e.definition.Space == kea.DefaultSpace && slices.Contains(codes, e.definition.Code)
+}
+
+// suppressed reports whether Kea withholds the option, so that its data does not matter.
+func (e entry) suppressed() bool { return isSet(e.NeverSend) && !e.is(codeServerIdentifier) }
+
+// values returns the comma-separated values of the data, without blank ones.
+func (e entry) values() []string {
+	values := strings.Split(strings.ReplaceAll(e.Data, `\,`, "_"), ",")
+	return slices.DeleteFunc(values, func(v string) bool { return strings.TrimSpace(v) == "" })
+}
+
+// bytes returns the data of an option with csv-format false; nil for other options.
+func (e entry) bytes() []byte {
+	if !inBytes(e.OptionData) {
+		return nil
+	}
+	raw, _ := hex.DecodeString(normalData(e.OptionData)) // Kea rejects invalid digits itself.
+	return raw
+}
+
+func checkNeverSend(e entry) *Problem {
+	switch {
+	case !isSet(e.NeverSend):
+		return nil
+	case e.is(codeRouters, codeDNSServers, codeDomainName):
+		return e.problem(Ignored, "is sent even though neverSend is set: remove the entry; "+
+			"to withhold the option from some clients, set it in Kea only for client classes that exclude them")
+	case e.is(codeSubnetMask, codeLeaseTime), e.is(codeServerIdentifier) && len(e.values()) > 0:
+		return e.problem(Ignored, "is sent even though neverSend is set, because every lease needs it: remove the entry")
+	default:
+		return nil
+	}
+}
+
+func checkEmpty(e entry) *Problem {
+	if len(e.values()) > 0 || e.suppressed() || space(e.OptionData) != kea.DefaultSpace {
+		return nil
+	}
+	if e.defined && !e.definition.Container {
+		return e.problem(Refused, "has no data, and clients cannot use an empty option: set data, or remove the entry")
+	}
+	hasSuboptions := slices.ContainsFunc(e.level, func(o kea.OptionData) bool {
+		if e.definitions == nil { // The option may be defined with any space.
+			return space(o) != kea.DefaultSpace
+		}
+		return space(o) == e.definition.Encapsulates
+	})
+	if hasSuboptions {
+		return nil
+	}
+	return e.problem(Ignored, "reaches clients empty: set data with csvFormat: false, add its sub-options to the same optionData list, or remove the entry")
+}
+
+func checkExtraValues(e entry) *Problem {
+	limit, count := e.definition.MaxValues, len(e.values())
+	switch {
+	case limit == 0, count <= limit, inBytes(e.OptionData), e.suppressed():
+		return nil
+	case e.is(codeDomainName):
+		return e.problem(Refused, "takes one domain, and Kea would cut %q at the comma: keep one domain, and list the search domains in the option domain-search", e.Data)
+	default:
+		return e.problem(Refused, "has %d comma-separated values, and Kea would send only the first %d: remove the others; "+
+			"if the comma is part of a text, set csvFormat: false and put the text in single quotes", count, limit)
+	}
+}
+
+// checkSuboptionBytes finds bytes that Kea drops because it parses the data of a container as
+// sub-options. Kea returns no data for a container, which identifies one even without definitions.
+func checkSuboptionBytes(e entry) *Problem {
+	raw := e.bytes()
+	if len(raw) == 0 || e.suppressed() || !slices.ContainsFunc(e.observed, kea.OptionData.Opaque) || isSuboptionList(raw) {
+		return nil
+	}
+	return e.problem(Ignored, "reaches clients empty or incomplete, because its data is not a sequence of sub-options (code, length, value): "+
+		"correct the data, or define the option with type binary in Kea's option-def")
+}
+
+// isSuboptionList reports whether data consists of at least one complete sub-option, and otherwise
+// only of padding and an end marker (RFC 2132, section 8.4).
+func isSuboptionList(data []byte) bool {
+	const pad, end, header = 0, 255, 2
+	found := false
+	for len(data) > 0 {
+		switch {
+		case data[0] == pad:
+			data = data[1:]
+		case data[0] == end:
+			return found && isPadding(data[1:])
+		case len(data) < header || len(data) < header+int(data[1]):
+			return false
+		default:
+			data, found = data[header+int(data[1]):], true
+		}
+	}
+	return found
+}
+
+func isPadding(data []byte) bool {
+	return !slices.ContainsFunc(data, func(b byte) bool { return b != 0 })
+}
+
+// checkVendorBytes finds sub-options in the data of option 125. Kea sends the enterprise number
+// only, and takes the sub-options from the vendor's option space.
+func checkVendorBytes(e entry) *Problem {
+	const header = 5 // The enterprise number and a length.
+	if !e.is(codeVendorInfo) || len(e.bytes()) <= header || e.suppressed() {
+		return nil
+	}
+	return e.problem(Ignored, "reaches clients without the sub-options in its data: set data to the enterprise number %[1]d without csvFormat, "+
+		"and add each sub-option with space: vendor-%[1]d and alwaysSend: true", enterprise(e.OptionData))
+}
+
+// checkExtraBytes finds data that is longer than the option's type. Kea stores and returns only the
+// bytes that fit.
+func checkExtraBytes(e entry) *Problem {
+	raw := e.bytes()
+	if len(e.observed) != 1 || !inBytes(e.observed[0]) || e.suppressed() {
+		return nil
+	}
+	kept := entry{OptionData: e.observed[0]}.bytes()
+	if len(kept) == 0 || len(kept) >= len(raw) || !slices.Equal(kept, raw[:len(kept)]) || isPadding(raw[len(kept):]) {
+		return nil
+	}
+	return e.problem(Ignored, "has %d bytes, and Kea sends only the first %d: shorten the data", len(raw), len(kept))
+}
+
+// checkContainer finds a sub-option of option 43 without the option that would carry it.
+func checkContainer(e entry) *Problem {
+	const vendorSpace = "vendor-encapsulated-options-space"
+	carries := func(o kea.OptionData) bool {
+		d, known := o.Definition(e.definitions)
+		return d.Encapsulates == vendorSpace || !known && space(o) == kea.DefaultSpace && e.definitions == nil
+	}
+	if e.Space != vendorSpace || e.suppressed() || slices.ContainsFunc(e.level, carries) {
+		return nil
+	}
+	return e.problem(Ignored, "is not sent without the option that contains it: add {name: vendor-encapsulated-options} to the same optionData list")
+}
+
+func checkComputed(e entry) *Problem {
+	switch {
+	case e.is(codeSubnetMask):
+		return e.problem(Warning, "has no effect, because Kea derives the mask from the subnet's prefix: remove the entry")
+	case e.is(codeLeaseTime):
+		return e.problem(Warning, "has no effect, because Kea sends the lifetime of the lease: remove the entry, and set the subnet's validLifetime")
+	default:
+		return nil
+	}
+}
+
+// checkRepeated finds a second value of an option for the same client classes. Only the vendor
+// options are sent more than once.
+func checkRepeated(e entry) *Problem {
+	conflicts := func(o kea.OptionData) bool {
+		same := sameCode(o, e.OptionData) || e.defined && e.definition.Defines(o)
+		return same && sameClasses(o, e.OptionData) && normalData(o) != normalData(e.OptionData)
+	}
+	if space(e.OptionData) != kea.DefaultSpace || e.is(codeVendorClass, codeVendorInfo) || !slices.ContainsFunc(e.earlier, conflicts) {
+		return nil
+	}
+	return e.problem(Warning, "is listed more than once for the same client classes, and Kea sends only one entry: merge the entries")
+}

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package charts has what the provider's program needs of the Helm chart.
+// Package charts embeds the files of the Helm chart that the provider binary needs.
 package charts
 
 import "embed"
 
-// CRDs has the CustomResourceDefinitions in provider-kea/crds, which Helm installs and never changes.
+// CRDs contains the CustomResourceDefinitions in provider-kea/crds. Helm installs them but never
+// upgrades them, so the apply-crds command does that.
 //
 //go:embed provider-kea/crds
 var CRDs embed.FS

@@ -8,23 +8,24 @@ metadata:
     meta.crossplane.io/source: github.com/vitistack/provider-kea
     meta.crossplane.io/license: Apache-2.0
     meta.crossplane.io/description: |
-      Makes DHCPv4 host reservations and subnets in ISC Kea managed resources: a machine keeps the address
-      that it has, for as long as it lives.
+      Manages DHCPv4 host reservations and subnets in ISC Kea, so that each machine keeps the same IP
+      address for its whole lifetime.
     meta.crossplane.io/readme: |
       # provider-kea
 
-      Makes DHCPv4 host reservations and subnets in [ISC Kea](https://www.isc.org/kea/) managed resources.
+      Manages DHCPv4 host reservations and subnets in [ISC Kea](https://www.isc.org/kea/).
 
-      - **KeaReservation** pins a device's IPv4 address. Name the address, or leave it out: that of the
-        device's lease is reserved as soon as it has one. Host name, DHCP options and boot files go along.
-      - **KeaSubnet** is a network with its pools and DHCP options, the same on all servers.
-      - **ClusterProviderConfig** and **ProviderConfig** say which Kea holds the reservations, with basic
+      - **KeaReservation** pins a device's IPv4 address. Specify the address, or omit it to reserve the
+        address that the device leases. You can also set a host name, DHCP options and boot files.
+      - **KeaSubnet** defines a subnet with its pools and DHCP options, and applies it to every server.
+      - **ClusterProviderConfig** and **ProviderConfig** list the Kea servers. They support basic
         authentication, TLS and client certificates.
       - With [VitiStack](https://github.com/vitistack), each NetworkConfiguration gets a KeaReservation for
         each of its hardware addresses.
 
-      It never overwrites or removes reservations that it does not own. Existing reservations are adopted, or
-      only observed. Changes in Kea are noticed without a request for each resource.
+      By default, a resource adopts a matching reservation or subnet that has no owner, and removes it
+      from Kea when the resource is deleted. Set `managementPolicies: [Observe]` to only read it. The
+      provider detects changes in Kea from periodic snapshots, without a request per resource.
 
       ```yaml
       apiVersion: kea.crossplane.io/v1alpha1
@@ -44,12 +45,12 @@ metadata:
       ```
 
       Kea needs the hook libraries `libdhcp_host_cmds.so`, `libdhcp_subnet_cmds.so` and
-      `libdhcp_lease_cmds.so`, and its control socket on HTTP. The provider needs permissions that
-      Crossplane does not grant by itself: apply
-      [cluster/rbac](https://github.com/vitistack/provider-kea/tree/main/cluster/rbac). All else, and how to
-      have it installed with probes and limits, is in the
-      [documentation](https://github.com/vitistack/provider-kea/blob/main/docs/install.md).
-    # A pin on a network, with a K.
+      `libdhcp_lease_cmds.so`, and an HTTP control socket. The provider needs some permissions that
+      Crossplane does not grant, so also apply
+      [cluster/rbac](https://github.com/vitistack/provider-kea/tree/main/cluster/rbac). For a complete
+      installation with probes and resource limits, see the
+      [installation guide](https://github.com/vitistack/provider-kea/blob/main/docs/install.md).
+    # The icon shows a map pin with the letter K on a network line.
     meta.crossplane.io/iconURI: data:image/svg+xml;base64,PHN2ZyB4bWxucz0iaHR0cDovL3d3dy53My5vcmcvMjAwMC9zdmciIHZpZXdCb3g9IjAgMCA0OCA0OCI+PHJlY3Qgd2lkdGg9IjQ4IiBoZWlnaHQ9IjQ4IiByeD0iMTAiIGZpbGw9IiMxNDUzMmQiLz48ZyBmaWxsPSJub25lIiBzdHJva2U9IiM4NmVmYWMiIHN0cm9rZS13aWR0aD0iMyIgc3Ryb2tlLWxpbmVjYXA9InJvdW5kIj48cGF0aCBkPSJNMjQgMzN2NU0xMCAzOGgyOE0xMCAzOHY0TTM4IDM4djRNMjQgMzh2NCIvPjwvZz48cGF0aCBkPSJNMjQgNWExMyAxMyAwIDAgMC0xMyAxM2MwIDggMTMgMTcgMTMgMTdzMTMtOSAxMy0xN0ExMyAxMyAwIDAgMCAyNCA1eiIgZmlsbD0iI2ZkZTA0NyIvPjxwYXRoIGQ9Ik0xOCAxMXYxNE0yOSAxMWwtMTAgOE0yMiAxN2w4IDgiIGZpbGw9Im5vbmUiIHN0cm9rZT0iIzE0NTMyZCIgc3Ryb2tlLXdpZHRoPSIzLjUiIHN0cm9rZS1saW5lY2FwPSJyb3VuZCIvPjwvc3ZnPg==
     friendly-name.meta.crossplane.io: Provider Kea
     friendly-group-name.meta.crossplane.io/kea.crossplane.io: ISC Kea

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: provider-kea
-description: DHCPv4 host reservations and subnets in ISC Kea as Kubernetes resources, without Crossplane
+description: Manage DHCPv4 host reservations and subnets in ISC Kea as Kubernetes resources, without Crossplane
 home: https://github.com/vitistack/provider-kea
 kubeVersion: ">=1.31.0-0"
-version: 0.1.0 # set by make generate, as the next line
+version: 0.1.0 # make generate sets version and appVersion
 appVersion: v0.1.0

@@ -7,9 +7,10 @@ image:
   pullPolicy: ""
 imagePullSecrets: [] # for example [{name: registry}]
 
-# Set either kea.url or kea.servers. Without both, apply your own provider configuration.
+# Set either kea.url or kea.servers. If you set neither, apply your own provider configuration.
 kea:
-  # kea-operator's values. The provider creates ClusterProviderConfig/default from them.
+  # Values compatible with kea-operator's chart. The provider creates
+  # ClusterProviderConfig/default from them.
   url: "" # for example https://kea1.example.com
   secondaryUrl: ""
   secondaryUrls: "" # more servers, separated by commas
@@ -20,7 +21,7 @@ kea:
   auth:
     username: ""
     password: "" # stored in a Secret
-    existingSecret: "" # replaces username and password
+    existingSecret: "" # a Secret to use instead of username and password
     # usernameKey: username
     # passwordKey: password
 
@@ -29,14 +30,14 @@ kea:
   credentials:
     username: ""
     password: "" # stored in a Secret
-    existingSecret: "" # replaces both: a Secret with the keys username and password
+    existingSecret: "" # a Secret with the keys username and password, to use instead of both
 
   tls:
     # With kea.url:
     # insecure: false
     secretName: "" # a Secret with the optional keys ca.crt, tls.crt and tls.key
     secretNamespace: "" # defaults to the release's namespace
-    # enabled: false # enables the next four values
+    # enabled: false # must be true for serverName, caFile, certFile and keyFile to apply
     serverName: ""
     caFile: "" # mount files with volumes and volumeMounts
     certFile: ""
@@ -44,10 +45,10 @@ kea:
 
     # With kea.servers:
     ca: "" # in PEM format; defaults to the system's certificate authorities
-    existingSecret: "" # replaces ca: a Secret with the key ca.crt
+    existingSecret: "" # a Secret with the key ca.crt, to use instead of ca
     clientCertificateSecret: "" # a Secret of type kubernetes.io/tls
 
-  # Where Kea stores host reservations, with kea.url or kea.servers.
+  # Where Kea stores host reservations. Applies to both kea.url and kea.servers.
   hosts: {}
     # storage: Auto
     # shared: false
@@ -56,12 +57,12 @@ kea:
 
   # strictDefaults: false
 
-# manageSubnets: true # with kea.url; false otherwise
+# manageSubnets: true # the default with kea.url; otherwise the default is false
 # maxConcurrentReconciles: 16
 logging: {}
   # level: info
 extraArgs: [] # for example [--poll=10m]
-# A map of names to values, or a list of Kubernetes EnvVars.
+# Environment variables, as a map of names to values or as a list of Kubernetes EnvVars.
 env:
   # Go collects garbage more often near this limit. Raise it together with the memory limit.
   GOMEMLIMIT: 900MiB
@@ -77,7 +78,8 @@ serviceAccount:
   # automount: true
 podLabels: {}
 podAnnotations: {}
-# Fields that you set replace these defaults, and null removes a default.
+# In the security contexts and probes, a field that you set replaces the default shown here.
+# In the security contexts, null removes a default.
 podSecurityContext: {}
   # runAsNonRoot: true
   # seccompProfile: {type: RuntimeDefault}
@@ -96,7 +98,8 @@ priorityClassName: ""
 volumes: []
 volumeMounts: []
 
-# Each namespace defaults to the release's. podMonitor and prometheusRule require the Prometheus Operator.
+# Monitoring objects. Each is created in the release's namespace unless you set namespace.
+# podMonitor and prometheusRule require the Prometheus Operator.
 podMonitor:
   enabled: false
   namespace: ""

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# How Crossplane runs the provider. It fills in what is not here: the image, the
-# metrics port 8080, POD_NAMESPACE.
+# Configures the Deployment that Crossplane creates for the provider. Crossplane adds the image, the
+# metrics port 8080 and POD_NAMESPACE.
 apiVersion: pkg.crossplane.io/v1beta1
 kind: DeploymentRuntimeConfig
 metadata:
@@ -8,19 +8,18 @@ metadata:
 spec:
   serviceAccountTemplate:
     metadata:
-      name: provider-kea # the one that the ClusterRoleBinding names
+      name: provider-kea # must match the ClusterRoleBinding in cluster/rbac
   deploymentTemplate:
     spec:
-      selector: {} # Crossplane's; the API asks for it
+      selector: {} # required by the schema; Crossplane fills it in
       template:
         spec:
           securityContext:
-            runAsNonRoot: true # the image's user is 65532
+            runAsNonRoot: true # the image runs as user 65532
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: package-runtime # Crossplane's name for the provider's container
-            # While a new version replaces the old one, and with more replicas, one
-            # of them works and the others wait.
+            # Only one pod is active at a time, during an upgrade or with several replicas.
             args: [--leader-election]
             ports:
             - {name: probes, containerPort: 8081}
@@ -30,9 +29,10 @@ spec:
               httpGet: {path: /readyz, port: probes}
             resources:
               requests: {cpu: 100m, memory: 96Mi} # 80 MB at 1,000 machines
-              limits: {memory: 1Gi} # 600 MB at 50,000. No limit of CPU: it would slow down what is seldom, and brief
+              limits: {memory: 1Gi} # 600 MB at 50,000 machines. A CPU limit would slow down recovery.
             env:
-            # Go's collector works harder near the limit, instead of being killed there.
+            # Go collects garbage more often near this limit. Raise it together with the memory
+            # limit.
             - {name: GOMEMLIMIT, value: 900MiB}
             securityContext:
               allowPrivilegeEscalation: false

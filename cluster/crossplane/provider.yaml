@@ -5,8 +5,8 @@ metadata:
   name: provider-kea
 spec:
   package: REGISTRY/provider-kea:VERSION
-  packagePullPolicy: IfNotPresent # a version is never pushed twice
+  packagePullPolicy: IfNotPresent # version tags are never overwritten
   revisionActivationPolicy: Automatic
-  revisionHistoryLimit: 1 # the revision before, to go back to
+  revisionHistoryLimit: 1 # keep the previous revision for rollback
   runtimeConfigRef:
     name: provider-kea

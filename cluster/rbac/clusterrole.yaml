@@ -1,53 +1,50 @@
 # SPDX-License-Identifier: Apache-2.0
-# What the provider does beyond what Crossplane's RBAC manager lets every
-# provider do, which is to read, create and change its own kinds, and to use
-# Secrets, events and leases. Nothing else is needed: whether it has what VitiStack
-# takes, the provider asks by SelfSubjectAccessReview, which any user may do.
+# Permissions that the provider needs in addition to those from Crossplane's RBAC manager.
+# Crossplane already lets a provider read, create and update its own kinds, and use Secrets, events
+# and Leases. The provider checks its permissions with SelfSubjectAccessReviews, which every
+# authenticated user may create.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea
 rules:
-# A KeaReservation goes with the hardware address of a NetworkConfiguration that
-# it was made for. Crossplane lets no provider delete its own kinds.
+# Delete a KeaReservation when its MAC address is removed from the NetworkConfiguration. Crossplane
+# does not let providers delete their own kinds.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [delete]
-# Versions before 72cf8b1 made a ProviderConfigUsage for each KeaReservation, with a
-# finalizer that keeps its namespace from going. It is removed. Crossplane grants
-# nothing for a kind that is no longer in the package.
+# Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
+# namespace deletion. Crossplane grants no access to a kind that is no longer in the package.
 - apiGroups: [kea.crossplane.io]
   resources: [providerconfigusages]
   verbs: [list, watch, patch]
-# The UID of kube-system marks reservations in Kea as this cluster's, and a
-# ProviderConfig's namespace tells whether it is going with all that is in it.
+# Read the UID of kube-system, which identifies this cluster in Kea's ownership markers, and check
+# whether a ProviderConfig's namespace is terminating.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get]
-# The labels of namespaces say which of them may use a ClusterProviderConfig with
-# spec.access. Their metadata is kept in a cache: a changed label takes effect at
-# once, and who may use what is not asked of the API server for each reservation.
-# Without spec.access this can be left out: the provider works, and says that it is missing.
+# Watch namespace labels, which spec.access of a ClusterProviderConfig selects on. The watch applies
+# a label change immediately and avoids an API request per reservation. If you do not use
+# spec.access you can omit this rule: the provider logs the missing permission and keeps working.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [list, watch]
-# While a new version is installed, Crossplane takes from the old pod all that it has granted to it. The pod
-# could not give up the leader election's lease then, and the new one would wait until it runs out.
+# Release the leader election Lease during an upgrade. Crossplane revokes the old pod's permissions
+# before the pod exits, so without this rule the new pod would wait for the Lease to expire.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [crossplane-leader-election-provider-kea]
   verbs: [get, update]
-# VitiStack, where it is installed: which machines there are, and in what network.
-# Without VitiStack this and what follows can be left out.
+# Watch VitiStack's machines and networks. If you do not use VitiStack, you can omit this rule and
+# the two that follow.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations, networknamespaces]
   verbs: [list, watch]
-# The addresses that were reserved, for those who wait for them.
+# Report the reserved addresses in the NetworkConfiguration's status.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations/status]
   verbs: [patch]
-# kea-operator's finalizer is removed from a NetworkConfiguration that goes:
-# no other controller does it.
+# Remove kea-operator's finalizer from deleted NetworkConfigurations. No other controller does.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations]
   verbs: [patch]

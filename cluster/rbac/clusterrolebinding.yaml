@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Crossplane names a provider's ServiceAccount after its revision, unless the
-# DeploymentRuntimeConfig gives it a name that stays.
+# This binding needs the fixed ServiceAccount name that the DeploymentRuntimeConfig sets. By
+# default, Crossplane names the ServiceAccount after the provider's revision.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

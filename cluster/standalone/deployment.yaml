@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The same as cluster/crossplane/deploymentruntimeconfig.yaml makes with Crossplane.
+# Equivalent to the Deployment that Crossplane creates from
+# cluster/crossplane/deploymentruntimeconfig.yaml.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,13 +21,12 @@ spec:
     spec:
       serviceAccountName: provider-kea
       securityContext:
-        runAsNonRoot: true # the image's user is 65532
+        runAsNonRoot: true # the image runs as user 65532
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: provider
         image: provider-kea # see images in kustomization.yaml
-        # While a new version replaces the old one, and with more replicas, one of
-        # them works and the others wait.
+        # Only one pod is active at a time, during an upgrade or with several replicas.
         args: [--leader-election]
         ports:
         - {name: metrics, containerPort: 8080}
@@ -37,11 +37,11 @@ spec:
           httpGet: {path: /readyz, port: probes}
         resources:
           requests: {cpu: 100m, memory: 96Mi} # 80 MB at 1,000 machines
-          limits: {memory: 1Gi} # 600 MB at 50,000. No limit of CPU: it would slow down what is seldom, and brief
+          limits: {memory: 1Gi} # 600 MB at 50,000 machines. A CPU limit would slow down recovery.
         env:
-        # Go's collector works harder near the limit, instead of being killed there.
+        # Go collects garbage more often near this limit. Raise it together with the memory limit.
         - {name: GOMEMLIMIT, value: 900MiB}
-        # Where the lease of the leader election is.
+        # The namespace of the leader election Lease.
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         securityContext:

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# The provider without Crossplane, as a Deployment of its own. It does the same,
-# but for what Crossplane itself does: no Compositions, and the CRDs are all there
-# from the start.
+# Installs the provider as a plain Deployment, without Crossplane. The provider works the same way,
+# except that Compositions are not available and all CRDs are installed from the start.
 #
 #   kubectl apply --server-side -k cluster/standalone
 #
-# It runs the image that `make push` pushes; name yours below, or in a
-# kustomization of your own that has this one as its resource.
+# Set the image that you pushed with `make push` below, or in your own kustomization that lists this
+# directory as a resource.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 images:
@@ -21,8 +20,8 @@ resources:
 - tenants.yaml
 - deployment.yaml
 patches:
-# The role is the same as with Crossplane; the ServiceAccount is not. So the binding has a name of its own:
-# whoever applies cluster/rbac does not take the permissions away.
+# Reuse the ClusterRole of cluster/rbac with this installation's ServiceAccount. The binding gets
+# its own name so that applying cluster/rbac does not overwrite it.
 - target: {kind: ClusterRoleBinding, name: provider-kea}
   options: {allowNameChange: true}
   patch: |

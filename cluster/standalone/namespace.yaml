@@ -4,5 +4,5 @@ kind: Namespace
 metadata:
   name: provider-kea
   labels:
-    # The provider lives within the strictest of the pod security standards.
+    # The provider meets the strictest Pod Security Standard.
     pod-security.kubernetes.io/enforce: restricted

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# What Crossplane's RBAC manager would grant, as far as the provider uses it; the
-# rest is in cluster/rbac. Objects that are kept in a cache are listed and watched,
-# and never got one by one.
+# The permissions that Crossplane's RBAC manager would grant, limited to those that the provider
+# uses. The remaining permissions are in cluster/rbac. Cached kinds need list and watch, but not
+# get.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -13,21 +13,21 @@ kind: ClusterRole
 metadata:
   name: provider-kea-standalone
 rules:
-# Reservations are read, made for NetworkConfigurations, and given an external
-# name, a finalizer, and the address of the lease. With update, here and below,
-# versions up to dd64a65 do the latter: they run on until an upgrade has replaced them.
+# Create KeaReservations for NetworkConfigurations, and set their external name, finalizer and
+# leased address. The update verb, here and for provider configurations, is only for pods of older
+# versions, which keep running until an upgrade replaces them.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [list, watch, create, patch, update]
-# Subnets are read, made for NetworkNamespaces, and given an external name and a finalizer.
+# Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [keasubnets]
   verbs: [list, watch, create, patch]
-# Their state.
+# Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations/status, keasubnets/status]
   verbs: [update]
-# Provider configurations are read, and given a finalizer while they are in use.
+# Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs, providerconfigs]
   verbs: [list, watch, patch, update]
@@ -36,21 +36,20 @@ rules:
   resources: [clusterproviderconfigs]
   resourceNames: [default]
   verbs: [create]
-# Whether the servers answer, and how many reservations use them.
+# Report server health and the number of users.
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs/status, providerconfigs/status]
   verbs: [patch]
-# Credentials and certificates of Kea, wherever a provider configuration says they
-# are; a change is heard of by the watch, which takes no content along.
+# Read Kea credentials and certificates from any namespace that a provider configuration refers to.
+# The watch that detects changes receives only metadata.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch]
-# Events about reservations, subnets, configurations and NetworkConfigurations. A repeated
-# one is counted, by patch.
+# Record events. patch increments the count of a repeated event.
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
-# Whether VitiStack is installed.
+# Detect which CRDs are installed, including VitiStack's.
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   verbs: [list, watch]
@@ -74,7 +73,7 @@ metadata:
   namespace: provider-kea
   name: provider-kea
 rules:
-# The lease of the leader election. What is to be created has no name yet that a rule could ask for.
+# Acquire the leader election Lease. RBAC cannot restrict create by resource name.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [create]

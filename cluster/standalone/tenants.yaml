@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# What those may do who have one of Kubernetes' own roles view, edit and admin in a
-# namespace. With Crossplane, its roles crossplane-view and crossplane-edit have it.
+# Extends the built-in view, edit and admin roles to the provider's namespaced kinds. With
+# Crossplane, the roles crossplane-view and crossplane-edit serve this purpose.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -17,8 +17,9 @@ metadata:
   name: provider-kea-edit
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
 rules:
-# Not their status: the provider takes it for what it has seen in Kea. Crossplane's role does not tell
-# KeaSubnets from KeaReservations, either: spec.access of a ClusterProviderConfig says who may have subnets made.
+# The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
+# Crossplane's role, this role covers both KeaReservations and KeaSubnets. To control who may create
+# subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keasubnets, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

@@ -11,7 +11,7 @@ Any value can therefore be missing. The templates contain the defaults, and read
 {{ (.Values.serviceAccount).name | default "provider-kea" | toString }}
 {{- end }}
 
-{{- /* A value as text. toString would write large numbers with an exponent. */ -}}
+{{- /* Formats a value as a string. toString would format large numbers with an exponent. */ -}}
 {{- define "provider-kea.text" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else if not (kindIs "invalid" .) }}{{ toJson . }}{{ end }}
 {{- end }}
@@ -27,17 +27,17 @@ Any value can therefore be missing. The templates contain the defaults, and read
 {{- toJson $strings }}
 {{- end }}
 
-{{- /* "true" if a switch is on. A switch is a boolean or a string, and the string "false" is true in an if. */ -}}
+{{- /* "true" if a boolean or string value is true. A plain if would treat the string "false" as true. */ -}}
 {{- define "provider-kea.on" -}}
 {{ if has (toString . | lower) (list "true" "t" "1") }}true{{ end }}
 {{- end }}
 
-{{- /* "true" if a switch is off. A switch that is not set is neither on nor off. */ -}}
+{{- /* "true" if a boolean or string value is false. An unset value is neither on nor off. */ -}}
 {{- define "provider-kea.off" -}}
 {{ if has (toString . | lower) (list "false" "f" "0") }}true{{ end }}
 {{- end }}
 
-{{- /* The map .defaults with the fields of .value, as JSON. A field that is null removes the default. */ -}}
+{{- /* Overrides the map .defaults with the fields of .value, as JSON. A null field removes the default. */ -}}
 {{- define "provider-kea.override" -}}
 {{- $result := deepCopy .defaults }}
 {{- range $key, $value := .value }}
@@ -116,7 +116,7 @@ scheduler applies the rule in both directions: after helm rollback, kea-operator
 {{- set $affinity "podAntiAffinity" (set $anti "requiredDuringSchedulingIgnoredDuringExecution" $terms) | toJson }}
 {{- end }}
 
-{{- /* The annotations of an object that exists while a hook runs. */ -}}
+{{- /* The annotations of an object that exists only while a hook runs. */ -}}
 {{- define "provider-kea.hook" -}}
 helm.sh/hook: {{ . }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded

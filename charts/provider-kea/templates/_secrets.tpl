@@ -36,7 +36,7 @@ Helm would overwrite the user's Secret, and later delete it.
 {{- end }}
 {{- end }}
 {{- end }}
-{{- required "The Secret provider-kea and its numbered alternatives belong to others. Store the credentials in a Secret of your own, and set the existingSecret values." $name }}
+{{- required "The Secret provider-kea and its numbered alternatives already exist and are not part of this release. Store the credentials in your own Secret, and set the existingSecret values." $name }}
 {{- end }}
 
 {{- /* The inline credentials that are in use, as a JSON object. Empty if there are none. */ -}}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-{{- /* With kea.url, the provider creates this object: Helm cannot, in an upgrade that also brings the CRD. */}}
+{{- /* With kea.url, the provider creates this object, because Helm cannot create it in the upgrade that installs its CRD. */}}
 {{- $kea := .Values.kea }}
 {{- if $kea.servers }}
 {{- $namespace := .Release.Namespace | toJson }}

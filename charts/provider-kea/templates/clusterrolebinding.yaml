@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# As in cluster/standalone: under a name of its own, applying cluster/rbac does not take the permissions away.
+# As in cluster/standalone, the binding has its own name so that applying cluster/rbac does not
+# overwrite it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

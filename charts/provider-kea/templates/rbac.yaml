@@ -1,82 +1,79 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Made by `make generate` of files in cluster/rbac and cluster/standalone.
-# What the provider does beyond what Crossplane's RBAC manager lets every
-# provider do, which is to read, create and change its own kinds, and to use
-# Secrets, events and leases. Nothing else is needed: whether it has what VitiStack
-# takes, the provider asks by SelfSubjectAccessReview, which any user may do.
+# Permissions that the provider needs in addition to those from Crossplane's RBAC manager.
+# Crossplane already lets a provider read, create and update its own kinds, and use Secrets, events
+# and Leases. The provider checks its permissions with SelfSubjectAccessReviews, which every
+# authenticated user may create.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea
 rules:
-# A KeaReservation goes with the hardware address of a NetworkConfiguration that
-# it was made for. Crossplane lets no provider delete its own kinds.
+# Delete a KeaReservation when its MAC address is removed from the NetworkConfiguration. Crossplane
+# does not let providers delete their own kinds.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [delete]
-# Versions before 72cf8b1 made a ProviderConfigUsage for each KeaReservation, with a
-# finalizer that keeps its namespace from going. It is removed. Crossplane grants
-# nothing for a kind that is no longer in the package.
+# Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
+# namespace deletion. Crossplane grants no access to a kind that is no longer in the package.
 - apiGroups: [kea.crossplane.io]
   resources: [providerconfigusages]
   verbs: [list, watch, patch]
-# The UID of kube-system marks reservations in Kea as this cluster's, and a
-# ProviderConfig's namespace tells whether it is going with all that is in it.
+# Read the UID of kube-system, which identifies this cluster in Kea's ownership markers, and check
+# whether a ProviderConfig's namespace is terminating.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get]
-# The labels of namespaces say which of them may use a ClusterProviderConfig with
-# spec.access. Their metadata is kept in a cache: a changed label takes effect at
-# once, and who may use what is not asked of the API server for each reservation.
-# Without spec.access this can be left out: the provider works, and says that it is missing.
+# Watch namespace labels, which spec.access of a ClusterProviderConfig selects on. The watch applies
+# a label change immediately and avoids an API request per reservation. If you do not use
+# spec.access you can omit this rule: the provider logs the missing permission and keeps working.
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [list, watch]
-# While a new version is installed, Crossplane takes from the old pod all that it has granted to it. The pod
-# could not give up the leader election's lease then, and the new one would wait until it runs out.
+# Release the leader election Lease during an upgrade. Crossplane revokes the old pod's permissions
+# before the pod exits, so without this rule the new pod would wait for the Lease to expire.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [crossplane-leader-election-provider-kea]
   verbs: [get, update]
-# VitiStack, where it is installed: which machines there are, and in what network.
-# Without VitiStack this and what follows can be left out.
+# Watch VitiStack's machines and networks. If you do not use VitiStack, you can omit this rule and
+# the two that follow.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations, networknamespaces]
   verbs: [list, watch]
-# The addresses that were reserved, for those who wait for them.
+# Report the reserved addresses in the NetworkConfiguration's status.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations/status]
   verbs: [patch]
-# kea-operator's finalizer is removed from a NetworkConfiguration that goes:
-# no other controller does it.
+# Remove kea-operator's finalizer from deleted NetworkConfigurations. No other controller does.
 - apiGroups: [vitistack.io]
   resources: [networkconfigurations]
   verbs: [patch]
 ---
-# What Crossplane's RBAC manager would grant, as far as the provider uses it; the
-# rest is in cluster/rbac. Objects that are kept in a cache are listed and watched,
-# and never got one by one.
+# The permissions that Crossplane's RBAC manager would grant, limited to those that the provider
+# uses. The remaining permissions are in cluster/rbac. Cached kinds need list and watch, but not
+# get.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: provider-kea-standalone
 rules:
-# Reservations are read, made for NetworkConfigurations, and given an external
-# name, a finalizer, and the address of the lease. With update, here and below,
-# versions up to dd64a65 do the latter: they run on until an upgrade has replaced them.
+# Create KeaReservations for NetworkConfigurations, and set their external name, finalizer and
+# leased address. The update verb, here and for provider configurations, is only for pods of older
+# versions, which keep running until an upgrade replaces them.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [list, watch, create, patch, update]
-# Subnets are read, made for NetworkNamespaces, and given an external name and a finalizer.
+# Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [keasubnets]
   verbs: [list, watch, create, patch]
-# Their state.
+# Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations/status, keasubnets/status]
   verbs: [update]
-# Provider configurations are read, and given a finalizer while they are in use.
+# Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs, providerconfigs]
   verbs: [list, watch, patch, update]
@@ -85,21 +82,20 @@ rules:
   resources: [clusterproviderconfigs]
   resourceNames: [default]
   verbs: [create]
-# Whether the servers answer, and how many reservations use them.
+# Report server health and the number of users.
 - apiGroups: [kea.crossplane.io]
   resources: [clusterproviderconfigs/status, providerconfigs/status]
   verbs: [patch]
-# Credentials and certificates of Kea, wherever a provider configuration says they
-# are; a change is heard of by the watch, which takes no content along.
+# Read Kea credentials and certificates from any namespace that a provider configuration refers to.
+# The watch that detects changes receives only metadata.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, list, watch]
-# Events about reservations, subnets, configurations and NetworkConfigurations. A repeated
-# one is counted, by patch.
+# Record events. patch increments the count of a repeated event.
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
-# Whether VitiStack is installed.
+# Detect which CRDs are installed, including VitiStack's.
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]
   verbs: [list, watch]
@@ -123,7 +119,7 @@ metadata:
   namespace: {{ .Release.Namespace | toJson }}
   name: provider-kea
 rules:
-# The lease of the leader election. What is to be created has no name yet that a rule could ask for.
+# Acquire the leader election Lease. RBAC cannot restrict create by resource name.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [create]
@@ -146,8 +142,8 @@ subjects:
   namespace: {{ .Release.Namespace | toJson }}
   name: {{ include "provider-kea.serviceAccountName" . | toJson }}
 ---
-# What those may do who have one of Kubernetes' own roles view, edit and admin in a
-# namespace. With Crossplane, its roles crossplane-view and crossplane-edit have it.
+# Extends the built-in view, edit and admin roles to the provider's namespaced kinds. With
+# Crossplane, the roles crossplane-view and crossplane-edit serve this purpose.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -164,8 +160,9 @@ metadata:
   name: provider-kea-edit
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
 rules:
-# Not their status: the provider takes it for what it has seen in Kea. Crossplane's role does not tell
-# KeaSubnets from KeaReservations, either: spec.access of a ClusterProviderConfig says who may have subnets made.
+# The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
+# Crossplane's role, this role covers both KeaReservations and KeaSubnets. To control who may create
+# subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations, keasubnets, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# KeaReservations, KeaSubnets and provider configurations outlive the provider. With its finalizers nobody could delete them then.
+# KeaReservations, KeaSubnets and provider configurations outlive the release. This hook removes
+# the provider's finalizers, which would otherwise block their deletion forever.
 {{- if not (include "provider-kea.off" (.Values.uninstallHook).enabled) }}
 {{- $hook := "post-delete" }}
 apiVersion: v1
@@ -44,7 +45,7 @@ metadata:
   annotations:
     {{- include "provider-kea.hook" $hook | nindent 4 }}
 rules:
-# Whether the provider is still installed or running: it would add the finalizers again.
+# Check that the provider is gone, because a running provider would add the finalizers again.
 - apiGroups: [apps]
   resources: [deployments]
   resourceNames: [provider-kea]
@@ -52,7 +53,7 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [list]
-# Its permissions are gone before it ends, so that it cannot release the lease of the leader election.
+# Delete the leader election Lease. The provider loses its permissions before it can release it.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [crossplane-leader-election-provider-kea]

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# The Deployment of cluster/standalone again, for the provider configurations with
-# the label shard=b. It shares all else with the first.
+# A second copy of the cluster/standalone Deployment, for the provider configurations labeled
+# shard=b. It shares the namespace, CRDs and RBAC objects of the first Deployment.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 nameSuffix: -b
 resources:
 - ../../standalone
 labels:
-- pairs: {app.kubernetes.io/name: provider-kea-b} # another than the pods of the first have
+- pairs: {app.kubernetes.io/name: provider-kea-b} # must differ from the first Deployment's selector
   includeSelectors: true
 patches:
 - target: {kind: Deployment}

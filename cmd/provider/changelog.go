@@ -11,14 +11,15 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 )
 
-// newChangeLogger returns a logger that sends all changes to a service on a unix socket, as a rule Crossplane's sidecar. An
-// entry contains the KeaReservation before the change, which has no secrets.
+// newChangeLogger returns a logger that sends every change to a service on a Unix socket, usually
+// Crossplane's change log sidecar. An entry contains the KeaReservation as it was before the
+// change, which includes no secrets.
 func newChangeLogger(socket string) (managed.ChangeLogger, error) {
-	// The service is on the same machine and needs no encryption. The connection survives a restart of the service. A
-	// worker waits up to ten seconds for its entry to be sent; after that the entry is lost.
+	// The socket is local, so it needs no encryption. gRPC reconnects when the service restarts. A
+	// worker waits up to ten seconds for its entry to be sent, and then drops the entry.
 	conn, err := grpc.NewClient("unix://"+socket, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
-		return nil, fmt.Errorf("cannot use --changelogs-socket-path %q: write the absolute path of a unix socket: %w", socket, err)
+		return nil, fmt.Errorf("cannot use --changelogs-socket-path %q: specify the absolute path of a Unix socket: %w", socket, err)
 	}
 	return managed.NewGRPCChangeLogger(changelogs.NewChangeLogServiceClient(conn), managed.WithProviderVersion("provider-kea:"+programVersion())), nil
 }

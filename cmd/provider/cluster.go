@@ -49,13 +49,13 @@ func leaseNamespace(configured string) (string, error) {
 	rules.ExplicitPath = flag.Lookup(config.KubeconfigFlagName).Value.String()
 	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
 	if err != nil {
-		return "", fmt.Errorf("cannot find a namespace for the leader election, set --leader-election-namespace: %w", err)
+		return "", fmt.Errorf("cannot determine the namespace for leader election (set --leader-election-namespace): %w", err)
 	}
 	return namespace, nil
 }
 
 func newScheme() (*runtime.Scheme, error) {
-	s := runtime.NewScheme() // VitiStack's kinds join it when their controller is set up.
+	s := runtime.NewScheme() // VitiStack's kinds are added when their controller is set up.
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(s); err != nil {
 			return nil, fmt.Errorf("cannot build the scheme: %w", err)
@@ -77,7 +77,7 @@ func newClient() (client.Client, error) {
 	}
 	c, err := client.New(cfg, client.Options{Scheme: s})
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client of the API server: %w", err)
+		return nil, fmt.Errorf("cannot create a Kubernetes API client: %w", err)
 	}
 	return c, nil
 }

@@ -32,11 +32,11 @@ import (
 
 // helmCommands are the commands that the Helm chart runs.
 type helmCommands struct {
-	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions, and end. The Helm chart runs it before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait until no provider runs, remove its finalizers from all KeaReservations, KeaSubnets and provider configurations, and end. Kea is not asked. Does nothing while the provider's Deployment exists. The Helm chart runs it when it has been uninstalled."`
+	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation."`
 }
 
-// applyCRDsCommand is a hook of the Helm chart. Helm itself never changes a CRD.
+// applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.
 type applyCRDsCommand struct{}
 
 // Run applies the CRDs.
@@ -68,7 +68,7 @@ func applyCRDs(ctx context.Context, c client.Client) error {
 	return forEachCRD(func(crd *unstructured.Unstructured) error { return applyCRD(ctx, c, crd) })
 }
 
-// applyCRD applies a CRD, and replaces it with the API server's response.
+// applyCRD applies a CRD and stores the API server's response in crd.
 func applyCRD(ctx context.Context, c client.Client, crd *unstructured.Unstructured, o ...client.ApplyOption) error {
 	o = append(o, client.FieldOwner("provider-kea"), client.ForceOwnership)
 	if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(crd), o...); err != nil {
@@ -95,13 +95,14 @@ func forEachCRD(f func(*unstructured.Unstructured) error) error {
 	})
 }
 
-// removeFinalizersCommand is a hook of the Helm chart after it was uninstalled. KeaReservations, KeaSubnets and provider
-// configurations stay, and could not be deleted with finalizers that only the provider removes.
+// removeFinalizersCommand is the chart's post-delete hook. Uninstalling the chart leaves
+// KeaReservations, KeaSubnets and provider configurations in place, and their finalizers would
+// block deletion once the provider is gone.
 type removeFinalizersCommand struct {
-	Namespace string `required:"" env:"POD_NAMESPACE" help:"Namespace that the provider runs in; in a cluster the pod's own."`
+	Namespace string `required:"" env:"POD_NAMESPACE" help:"Namespace in which the provider was installed."`
 }
 
-// Run waits until no provider runs, and removes its finalizers.
+// Run waits until all provider pods have exited, and then removes the provider's finalizers.
 func (r *removeFinalizersCommand) Run(ctx context.Context) error {
 	c, err := newClient()
 	if err != nil {
@@ -111,14 +112,15 @@ func (r *removeFinalizersCommand) Run(ctx context.Context) error {
 }
 
 func removeFinalizers(ctx context.Context, c client.Client, namespace string) error {
-	// Argo CD can run the hook while the Deployment exists. Its pods would never exit, and the hook would wait forever.
+	// Argo CD can run the hook while the Deployment exists. The provider's pods would never exit,
+	// and the hook would wait forever.
 	deployment := &appsv1.Deployment{}
 	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "provider-kea"}, deployment)
 	if err == nil && deployment.DeletionTimestamp == nil {
 		_, err := fmt.Fprintf(os.Stdout, "The Deployment %s/%s still exists, so no finalizer was removed.\n", namespace, deployment.Name)
 		return err
 	}
-	if client.IgnoreNotFound(err) != nil && !kerrors.IsForbidden(err) { // The role of an older chart does not allow the request.
+	if client.IgnoreNotFound(err) != nil && !kerrors.IsForbidden(err) { // Older charts' roles do not allow this request.
 		return fmt.Errorf("cannot check whether the provider's Deployment in the namespace %s exists: %w", namespace, err)
 	}
 	// A running provider would add the finalizers again.
@@ -128,7 +130,7 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 		return err == nil && len(pods.Items) == 0, err
 	})
 	if err != nil {
-		return fmt.Errorf("cannot wait until the provider's pods in the namespace %s are gone: %w", namespace, err)
+		return fmt.Errorf("cannot confirm that the provider's pods in the namespace %s have exited: %w", namespace, err)
 	}
 	for gvk, finalizer := range map[schema.GroupVersionKind]string{
 		v1alpha1.KeaReservationGroupVersionKind:        managed.FinalizerName,
@@ -136,22 +138,22 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 		v1alpha1.ProviderConfigGroupVersionKind:        providerconfig.InUseFinalizer,
 		v1alpha1.ClusterProviderConfigGroupVersionKind: providerconfig.InUseFinalizer,
 	} {
-		err = errors.Join(err, removeFinalizer(ctx, c, gvk, finalizer)) // A role of an older chart does not name all kinds.
+		err = errors.Join(err, removeFinalizer(ctx, c, gvk, finalizer)) // Keep going: older charts' roles omit some kinds.
 	}
 	if err != nil {
 		return err
 	}
-	// The provider could not release its lease, because Helm had removed its permissions. The next provider would wait
-	// until it runs out.
+	// The provider could not release its Lease because Helm had already deleted its role. Delete
+	// the Lease so that the next installation does not have to wait for it to expire.
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaseName}}
 	if err := c.Delete(ctx, lease); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot delete the lease of the leader election: %w", err)
+		return fmt.Errorf("cannot delete the leader election Lease: %w", err)
 	}
 	return nil
 }
 
-// removeFinalizer removes a finalizer from all objects of a kind. It lists them in pages, since there may be 50,000. It is no
-// error if the kind does not exist.
+// removeFinalizer removes a finalizer from all objects of a kind. It lists the objects in pages
+// because there can be tens of thousands. A kind that is not installed is not an error.
 func removeFinalizer(ctx context.Context, c client.Client, gvk schema.GroupVersionKind, finalizer string) error {
 	for token := ""; ; {
 		l := &metav1.PartialObjectMetadataList{}
@@ -172,7 +174,8 @@ func removeFinalizer(ctx context.Context, c client.Client, gvk schema.GroupVersi
 				continue
 			}
 			g.Go(func() error {
-				// An object that has changed meanwhile may have other finalizers. The hook then fails and is tried again.
+				// The patch replaces the whole finalizer list, so it must not overwrite a
+				// concurrent change. On a conflict the hook fails, and its Job retries.
 				err := c.Patch(writing, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 				if client.IgnoreNotFound(err) != nil {
 					return fmt.Errorf("cannot remove the finalizer of %s %s: %w", gvk.Kind, client.ObjectKeyFromObject(before), err)

@@ -22,30 +22,30 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// renewDeadline is the time from the last renewal of its lease in which a leader may send writes. It is also
-// controller-runtime's deadline, after which a leader gives up. Another replica takes over 15 s after the last renewal at the
-// earliest, which leaves a write five seconds to arrive.
+// renewDeadline is how long a leader may keep writing after it last renewed its Lease. It is also
+// the deadline after which controller-runtime gives up leadership. Another replica takes over no
+// earlier than 15s after the last renewal, which leaves 5s for a write in flight to arrive.
 const renewDeadline = 10 * time.Second
 
-// leadership ensures that a replica that lost its lease writes nothing, neither to Kea nor to the API server. A process that
-// was frozen notices only at its next renewal that another one has taken over. Resource versions do not protect from its
-// writes: it could remove the finalizer of a reservation that it does not know. Its methods may be called by several
-// goroutines at once.
+// leadership prevents a replica that has lost its Lease from writing to Kea or to the API server. A
+// process that was paused only learns at its next renewal that another replica has taken over.
+// Resource versions are no protection: the stale process could remove the finalizer of a
+// KeaReservation whose reservation it has not seen in Kea. leadership is safe for concurrent use.
 type leadership struct {
 	now func() time.Time
-	// ending blocks until the last writes of a process that ends are done. It may be nil.
+	// ending blocks until the process has finished its last writes during shutdown. It may be nil.
 	ending func()
 
 	mu      sync.Mutex // guards the fields below
 	renewed time.Time
-	// ended is set when the process gives the lease back.
+	// ended is set when the process releases the Lease.
 	ended bool
 }
 
-// errNotLeader is the error of a write that is refused.
-var errNotLeader = errors.New("another replica of the provider may have taken over, as the lease of the leader election was not renewed in time")
+// errNotLeader is the error of a write that was refused because leadership is uncertain.
+var errNotLeader = errors.New("another replica of the provider may have taken over because the leader election Lease was not renewed in time")
 
-// mayWrite returns an error unless the lease was renewed a short while ago.
+// mayWrite returns an error if the Lease was released or was not renewed within renewDeadline.
 func (l *leadership) mayWrite() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -55,30 +55,30 @@ func (l *leadership) mayWrite() error {
 	return nil
 }
 
-// isCertain reports whether no other process can have the lease.
+// isCertain reports whether this process is certain to hold the Lease. The caller holds mu.
 func (l *leadership) isCertain() bool {
 	now := l.now()
-	// The monotonic clock stops while the machine is suspended, and the wall clock may be set.
+	// Check both clocks: the monotonic clock stops while the machine is suspended, and the wall
+	// clock can be set back.
 	return max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0))) <= renewDeadline
 }
 
-// guard returns a configuration by which objects of the API groups that the provider manages are
-// written only while mayWrite allows it.
+// guard returns a copy of cfg whose clients write to ledGroups only while mayWrite allows it.
 func (l *leadership) guard(cfg *rest.Config) *rest.Config {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Wrap(func(rt http.RoundTripper) http.RoundTripper { return &guarded{RoundTripper: rt, of: l} })
 	return cfg
 }
 
-// guarded refuses writes of a process that may not be the leader any more.
+// guarded is a transport that refuses writes when the process may no longer be the leader.
 type guarded struct {
 	http.RoundTripper
 
 	of *leadership
 }
 
-// ledGroups are the paths of the objects that only the leader writes. Other requests do no harm:
-// events, questions about permissions, and the lease itself.
+// ledGroups are the URL paths of the API groups that only the leader may write to. Other writes are
+// harmless: events, access reviews and the Lease itself.
 var ledGroups = []string{"/apis/" + v1alpha1.Group + "/", "/apis/" + vitistack.GroupVersion.Group + "/"}
 
 // RoundTrip implements http.RoundTripper.
@@ -87,7 +87,7 @@ func (g *guarded) RoundTrip(req *http.Request) (*http.Response, error) {
 	if req.Method != http.MethodGet && slices.ContainsFunc(ledGroups, inPath) {
 		if err := g.of.mayWrite(); err != nil {
 			if req.Body != nil {
-				_ = req.Body.Close() // http.RoundTripper has it closed, always.
+				_ = req.Body.Close() // A RoundTripper must close the body even on errors.
 			}
 			return nil, err
 		}
@@ -95,25 +95,26 @@ func (g *guarded) RoundTrip(req *http.Request) (*http.Response, error) {
 	return g.RoundTripper.RoundTrip(req)
 }
 
-// lock returns the lock of the leader election.
+// lock returns the resource lock for leader election.
 func (l *leadership) lock(cfg *rest.Config, namespace, name string) (resourcelock.Interface, error) {
-	// The lock sets a short timeout in the configuration, which would end the watches and long lists of others.
+	// NewResourceLock sets a short timeout in the configuration that it is given. Pass a copy, or
+	// the timeout would abort the watches and long lists of other clients.
 	of, err := leaderelection.NewResourceLock(rest.CopyConfig(cfg), noEvents{}, leaderelection.Options{
 		LeaderElection: true, LeaderElectionNamespace: namespace, LeaderElectionID: name, RenewDeadline: renewDeadline,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot prepare the leader election: %w", err)
+		return nil, fmt.Errorf("cannot set up leader election: %w", err)
 	}
 	return &lock{Interface: of, of: l}, nil
 }
 
-// noEvents records no events. The lease and the log name the leader.
+// noEvents disables leader election events. The Lease and the log already name the leader.
 type noEvents struct{ recorder.Provider }
 
 // GetEventRecorderFor implements recorder.Provider.
 func (noEvents) GetEventRecorderFor(string) record.EventRecorder { return nil }
 
-// lock reports to leadership when the lease is created, renewed and given back.
+// lock tells leadership when the Lease is acquired, renewed and released.
 type lock struct {
 	resourcelock.Interface
 
@@ -125,20 +126,20 @@ func (l *lock) Create(ctx context.Context, r resourcelock.LeaderElectionRecord) 
 	return l.of.renew(func() error { return l.Interface.Create(ctx, r) })
 }
 
-// Update implements resourcelock.Interface. client-go also gives back a lease that has run out. If another replica had it by
-// then, that one would lose it.
+// Update implements resourcelock.Interface. client-go releases the Lease even after it has expired,
+// which would take it away from a new leader, so Update skips such a release.
 func (l *lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) error {
 	if r.HolderIdentity != "" {
 		return l.of.renew(func() error { return l.Interface.Update(ctx, r) })
 	}
 	l.of.awaitEnd(ctx)
 	if !l.of.giveBack() {
-		return nil // The lease runs out by itself.
+		return nil // Let the Lease expire.
 	}
 	return l.Interface.Update(ctx, r)
 }
 
-// renew records a renewal with the time at which it was sent.
+// renew calls write and, if it succeeds, records the time at which the renewal was sent.
 func (l *leadership) renew(write func() error) error {
 	sent := l.now()
 	err := write()
@@ -147,14 +148,14 @@ func (l *leadership) renew(write func() error) error {
 		defer l.mu.Unlock()
 		l.renewed = sent
 	}
-	return err // client-go checks its type.
+	return err // Not wrapped, because client-go checks the error's type.
 }
 
-// endLimit is the time for the last writes before the lease is given back. Kea needs up to five seconds to save reservations
-// in memory.
+// endLimit is how long shutdown waits for the last writes before it releases the Lease. Saving the
+// reservations that Kea keeps in memory takes up to five seconds.
 const endLimit = 7 * time.Second
 
-// awaitEnd blocks until the last writes are done, if the process may still write.
+// awaitEnd waits up to endLimit for the last writes, provided that the process may still write.
 func (l *leadership) awaitEnd(ctx context.Context) {
 	if l.ending == nil || l.mayWrite() != nil {
 		return
@@ -172,7 +173,7 @@ func (l *leadership) awaitEnd(ctx context.Context) {
 	}
 }
 
-// giveBack ends all writes, and reports whether this process certainly has the lease still.
+// giveBack blocks all further writes, and reports whether this process still holds the Lease.
 func (l *leadership) giveBack() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -84,11 +84,12 @@ func reportsProblem(f zapcore.Field) bool {
 	return f.Key == "error" || f.Key == "warning" || f.Key == "warnings"
 }
 
-// lazyCore encodes the fields of a logger when it logs for the first time. controller-runtime makes a logger with fields for
-// each reconcile, and most log nothing.
+// lazyCore defers encoding a logger's fields until the logger writes its first line.
+// controller-runtime creates a logger with fields for every reconcile, and most reconciles log
+// nothing.
 type lazyCore struct{ zapcore.Core }
 
-// newLazyCore is for zap.WrapCore.
+// newLazyCore wraps c. Its signature matches zap.WrapCore.
 func newLazyCore(c zapcore.Core) zapcore.Core { return lazyCore{c} }
 
 // With implements zapcore.Core.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command provider runs provider-kea: the controllers that make DHCPv4 host
-// reservations and subnets in ISC Kea managed resources.
+// Command provider runs provider-kea, a Crossplane provider that manages DHCPv4 host reservations
+// and subnets in ISC Kea.
 package main
 
 import (
@@ -18,8 +18,8 @@ type cli struct {
 	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
 
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
-	Orphans orphansCommand `cmd:"" help:"List reservations in Kea that are marked as those of KeaReservations which do not exist, and end. Nothing is changed."`
-	Version versionCommand `cmd:"" help:"Print the version and end."`
+	Orphans orphansCommand `cmd:"" help:"List the reservations in Kea whose owning KeaReservation no longer exists. Changes nothing."`
+	Version versionCommand `cmd:"" help:"Print the version and exit."`
 
 	Helm helmCommands `embed:""`
 }
@@ -42,7 +42,7 @@ func main() {
 	ctx := kong.Parse(&cli{},
 		kong.Vars{"version": versionLine()},
 		kong.Name("provider"),
-		kong.Description("A Crossplane provider that makes DHCPv4 host reservations and subnets in ISC Kea managed resources.\n\n"+
+		kong.Description("A Crossplane provider that manages DHCPv4 host reservations and subnets in ISC Kea.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),

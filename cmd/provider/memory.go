@@ -7,11 +7,11 @@ import (
 	"runtime/debug"
 )
 
-// gcPercent is the growth of the heap, in percent, that starts Go's garbage collector. By default it is 100, which would
-// double the memory of the caches. These take about 5 KB for a machine.
+// gcPercent is the heap growth, in percent, that triggers garbage collection. Go's default of 100
+// would double the memory used by the caches, which need about 5 KB per machine.
 const gcPercent = 50
 
-// limitGarbage sets gcPercent, unless the environment sets another value in GOGC.
+// limitGarbage applies gcPercent unless GOGC is set.
 func limitGarbage() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)

@@ -39,40 +39,41 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// startCommand runs the controllers. Flags that other providers have, too, have the same names.
+// startCommand runs the controllers. Flags shared with other Crossplane providers use the same
+// names.
 type startCommand struct {
 	Debug    bool   `env:"DEBUG" help:"Log every decision, not only changes and failures."`
 	LogLevel string `default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
-	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"Poll interval. Changes in Kea arrive as events; polling is a fallback."`
-	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the caches. Changes arrive as events; this is a fallback."`
+	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile."`
+	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile."`
 
-	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum reconciles of KeaReservations per second. Requests to the Kubernetes API are limited accordingly."`
-	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum concurrent reconciles of each kind. One tenant gets half of those of KeaReservations at most."`
+	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of KeaReservation reconciles per second. The rate limit for Kubernetes API requests is derived from this value."`
+	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the KeaReservation workers."`
 
-	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Run the controllers in only one of several replicas. --leader-elect is an alias."`
-	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election's Lease. The default is the namespace of the pod, or of the kubeconfig context."`
+	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
+	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election Lease. The default is the namespace of the pod, or of the kubeconfig context."`
 
-	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Label selector of the provider configurations to serve, with all that refers to them; by default all. Several providers with a selector each share the work, see docs/operations.md."`
+	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Reconcile only the provider configurations that match this label selector, and the resources that use them. The default is all. To shard the work, run several providers with different selectors; see docs/operations.md."`
 
 	EnableManagementPolicies bool          `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send every change of a host reservation to a change log service."`
 	ChangeLogsSocketPath     string        `name:"changelogs-socket-path" default:"/var/run/changelogs/changelogs.sock" env:"CHANGELOGS_SOCKET_PATH" help:"Unix socket that the change log service listens on."`
-	PollStateMetric          time.Duration `default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics of ready and synced KeaReservations are updated."`
+	PollStateMetric          time.Duration `default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics that count ready and synced managed resources are updated."`
 
 	Revision revision `embed:""`
 
-	MetricsBindAddress     string `default:":8080" env:"METRICS_BIND_ADDRESS" help:"Address that Prometheus metrics are served on; 0 for none."`
-	HealthProbeBindAddress string `default:":8081" env:"HEALTH_PROBE_BIND_ADDRESS" help:"Address that /healthz and /readyz are served on; 0 for none."`
+	MetricsBindAddress     string `default:":8080" env:"METRICS_BIND_ADDRESS" help:"Address on which to serve Prometheus metrics. 0 disables the endpoint."`
+	HealthProbeBindAddress string `default:":8081" env:"HEALTH_PROBE_BIND_ADDRESS" help:"Address on which to serve /healthz and /readyz. 0 disables the endpoints."`
 
-	PprofBindAddress string `hidden:"" default:"0" env:"PPROF_BIND_ADDRESS" help:"Address that Go's profiles are served on, for those who work on the provider; 0 for none."`
+	PprofBindAddress string `hidden:"" default:"0" env:"PPROF_BIND_ADDRESS" help:"Address on which to serve Go's pprof profiles, for development. 0 disables the endpoint."`
 
 	Network networkFlags `embed:""`
 
-	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Refuse NetworkConfigurations without a spec.provider, and NetworkNamespaces without a spec.ipAllocation. By default both mean Kea."`
+	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Reject NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. By default, both are assumed to use Kea."`
 	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
-	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces that name none."`
-	MaxRemovalPercent     int    `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Largest share, in percent, of a provider configuration's KeaReservations that is removed within a minute because a NetworkNamespace, a flag or an annotation changed; 5 always may be. Further removals are held until they are confirmed. 100 holds none."`
+	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
+	MaxRemovalPercent     int    `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
 
 	KeaOperator keaOperatorFlags `embed:""`
 
@@ -80,7 +81,7 @@ type startCommand struct {
 	settings environment.Settings
 }
 
-// Run the controllers until the context ends.
+// Run runs the controllers until ctx is canceled.
 func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	limitGarbage()
 	level, err := logLevel(c.LogLevel, c.Debug)
@@ -152,7 +153,7 @@ func (c *startCommand) manageSubnets() bool {
 
 func (c *startCommand) strictProvider() bool { return c.StrictProvider || c.settings.StrictDefaults }
 
-// leaseName is the name of the leader election's lease; see connection.Shard.LeaseName.
+// leaseName is the name of the leader election Lease. See also connection.Shard.LeaseName.
 const leaseName = "crossplane-leader-election-provider-kea"
 
 func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard connection.Shard) (ctrl.Manager, error) {
@@ -161,7 +162,8 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		return nil, err
 	}
 	cfg = ratelimiter.LimitRESTConfig(cfg, c.MaxReconcileRate)
-	// The API server warns about names that Crossplane has chosen.
+	// The API server warns about names that follow Crossplane's conventions, which a user cannot
+	// change.
 	cfg.WarningHandler = rest.NoWarnings{}
 	var election resourcelock.Interface
 	if c.LeaderElection {
@@ -178,7 +180,8 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		Scheme:                              s,
 		LeaderElection:                      c.LeaderElection,
 		LeaderElectionResourceLockInterface: election,
-		// The next leader need not wait until the lease runs out. The process ends with the manager.
+		// The next leader does not have to wait for the Lease to expire. This is safe because the
+		// process exits when the manager stops.
 		LeaderElectionReleaseOnCancel: true,
 		RenewDeadline:                 new(renewDeadline),
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
@@ -192,11 +195,11 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the controller manager: %w", err)
+		return nil, fmt.Errorf("cannot create the controller manager: %w", err)
 	}
 	for name, add := range map[string]func(string, healthz.Checker) error{"healthz": mgr.AddHealthzCheck, "readyz": mgr.AddReadyzCheck} {
 		if err := add(name, healthz.Ping); err != nil {
-			return nil, fmt.Errorf("cannot add the check %s: %w", name, err)
+			return nil, fmt.Errorf("cannot add the health check %s: %w", name, err)
 		}
 	}
 	return mgr, nil
@@ -263,8 +266,8 @@ func (c *startCommand) options(log logging.Logger) (lifecycle.Options, error) {
 	return o, nil
 }
 
-// logWatchErrors logs the error of a watch, unless the kind's CRD is gone. Such a watch fails again and again until the CRD is
-// back.
+// logWatchErrors logs watch errors, except those caused by a deleted CRD. Such a watch keeps
+// failing until the CRD is installed again.
 func logWatchErrors(ctx context.Context, r *toolscache.Reflector, err error) {
 	if !kerrors.IsNotFound(err) {
 		toolscache.DefaultWatchErrorHandler(ctx, r, err)

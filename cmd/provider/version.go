@@ -4,7 +4,7 @@ package main
 
 import "runtime/debug"
 
-// version is set when a release is built. Use programVersion, which works for any build.
+// version is set by the linker in release builds. Use programVersion, which works in every build.
 var version string
 
 func programVersion() string {
@@ -12,8 +12,8 @@ func programVersion() string {
 	return versionOf(version, info)
 }
 
-// versionOf returns the version that was set. Otherwise it returns the one in Go's build info, which comes from go install or
-// from the commit; "dev" if there is none. info may be nil.
+// versionOf returns set if it is not empty, then the module version in info (which Go derives from
+// go install or from the commit), and "dev" otherwise. info may be nil.
 func versionOf(set string, info *debug.BuildInfo) string {
 	switch {
 	case set != "":

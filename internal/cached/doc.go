@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package cached keeps informer caches of tens of thousands of Kubernetes objects small, and reads them:
+// Package cached contains helpers for informer caches that hold tens of thousands of objects:
+//   - Share and Index reduce the memory used by objects and by indexes.
+//   - Writes makes a read from the cache wait for the provider's own last write.
+//   - SharedCache removes a stopped controller's event handlers from a cache that keeps running.
 //
-//	API server ──▶ Share ──▶ store of an informer ◀── Index.Find ── controllers
-//
-// Writes remembers the provider's own last writes until the caches have them. SharedCache lets a controller that ends leave a
-// cache that goes on.
-//
-// Find returns the store's objects, which must not be changed. Everything here may be used by several
-// goroutines at once.
+// Everything in this package is safe for concurrent use.
 package cached

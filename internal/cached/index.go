@@ -16,30 +16,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// buckets is the number of hashes in an index. Of 50,000 objects about twelve share a bucket, which Find
-// searches.
+// buckets is the number of hash buckets in an index. With 50,000 objects, Find scans about twelve
+// objects per lookup.
 const buckets = 4096
 
-// seed is random, so that nobody can choose names and addresses that share one bucket.
+// seed is random so that a tenant cannot choose names or addresses that all fall into one bucket.
 var seed = maphash.MakeSeed()
 
-// An Index finds objects of a kind by their keys, which are texts.
+// An Index finds objects of one kind by string keys.
 //
-// client-go has a map for each key of an index, and controller-runtime two. Where few objects share a key, as
-// with hardware addresses, that takes 700 bytes for each object and index. An Index therefore keeps a small
-// number of hashes in place of the keys.
+// client-go allocates one map per index key, and controller-runtime allocates two. For nearly
+// unique keys such as MAC addresses, that costs 700 bytes per object and index. An Index therefore
+// stores objects under a fixed number of hash buckets instead of under their keys.
 type Index[T any, K ~string] struct {
 	name string
 	keys func(T) []K
 }
 
-// NewIndex returns an index. Its name must be unique for the kind. keys returns the keys of an object and must
-// be pure.
+// NewIndex returns an index whose name must be unique for the kind. keys returns an object's keys,
+// and must be a pure function.
 func NewIndex[T any, K ~string](name string, keys func(T) []K) Index[T, K] {
 	return Index[T, K]{name: name, keys: keys}
 }
 
-// Indexers returns the index in the form that a store takes.
+// Indexers returns the index in the form that a client-go store accepts.
 func (i Index[T, K]) Indexers() toolscache.Indexers {
 	return toolscache.Indexers{i.name: func(o any) ([]string, error) {
 		object, ok := o.(T)
@@ -55,13 +55,15 @@ func (i Index[T, K]) Indexers() toolscache.Indexers {
 	}}
 }
 
-// bucketOf returns the bucket of a key. Keys that differ before their first slash share none: a thousand objects may
-// have one subnet, and Find would search them for each device in its bucket.
+// bucketOf returns the bucket of a key. Keys with different prefixes (up to the first slash) never
+// share a bucket. Otherwise a subnet key with a thousand objects would slow down the lookup of
+// every device key in the same bucket.
 func bucketOf(key string) string {
 	return key[:strings.IndexByte(key, '/')+1] + strconv.FormatUint(maphash.String(seed, key)%buckets, 10)
 }
 
-// Find returns the objects with a key, in no order; none if the store lacks the index.
+// Find returns the objects that have the key, in no particular order. It returns nil if the store
+// lacks the index. The objects belong to the store and must not be modified.
 func (i Index[T, K]) Find(store toolscache.Indexer, key K) []T {
 	objects, err := store.ByIndex(i.name, bucketOf(string(key)))
 	if err != nil {
@@ -76,8 +78,8 @@ func (i Index[T, K]) Find(store toolscache.Indexer, key K) []T {
 	return out
 }
 
-// AddIndexers adds indexes to a cache's store of a kind, and returns the store. If the cache has been started, it
-// blocks until the store is filled. It fails if the store has one of the indexes already.
+// AddIndexers adds indexes to the cache's store for the kind of o, and returns that store. If the
+// cache is running, it blocks until the store has synced. It fails if one of the indexes exists.
 func AddIndexers(ctx context.Context, c cache.Informers, o client.Object, indexers ...toolscache.Indexers) (toolscache.Indexer, error) {
 	i, err := c.GetInformer(ctx, o)
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// Share is a transform of informers. It drops managedFields, which an update that leaves them out does not
-// change. KeaReservations share the texts that most of them have, since each is decoded with its own copy:
-// with 50,000 of them that saves a twentieth of the provider's memory.
+// Share is an informer transform that reduces memory use. It drops managedFields, which is safe
+// because the API server keeps them when an update omits them. It also interns the strings that
+// most KeaReservations have in common, which saves 5% of the provider's memory at 50,000 objects.
 func Share(o any) (any, error) {
 	if mg, ok := o.(*v1alpha1.KeaReservation); ok {
 		shareKeys(mg.Labels)
@@ -28,11 +28,11 @@ func Share(o any) (any, error) {
 	return cache.TransformStripManagedFields()(o)
 }
 
-// shared returns the copy of a text that all objects share.
+// shared interns a string.
 func shared[T ~string](text T) T { return unique.Make(text).Value() }
 
 func shareKeys(m map[string]string) {
 	for k, v := range m {
-		m[shared(k)] = v // The equal key is replaced, too.
+		m[shared(k)] = v // Assigning to an existing key also replaces the stored key.
 	}
 }

@@ -10,17 +10,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// SharedCache is a cache that outlives the controllers that watch it. controller-runtime's
-// sources leave their event handlers in a cache for good, and with them all that
-// the controller refers to; here they are removed when the source ends.
+// SharedCache wraps a cache that outlives the controllers that watch it. controller-runtime's
+// sources never remove their event handlers, which would keep a stopped controller in memory.
+// SharedCache removes the handlers when their source stops.
 type SharedCache struct{ cache.Cache }
 
-// GetInformer implements cache.Informers. A source calls it with the context that
-// ends when the source does.
+// GetInformer implements cache.Informers. A source passes a context that is canceled when the
+// source stops.
 func (c SharedCache) GetInformer(ctx context.Context, o client.Object, opts ...cache.InformerGetOption) (cache.Informer, error) {
 	i, err := c.Cache.GetInformer(ctx, o, opts...)
 	if err != nil {
-		return nil, err // The source compares the cache's own error.
+		return nil, err // Not wrapped, because the source inspects the error.
 	}
 	return sharedInformer{Informer: i, whenDone: func(f func()) { context.AfterFunc(ctx, f) }}, nil
 }
@@ -31,12 +31,12 @@ type sharedInformer struct {
 	whenDone func(func())
 }
 
-// AddEventHandlerWithOptions implements cache.Informer. Sources use it.
+// AddEventHandlerWithOptions implements cache.Informer. It is the method that sources call.
 func (i sharedInformer) AddEventHandlerWithOptions(h toolscache.ResourceEventHandler, o toolscache.HandlerOptions) (toolscache.ResourceEventHandlerRegistration, error) {
 	r, err := i.Informer.AddEventHandlerWithOptions(h, o)
 	if err != nil {
 		return nil, err
 	}
-	i.whenDone(func() { _ = i.RemoveEventHandler(r) }) // fails only if it is not there
+	i.whenDone(func() { _ = i.RemoveEventHandler(r) }) // Fails only for an unknown handler.
 	return r, nil
 }

@@ -18,20 +18,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Writes has the resource version of the provider's last write of each object of a kind, as long as the cache may
-// lack it. A reconcile that began with an older version would get a conflict, or would believe that a status is
-// still there which has been replaced since. Its methods may be called by several goroutines and controllers at
-// once.
+// Writes provides read-your-writes consistency for one kind. It records the resource version of the
+// provider's last write to each object until the cache catches up. A reconcile that started from an
+// older version would get a conflict, or would act on a status that was already replaced. Writes is
+// safe for concurrent use, and controllers can share it.
 //
-// controller-runtime's EnableReadYourWritesConsistency (0.25) cannot take its place: it starts an informer
-// of every kind that is read, also of those in DisableFor such as Secrets, and after the API server's data
-// was restored from a backup it waits for a version that never comes.
+// controller-runtime's EnableReadYourWritesConsistency (v0.25) is no substitute. It starts an
+// informer for every kind that is read, even for kinds in DisableFor such as Secrets. After the
+// cluster is restored from a backup, it also waits for a version that never arrives.
 type Writes struct {
 	mu sync.Mutex // guards the fields below
 	of map[types.NamespacedName]write
 	// swept is when writes older than maxLag were last dropped.
 	swept time.Time
-	// unknown has the objects whose last write failed, but may have been carried out.
+	// unknown contains the objects whose last write returned an error but may have been applied.
 	unknown map[types.NamespacedName]bool
 }
 
@@ -40,15 +40,15 @@ type write struct {
 	at      time.Time
 }
 
-// poll is how often Get reads the cache until it has the last write of an object. After lag it gives up, and
-// other objects have their turn.
+// Get reads the cache every poll until it contains the object's last write. It gives up after lag,
+// so that the worker can serve other objects.
 const (
 	poll = 5 * time.Millisecond
 	lag  = time.Second
 )
 
-// maxLag is the age at which a write no longer counts. Its version may never come: the API server's data may have
-// been restored from a backup.
+// maxLag is the age at which a recorded write is ignored. Its version may never reach the cache,
+// for example after the cluster is restored from a backup.
 const maxLag = time.Minute
 
 // NewWrites returns an empty Writes.
@@ -56,7 +56,8 @@ func NewWrites() *Writes {
 	return &Writes{of: map[types.NamespacedName]write{}, unknown: map[types.NamespacedName]bool{}}
 }
 
-// Add records a write with its error. The object has the version that the API server answered with.
+// Add records the outcome of a write. If err is nil, o must contain the resource version that the
+// API server returned.
 func (w *Writes) Add(o client.Object, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -74,13 +75,13 @@ func (w *Writes) Add(o client.Object, err error) {
 	}
 }
 
-// refused reports whether a write was certainly not carried out.
+// refused reports whether the API server definitely did not apply a write.
 func refused(err error) bool {
 	var status kerrors.APIStatus
 	return errors.As(err, &status) && status.Status().Code >= http.StatusBadRequest && status.Status().Code < http.StatusInternalServerError
 }
 
-// sweep drops writes older than maxLag, once in maxLag. The caller has locked mu.
+// sweep drops writes older than maxLag, at most once per maxLag. The caller holds mu.
 func (w *Writes) sweep() {
 	if time.Since(w.swept) < maxLag {
 		return
@@ -89,9 +90,9 @@ func (w *Writes) sweep() {
 	maps.DeleteFunc(w.of, func(_ types.NamespacedName, of write) bool { return time.Since(of.at) >= maxLag })
 }
 
-// Get reads an object from the cache, and waits for the provider's last write of it, as a rule for a few
-// milliseconds. If the write takes longer than lag, kerrors.IsConflict is true of the error. An object that does
-// not exist is forgotten.
+// Get reads an object from the cache, waiting until the cache contains the provider's last write.
+// That usually takes a few milliseconds. After lag, Get returns a Conflict error. If the object
+// does not exist, Get forgets its writes.
 func (w *Writes) Get(ctx context.Context, cache client.Reader, k types.NamespacedName, o client.Object, options ...client.GetOption) error {
 	err := wait.PollUntilContextTimeout(ctx, poll, lag, true, func(ctx context.Context) (bool, error) {
 		if err := cache.Get(ctx, k, o, options...); err != nil {
@@ -110,7 +111,7 @@ func (w *Writes) Get(ctx context.Context, cache client.Reader, k types.Namespace
 
 var errBehind = errors.New("the cache does not have the provider's last write yet")
 
-// IsUnknown reports whether the last write of an object failed, but may have been carried out.
+// IsUnknown reports whether the object's last write returned an error but may have been applied.
 func (w *Writes) IsUnknown(k types.NamespacedName) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -133,7 +134,7 @@ func (w *Writes) newerThan(k types.NamespacedName, version string) bool {
 	return err == nil && order < 0
 }
 
-// Forget forgets an object that is gone, or that another process writes from now on.
+// Forget drops the record of an object that was deleted or is now written by another process.
 func (w *Writes) Forget(k types.NamespacedName) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

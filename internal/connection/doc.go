@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package connection turns provider configurations and their Secrets into running sets of Kea
-// servers, and hands the sets to the controllers. It reads no Kubernetes object itself, except the
-// labels of provider configurations (shard.go).
+// servers, and makes the sets available to the controllers. The only Kubernetes data that it reads
+// itself are the labels of provider configurations (shard.go).
 //
 //	xpv2.ProviderConfigReference ──RefOf──▶ Ref ─┐
 //	                                             ▼
@@ -13,19 +13,20 @@
 //	  │                                        │ ▼
 //	  └──▶ servers.Config, fingerprint ──Open────┘ listeners: the controllers
 //
-// ref.go, access.go, resolve.go, secrets.go and tls.go are pure. environment.go adds the credentials
-// from the provider's environment and files to the Secrets. Sets has one set for each provider
-// configuration. Open starts the set, or reconfigures the running set, which keeps its knowledge of
-// the remaining servers. A missing Secret or another error does not stop a set: Sets.Resolve keeps
-// the former credentials, and CheckNew refuses new reservations. Only Close stops the set, once the
-// provider configuration is deleted.
+// ref.go, access.go, resolve.go, secrets.go and tls.go do no I/O. environment.go adds the
+// credentials from the provider's environment variables and files to the Secrets.
 //
-// Goroutines and locks:
-//   - Each set runs in its own goroutines until Close, or until the context of Open ends. Sets.Wait
-//     waits for them.
-//   - Sets.mu guards the maps. It is released while a set is reconfigured and while listeners are
-//     called.
-//   - Listeners are called by the sets, and must not block.
-//   - Resolve, Open, Fail, Close and Release of one provider configuration must not run at the same time. A controller's
-//     queue ensures that.
+// Sets holds one set per provider configuration. Open starts a set or reconfigures a running set,
+// which keeps the observed state of the servers that remain. An error such as a missing Secret does
+// not stop a set: Sets.Resolve keeps the last usable credentials, and CheckNew rejects new
+// reservations. A set stops when its provider configuration is deleted (Close) or moves to another
+// shard (Release).
+//
+// Concurrency:
+//   - Each set runs its own goroutines until it is closed or the context passed to Open is
+//     canceled. Sets.Wait waits for these goroutines.
+//   - Sets.mu guards the maps. It is not held while a set is reconfigured or a listener is called.
+//   - Listeners run on the sets' goroutines and must not block.
+//   - Resolve, Open, Fail, Close and Release must not be called concurrently for the same provider
+//     configuration. The controller's work queue guarantees this.
 package connection

@@ -29,7 +29,7 @@ const keyCA = "ca.crt"
 type Environment struct {
 	// URLs are the only servers that receive the credentials.
 	URLs []string
-	// TLS contains the server name and whether certificates are verified. It is nil for Go's defaults.
+	// TLS contains the server name and the verification setting. It is nil for Go's defaults.
 	TLS *v1alpha1.TLS
 
 	Username, Password        string

@@ -81,7 +81,7 @@ func TestEnvironmentRecipients(t *testing.T) {
 					Name: "kea2", URL: "https://other.example", Credentials: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: ref},
 				})
 			},
-			wantErr: "no Secret can have this name",
+			wantErr: "not a valid Secret name",
 		},
 		"VariablesRemoved": {change: func(e *Environment, _ *spec) { *e = Environment{} }, wantErr: "runs without KEA_URL"},
 		"LoginRemoved":     {change: func(e *Environment, _ *spec) { e.Username = "" }, wantErr: "contains no credentials"},
@@ -121,7 +121,7 @@ func TestEnvironmentCertificates(t *testing.T) {
 		"Files":         {env: Environment{CAFile: certFile, CertFile: certFile, KeyFile: keyFile}, wantCert: fileCert, wantCA: true},
 		"FallbackNames": {env: Environment{CertFile: filepath.Join(dir, "a.pem"), KeyFile: filepath.Join(dir, "b.pem")}, wantCert: fileCert},
 		"MissingCA":     {env: Environment{CAFile: filepath.Join(dir, "ca.crt")}, wantErr: "KEA_TLS_CA_FILE"},
-		"KeyAsCA":       {env: Environment{CAFile: keyFile}, wantErr: "it is a private key"},
+		"KeyAsCA":       {env: Environment{CAFile: keyFile}, wantErr: "the data is a private key"},
 		"CertAsKey":     {env: Environment{CertFile: certFile, KeyFile: certFile}, wantErr: "KEA_TLS_KEY_FILE"},
 		"SecretWins": {
 			env:        Environment{CertFile: certFile, KeyFile: keyFile, TLSSecret: secret},

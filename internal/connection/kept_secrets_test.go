@@ -31,7 +31,7 @@ func TestKeptSecrets(t *testing.T) {
 	t.Parallel()
 	const first, second = "provider:s3cret", "second:other"
 	missing := func(name string) string {
-		return "cannot get Secret ns/" + name + ": create it, or correct the reference to it"
+		return "cannot get Secret ns/" + name + ": not found: create the Secret, or correct the reference"
 	}
 	cases := map[string]struct {
 		reason string

@@ -19,22 +19,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// Network has the settings of the provider's operators for connections to Kea.
+// Network contains the provider-wide settings for connections to Kea.
 type Network struct {
-	// TenantHosts limits the hosts that a ProviderConfig may name. A ClusterProviderConfig may name any.
+	// TenantHosts restricts the hosts that a ProviderConfig may connect to. It does not apply to
+	// ClusterProviderConfigs.
 	TenantHosts AllowedHosts
-	// Proxy sends commands through the proxy that the environment names.
+	// Proxy enables the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY.
 	Proxy bool
-	// MayWrite, if set, is called before each command that changes something; see kea.Config.
+	// MayWrite, if set, is called before each command that modifies Kea. See kea.Config.
 	MayWrite func() error
 	// Environment contains the servers and credentials from the KEA_* variables.
 	Environment Environment
 }
 
-const askToList = "use one that is allowed, or ask the platform's operators to list it in the provider's flag --allowed-kea-hosts"
+const askToList = "use an allowed host, or ask your platform administrator to add this one to the provider's flag --allowed-kea-hosts"
 
-// Apply sets the network settings of a provider configuration's servers. A host that is not allowed is refused by its
-// URL, and again by each address that its name resolves to when a connection is made.
+// Apply adds the network settings to the servers of a provider configuration. A ProviderConfig's
+// hosts are checked twice: now by URL, and on each connection by the address that the name resolves
+// to.
 func (n Network) Apply(ref Ref, cfg *servers.Config) {
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
@@ -57,12 +59,12 @@ func (n Network) Apply(ref Ref, cfg *servers.Config) {
 	}
 }
 
-// unusedProxy returns a hint that the environment names a proxy for a server and that the proxy is not used; "" if it
-// names none. The hint leaves out the proxy's URL, which may contain a password.
+// unusedProxy returns a hint for connection errors if the environment sets a proxy for the server,
+// and "" otherwise. The hint omits the proxy's URL, which may contain a password.
 func unusedProxy(server string) string {
 	u, err := url.Parse(server)
 	if err != nil {
-		return "" // The client refuses it.
+		return "" // The Kea client reports the invalid URL.
 	}
 	if proxy, err := httpproxy.FromEnvironment().ProxyFunc()(u); proxy == nil || err != nil {
 		return ""
@@ -71,28 +73,29 @@ func unusedProxy(server string) string {
 	if os.Getenv(name) == "" {
 		name = strings.ToLower(name)
 	}
-	return fmt.Sprintf("%s names a proxy for it, which is used only with the provider's flag --use-proxy-from-environment", name)
+	return fmt.Sprintf("%s sets a proxy for this server, but the provider uses it only with the flag --use-proxy-from-environment", name)
 }
 
-// restrict refuses a server, or its addresses, unless they are allowed.
+// restrict sets the server's error if its host is not allowed, and installs the check of its
+// resolved addresses.
 func (h AllowedHosts) restrict(s *servers.ServerConfig) {
 	u, err := url.Parse(s.Kea.URL)
 	if err != nil {
-		return // The client refuses it.
+		return // The Kea client reports the invalid URL.
 	}
 	host := u.Hostname()
 	if !h.MayAllow(host) {
-		s.Err = &kea.ForbiddenError{Reason: fmt.Sprintf("a ProviderConfig may not lead to the host %s: %s", host, askToList)}
+		s.Err = &kea.ForbiddenError{Reason: fmt.Sprintf("a ProviderConfig may not connect to the host %s: %s", host, askToList)}
 	}
 	s.Kea.CheckAddress = func(a netip.Addr) error {
 		if h.Allows(host, a) {
 			return nil
 		}
-		return &kea.ForbiddenError{Reason: fmt.Sprintf("the host %s has an address that a ProviderConfig may not lead to: %s", host, askToList)}
+		return &kea.ForbiddenError{Reason: fmt.Sprintf("the host %s resolves to an address that a ProviderConfig may not connect to: %s", host, askToList)}
 	}
 }
 
-// SendsPasswordInClear reports whether a password is sent to a server on another machine over plain http.
+// SendsPasswordInClear reports whether a password is sent to a remote server over plain HTTP.
 func (n Network) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
 	c := credentialsOf(spec, server)
 	hasLogin := c.Source == xpv2.CredentialsSourceSecret || usesEnvironment(c) && n.Environment.Username != ""
@@ -104,35 +107,37 @@ func (n Network) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server 
 	return !strings.EqualFold(u.Hostname(), "localhost") && (err != nil || !a.IsLoopback())
 }
 
-// AllowedHosts are the hosts that the ProviderConfigs of tenants may name. The zero value allows none.
+// AllowedHosts is the allowlist of hosts for namespaced ProviderConfigs. The zero value allows no
+// host.
 type AllowedHosts struct {
 	all bool
-	// names are host names. A name with a leading dot stands for all names that end with it.
+	// names are host names. A name with a leading dot matches all subdomains.
 	names    []string
 	prefixes []netip.Prefix
 }
 
-// localAddresses are allowed only if an address or a prefix lists them; "*" and names do not allow them. They lead to
-// services for the provider's own pod or node, such as cloud metadata, which contains credentials.
+// localAddresses reach services of the provider's own pod or node, such as cloud metadata endpoints
+// that hand out credentials. They must be allowed by address or prefix: "*" and host names do not
+// allow them.
 var localAddresses = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"), // this host; 0.0.0.0 leads to its loopback
+	netip.MustParsePrefix("0.0.0.0/8"), // this host; 0.0.0.0 connects to loopback
 	netip.MustParsePrefix("127.0.0.0/8"),
-	netip.MustParsePrefix("169.254.0.0/16"),     // link-local, and the metadata of most clouds
-	netip.MustParsePrefix("100.100.100.200/32"), // metadata of Alibaba Cloud
-	netip.MustParsePrefix("168.63.129.16/32"),   // of Azure's virtual machines
-	netip.MustParsePrefix("192.0.0.192/32"),     // metadata of Oracle Cloud
-	netip.MustParsePrefix("::/127"),             // this host, and its loopback
+	netip.MustParsePrefix("169.254.0.0/16"),     // link-local, including most clouds' metadata
+	netip.MustParsePrefix("100.100.100.200/32"), // Alibaba Cloud metadata
+	netip.MustParsePrefix("168.63.129.16/32"),   // Azure platform services
+	netip.MustParsePrefix("192.0.0.192/32"),     // Oracle Cloud metadata
+	netip.MustParsePrefix("::/127"),             // unspecified address and loopback
 	netip.MustParsePrefix("fe80::/10"),          // link-local
-	netip.MustParsePrefix("fd00:ec2::/32"),      // metadata of AWS, and the credentials of its pods
-	netip.MustParsePrefix("fd20:ce::254/128"),   // metadata of Google Cloud
-	netip.MustParsePrefix("64:ff9b:1::/48"),     // any of these in a network's own NAT64 (RFC 8215)
+	netip.MustParsePrefix("fd00:ec2::/32"),      // AWS metadata and pod credentials
+	netip.MustParsePrefix("fd20:ce::254/128"),   // Google Cloud metadata
+	netip.MustParsePrefix("64:ff9b:1::/48"),     // local-use NAT64 (RFC 8215), which can map to any of these
 }
 
 // nat64 embeds IPv4 addresses in the last four bytes (RFC 6052).
 var nat64 = netip.MustParsePrefix("64:ff9b::/96")
 
-// ParseAllowedHosts parses patterns: "*" for all hosts, a host name, "*.example.com" for all names below it, an
-// address, or a prefix of addresses.
+// ParseAllowedHosts parses host patterns. A pattern is "*" for all hosts, a host name,
+// "*.example.com" for all subdomains, an IP address or a CIDR prefix.
 func ParseAllowedHosts(patterns []string) (AllowedHosts, error) {
 	var h AllowedHosts
 	for _, p := range patterns {
@@ -145,7 +150,7 @@ func ParseAllowedHosts(patterns []string) (AllowedHosts, error) {
 		case err == nil:
 			h.prefixes = append(h.prefixes, prefix)
 		case len(validation.IsDNS1123Subdomain(name)) > 0:
-			return AllowedHosts{}, fmt.Errorf("cannot use the host pattern %q: write *, a name, *.example.com, an address, or a prefix such as 10.0.0.0/8", p)
+			return AllowedHosts{}, fmt.Errorf("cannot use the host pattern %q: use *, a host name, *.example.com, an IP address, or a CIDR prefix such as 10.0.0.0/8", p)
 		case wild:
 			h.names = append(h.names, "."+name)
 		default:
@@ -167,10 +172,10 @@ func parsePrefix(s string) (netip.Prefix, error) {
 	return p.Masked(), nil
 }
 
-// canonicalHost returns a host name in the form for comparisons.
+// canonicalHost normalizes a host name for comparison.
 func canonicalHost(s string) string { return strings.TrimSuffix(strings.ToLower(s), ".") }
 
-// plainAddr returns an address in its simplest form: IPv4 where possible, without a zone.
+// plainAddr removes the zone from an address, and converts IPv4-mapped and NAT64 addresses to IPv4.
 func plainAddr(a netip.Addr) netip.Addr {
 	a = a.Unmap().WithZone("")
 	if nat64.Contains(a) {
@@ -180,7 +185,7 @@ func plainAddr(a netip.Addr) netip.Addr {
 	return a
 }
 
-// Allows reports whether a connection to one of a host's addresses may be made.
+// Allows reports whether the provider may connect to a, which is an address of host.
 func (h AllowedHosts) Allows(host string, a netip.Addr) bool {
 	a = plainAddr(a)
 	contains := func(p netip.Prefix) bool { return p.Contains(a) }
@@ -194,8 +199,8 @@ func (h AllowedHosts) Allows(host string, a netip.Addr) bool {
 	}
 }
 
-// MayAllow reports whether some address of a host may be allowed. If prefixes are listed, that is decided for each
-// address of a name.
+// MayAllow reports whether a host can be allowed, judging by its name alone. If the list contains
+// prefixes, every name passes, and Allows decides once the name is resolved.
 func (h AllowedHosts) MayAllow(host string) bool {
 	if a, err := netip.ParseAddr(host); err == nil {
 		return h.Allows(host, a)

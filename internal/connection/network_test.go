@@ -18,7 +18,7 @@ import (
 func TestUnusedProxy(t *testing.T) {
 	const (
 		proxy  = "http://user:hunter2@proxy.example.com:3128"
-		advice = " names a proxy for it, which is used only with the provider's flag --use-proxy-from-environment"
+		advice = " sets a proxy for this server, but the provider uses it only with the flag --use-proxy-from-environment"
 	)
 	cases := map[string]struct {
 		reason string

@@ -12,17 +12,18 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// Ref names a provider configuration. Namespace is empty for a ClusterProviderConfig. It is also empty for a
-// ProviderConfig in the namespace of its user until In sets it.
+// Ref identifies a provider configuration. Namespace is empty for a ClusterProviderConfig. For a
+// ProviderConfig, Namespace is empty until In sets it to the namespace of the referring resource.
 type Ref struct {
 	Kind, Namespace, Name string
 }
 
-// DefaultRef is the provider configuration of resources that name none. It is also the API's default of
-// spec.providerConfigRef.
+// DefaultRef is the provider configuration of resources that do not specify one. It matches the CRD
+// default of spec.providerConfigRef.
 var DefaultRef = Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "default"}
 
-// RefOf returns the provider configuration that a managed resource refers to. Missing parts are those of DefaultRef.
+// RefOf returns the provider configuration that a managed resource refers to. A missing kind or
+// name is taken from DefaultRef.
 func RefOf(mg resource.ModernManaged) Ref {
 	ref, r := DefaultRef, mg.GetProviderConfigReference()
 	if r != nil && r.Kind != "" {
@@ -34,18 +35,18 @@ func RefOf(mg resource.ModernManaged) Ref {
 	return ref.In(mg.GetNamespace())
 }
 
-// ParseRef parses <Kind>/<name> and ignores blanks around it. The result has no namespace. The error explains the
-// format; the caller adds the text and its place.
+// ParseRef parses <Kind>/<name>, ignoring surrounding whitespace. The result has no namespace. The
+// error describes only the expected format, so the caller should add the value and its origin.
 func ParseRef(s string) (Ref, error) {
 	kind, name, _ := strings.Cut(strings.TrimSpace(s), "/")
 	known := kind == v1alpha1.ProviderConfigKind || kind == v1alpha1.ClusterProviderConfigKind
 	if !known || len(validation.IsDNS1123Subdomain(name)) > 0 {
-		return Ref{}, fmt.Errorf("write <Kind>/<name>, for example %s/default or %s/default", v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
+		return Ref{}, fmt.Errorf("use the format <Kind>/<name>, for example %s/default or %s/default", v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
 	}
 	return Ref{Kind: kind, Name: name}, nil
 }
 
-// In returns the reference as seen from a namespace, which becomes that of a ProviderConfig.
+// In resolves the reference for a resource in the given namespace.
 func (r Ref) In(namespace string) Ref {
 	r.Namespace = namespace
 	if r.Kind == v1alpha1.ClusterProviderConfigKind {
@@ -54,7 +55,7 @@ func (r Ref) In(namespace string) Ref {
 	return r
 }
 
-// Empty returns an empty provider configuration of the kind; nil if there is no such kind.
+// Empty returns an empty object of the reference's kind, or nil if the kind is unknown.
 func (r Ref) Empty() resource.ProviderConfig {
 	switch r.Kind {
 	case v1alpha1.ClusterProviderConfigKind:
@@ -66,7 +67,7 @@ func (r Ref) Empty() resource.ProviderConfig {
 	}
 }
 
-// Key returns a unique text for indexes.
+// Key returns a string that identifies the provider configuration in indexes.
 func (r Ref) Key() string { return r.Kind + "/" + r.Namespace + "/" + r.Name }
 
 // String returns the kind and the name, for messages.

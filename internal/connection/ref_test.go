@@ -41,7 +41,7 @@ func TestRefOf(t *testing.T) {
 
 func TestParseRef(t *testing.T) {
 	t.Parallel()
-	const remedy = "write <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"
+	const remedy = "use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"
 	cases := map[string]struct {
 		reason string
 		in     string

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// credentialsOf returns the credentials of a server: its own, or the common ones.
+// credentialsOf returns the server's own credentials, or else those of the whole spec.
 func credentialsOf(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) *v1alpha1.Credentials {
 	if server.Credentials != nil {
 		return server.Credentials
@@ -24,7 +24,8 @@ func credentialsOf(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) *
 	return &spec.Credentials
 }
 
-// tlsOf returns the TLS settings of a server: its own, or the common ones; nil means Go's defaults.
+// tlsOf returns the server's own TLS settings, or else those of the whole spec. nil selects Go's
+// defaults.
 func tlsOf(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) *v1alpha1.TLS {
 	if server.TLS != nil {
 		return server.TLS
@@ -32,8 +33,9 @@ func tlsOf(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) *v1alpha1
 	return spec.TLS
 }
 
-// SecretNames returns the names of a configuration's Secrets, each once. It leaves out common Secrets that every server
-// overrides, and those that Resolve refuses. The namespace is empty for a ClusterProviderConfig.
+// SecretNames returns the distinct Secrets that a provider configuration needs. It omits Secrets
+// that every server overrides, and references that Resolve rejects. The namespace is empty for a
+// ClusterProviderConfig.
 func SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.NamespacedName {
 	var out []types.NamespacedName
 	add := func(r *v1alpha1.SecretReference) {
@@ -56,22 +58,24 @@ func SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.Na
 	return out
 }
 
-// Resolve turns a provider configuration and its Secrets, see SecretNames, into the configuration
-// of a set and a fingerprint of both. Cluster and Notify are left to the caller. The namespace is
-// empty for a ClusterProviderConfig. A server whose credentials or TLS settings cannot be used has
-// a SecretError as Err.
+// Resolve converts a provider configuration and its Secrets (see SecretNames) into the
+// configuration of a set, and returns a fingerprint that changes when either input changes. The
+// caller fills in Cluster and Notify. The namespace is empty for a ClusterProviderConfig. If a
+// server's credentials or TLS settings are unusable, its Err is a SecretError.
 func Resolve(spec *v1alpha1.ProviderConfigSpec, namespace string, s Secrets) (servers.Config, string) {
 	return (&resolver{namespace: namespace, secrets: s}).resolve(spec)
 }
 
-// resolver resolves a provider configuration. Two parts of a server may need Secrets: its credentials and its TLS
-// settings. Each part is described by a Server with name, URL and that part alone.
+// resolver resolves one provider configuration. Each server has two parts that may need Secrets:
+// its credentials and its TLS settings. The parts are resolved separately. Each is represented by a
+// Server that contains only the name, the URL and that part.
 type resolver struct {
 	namespace string
 	secrets   Secrets
-	// former has the last usable Secrets of each part by partKey. They replace present ones that cannot be used.
+	// former maps each partKey to the part's last usable Secrets, which are the fallback when the
+	// current Secrets are unusable.
 	former map[string]Secrets
-	// used has the Secrets of each part now.
+	// used maps each partKey to the Secrets that the last call of resolve chose.
 	used map[string]Secrets
 }
 
@@ -112,8 +116,8 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 	return cfg, fingerprint(spec, all...)
 }
 
-// part returns the client settings of a part, with its Secrets. If the present Secrets cannot be used, it returns an
-// error as well, and the former settings if there are any.
+// part returns the client settings of one part and the Secrets that they came from. If the current
+// Secrets are unusable, it returns an error together with the last usable settings, if any.
 func (r *resolver) part(wanted v1alpha1.Server) (kea.Config, Secrets, *SecretError) {
 	now := Secrets{}
 	names := SecretNames(&v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{wanted}}, r.namespace)
@@ -134,14 +138,15 @@ func (r *resolver) part(wanted v1alpha1.Server) (kea.Config, Secrets, *SecretErr
 	former, kept := r.former[key]
 	if kept {
 		r.used[key], now = former, former
-		out, _ = clientConfig(wanted, r.namespace, former) // As it was then.
+		out, _ = clientConfig(wanted, r.namespace, former) // These Secrets resolved without error before.
 	}
 	return out, now, &SecretError{err: err, Kept: kept}
 }
 
-// partKey returns a text that identifies a part. It changes with each setting of the part.
+// partKey identifies a part by all of its settings, so that old credentials are never reused for a
+// changed URL or Secret reference.
 func partKey(wanted v1alpha1.Server) string {
-	key, _ := json.Marshal(wanted) // It has nothing that JSON cannot hold.
+	key, _ := json.Marshal(wanted) // A Server always marshals.
 	return string(key)
 }
 
@@ -168,7 +173,7 @@ func setLogins(out *kea.Config, logins []kea.Login) {
 	out.LoginHint = oddities(out.Username, out.Password)
 }
 
-// fingerprint returns a hash of a configuration and the Secrets of all parts.
+// fingerprint returns a hash of the spec and of the Secrets of all parts.
 func fingerprint(spec *v1alpha1.ProviderConfigSpec, parts ...Secrets) string {
 	all := []any{spec}
 	for _, s := range parts {
@@ -182,6 +187,6 @@ func fingerprint(spec *v1alpha1.ProviderConfigSpec, parts ...Secrets) string {
 		}
 		all = append(all, data, errs)
 	}
-	raw, _ := json.Marshal(all) // None of them has anything that JSON cannot hold.
+	raw, _ := json.Marshal(all) // The spec and the string maps always marshal.
 	return fmt.Sprintf("%x", sha256.Sum256(raw))
 }

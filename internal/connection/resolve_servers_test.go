@@ -38,15 +38,15 @@ func TestResolveServers(t *testing.T) {
 		"TLS":           {reason: "TLS settings are replaced as a whole.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &ca, ServerName: "kea2.example"}}, second: reached{Username: "provider", Password: "s3cret", ServerName: "kea2.example", TLS: true, CA: true}},
 		"TLSDefaults":   {reason: "Empty ones are the defaults.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{}}, second: reached{Username: "provider", Password: "s3cret", TLS: true}},
 		"Insecure":      {reason: "Its certificate need not be verified.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{InsecureSkipVerify: true}}, second: reached{Username: "provider", Password: "s3cret", TLS: true, Insecure: true}},
-		"Missing":       {reason: "Its Secret is missing.", server: v1alpha1.Server{Credentials: basic("", "login2")}, without: "login2", second: broken("cannot get Secret ns/login2: create it, or correct the reference to it")},
-		"WrongKeys":     {reason: "Its Secret has other keys.", server: v1alpha1.Server{Credentials: basic("", "ca")}, second: broken("cannot find a value of key username in Secret ns/ca: add it; it has bundle")},
-		"MissingCA":     {reason: "Its CA is missing.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: secretRef("", "ca2"), Key: "ca.crt"}}}, second: broken("cannot get Secret ns/ca2: create it, or correct the reference to it")},
-		"WrongClient":   {reason: "Its certificate is none.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot use the client certificate in Secret ns/bad: tls.crt: it has no PEM, which begins with -----BEGIN")},
+		"Missing":       {reason: "Its Secret is missing.", server: v1alpha1.Server{Credentials: basic("", "login2")}, without: "login2", second: broken("cannot get Secret ns/login2: not found: create the Secret, or correct the reference")},
+		"WrongKeys":     {reason: "Its Secret has other keys.", server: v1alpha1.Server{Credentials: basic("", "ca")}, second: broken("key username in Secret ns/ca is missing or empty: set the key; the Secret contains bundle")},
+		"MissingCA":     {reason: "Its CA is missing.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{CASecretRef: &v1alpha1.SecretKeyReference{SecretReference: secretRef("", "ca2"), Key: "ca.crt"}}}, second: broken("cannot get Secret ns/ca2: not found: create the Secret, or correct the reference")},
+		"WrongClient":   {reason: "Its certificate is none.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot use the client certificate in Secret ns/bad: tls.crt: the data is not in PEM format: use a file that contains a -----BEGIN line")},
 		"Client":        {reason: "It may have a certificate without a CA.", server: v1alpha1.Server{TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &client}}, second: reached{Username: "provider", Password: "s3cret", TLS: true, Certificate: true}},
-		"BothWrong":     {reason: "One mistake is reported after the other.", server: v1alpha1.Server{Credentials: basic("", "no"), TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot get Secret ns/no: create it, or correct the reference to it")},
+		"BothWrong":     {reason: "One mistake is reported after the other.", server: v1alpha1.Server{Credentials: basic("", "no"), TLS: &v1alpha1.TLS{ClientCertificateSecretRef: &v1alpha1.SecretReference{Name: "bad"}}}, second: broken("cannot get Secret ns/no: not found: create the Secret, or correct the reference")},
 		"Foreign": {
 			reason: "A ProviderConfig reads Secrets of its own namespace only.", server: v1alpha1.Server{Credentials: basic("other", "login")},
-			second: broken("cannot read Secret other/login: a ProviderConfig reads Secrets of its own namespace only: leave namespace out, or use a ClusterProviderConfig"),
+			second: broken("cannot read Secret other/login: a ProviderConfig can only read Secrets in its own namespace: remove namespace from the reference, or use a ClusterProviderConfig"),
 		},
 	}
 	for name, tc := range cases {

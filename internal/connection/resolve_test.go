@@ -139,21 +139,21 @@ func TestResolve(t *testing.T) {
 			change: func(_ *v1alpha1.ProviderConfigSpec, _ func(string) map[string][]byte, s Secrets) {
 				delete(s, types.NamespacedName{Namespace: "ns", Name: "login"})
 			},
-			err: "cannot get Secret ns/login: create it, or correct the reference to it",
+			err: "cannot get Secret ns/login: not found: create the Secret, or correct the reference",
 		},
 		"BothKeysMissing": {
 			reason: "Of two keys the same is named each time.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				clear(data("login"))
 			},
-			err: "cannot find a value of key username in Secret ns/login: add it",
+			err: "key username in Secret ns/login is missing or empty: set the key",
 		},
 		"PasswordMissing": {
 			reason: "A key that is not there is a mistake.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				delete(data("login"), "password")
 			},
-			err: "cannot find key password in Secret ns/login: add it, with an empty value for an empty password",
+			err: "key password in Secret ns/login is missing: add the key, with an empty value if the user has no password",
 		},
 		"OtherKeys": {
 			reason: "The keys that are there show the mistake.",
@@ -161,49 +161,49 @@ func TestResolve(t *testing.T) {
 				clear(data("login"))
 				data("login")["user"], data("login")["pass"] = []byte("provider"), []byte("s3cret")
 			},
-			err: "cannot find a value of key username in Secret ns/login: add it; it has pass and user",
+			err: "key username in Secret ns/login is missing or empty: set the key; the Secret contains pass and user",
 		},
 		"UsernameEmpty": {
 			reason: "Kea has no user without a name.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("login")["username"] = nil
 			},
-			err: "cannot find a value of key username in Secret ns/login: add it",
+			err: "key username in Secret ns/login is missing or empty: set the key",
 		},
 		"UsernameNewline": {
 			reason: "Nor is an end of line a name.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("login")["username"] = []byte("\r\n")
 			},
-			err: "cannot use key username in Secret ns/login: it has an end of line and nothing else: set it to the user's name",
+			err: "cannot use key username in Secret ns/login: the value is only a newline: set it to the user name",
 		},
 		"CAEmpty": {
 			reason: "An empty CA would trust no server.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("ca")["bundle"] = []byte{}
 			},
-			err: "cannot find a value of key bundle in Secret ns/ca: add it",
+			err: "key bundle in Secret ns/ca is missing or empty: set the key",
 		},
 		"ClientKeyEmpty": {
 			reason: "So would an empty key.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("client")["tls.key"] = nil
 			},
-			err: "cannot find a value of key tls.key in Secret ns/client: add it",
+			err: "key tls.key in Secret ns/client is missing or empty: set the key",
 		},
 		"NoPEM": {
 			reason: "A CA must be PEM.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("ca")["bundle"] = []byte("s3cret")
 			},
-			err: "cannot read the CA certificates in key bundle of Secret ns/ca: it has no PEM",
+			err: "cannot read the CA certificates in key bundle of Secret ns/ca: the data is not in PEM format",
 		},
 		"KeyNoPEM": {
 			reason: "So must a client's key.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("client")["tls.key"] = []byte("s3cret")
 			},
-			err: "cannot use the client certificate in Secret ns/client: tls.key: it has no PEM",
+			err: "cannot use the client certificate in Secret ns/client: tls.key: the data is not in PEM format",
 		},
 		"Forbidden": {
 			reason: "The API server says why.",

@@ -30,24 +30,27 @@ const (
 // Secret is the result of reading a Secret.
 type Secret struct {
 	Data map[string][]byte
-	// Err is the error of the API server; nil if the Secret was read.
+	// Err is the API server's error, or nil if the Secret was read.
 	Err error
 }
 
-// Secrets are the Secrets of a provider configuration, by name. Those that do not exist are left out.
+// Secrets contains the Secrets of a provider configuration by name. A Secret that does not exist
+// has no entry.
 type Secrets map[types.NamespacedName]Secret
 
-// SecretError names a Secret or key that cannot be used, and the remedy. It never contains the content of a Secret.
+// SecretError describes an unusable Secret or key, and how to fix it. The message never contains a
+// Secret's values.
 type SecretError struct {
 	err error
-	// Kept means that the server is still used with the former content; see Sets.Resolve.
+	// Kept reports that the server stays in use with the Secret's last usable content. See
+	// Sets.Resolve.
 	Kept bool
 }
 
 // Error implements error.
 func (e *SecretError) Error() string { return e.err.Error() }
 
-// Unwrap returns the error of the API server, if that refused to read the Secret.
+// Unwrap returns the cause, which wraps the API server's error if the Secret could not be read.
 func (e *SecretError) Unwrap() error { return e.err }
 
 func isSecretError(err error) bool {
@@ -55,37 +58,37 @@ func isSecretError(err error) bool {
 	return ok
 }
 
-// isKept reports whether an error is a SecretError of a server that is still used.
+// isKept reports whether err is a SecretError for a server that stays in use.
 func isKept(err error) bool {
 	secret, ok := errors.AsType[*SecretError](err)
 	return ok && secret.Kept
 }
 
-// secretName returns the name of a Secret. A ProviderConfig may read Secrets of its own namespace only, since its
-// author need not have the right to read others. An invalid name is an error here, because the API's client would
-// return one that looks temporary.
+// secretName validates a reference and returns the Secret's full name. A ProviderConfig may only
+// use Secrets in its own namespace, because its author may not be allowed to read other namespaces.
+// Invalid names are rejected here because client-go's error for them looks transient.
 func secretName(r v1alpha1.SecretReference, namespace string) (types.NamespacedName, error) {
 	switch {
 	case len(validation.IsDNS1123Subdomain(r.Name)) > 0 || (r.Namespace != "" && len(validation.IsDNS1123Label(r.Namespace)) > 0):
-		return types.NamespacedName{}, fmt.Errorf("cannot read Secret %q: no Secret can have this name: correct the reference to it",
+		return types.NamespacedName{}, fmt.Errorf("cannot read Secret %q: the name is not a valid Secret name: correct the reference",
 			strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
 	case namespace == "":
 		return types.NamespacedName{Namespace: r.Namespace, Name: r.Name}, nil
 	case r.Namespace != "" && r.Namespace != namespace:
-		return types.NamespacedName{}, fmt.Errorf("cannot read Secret %s/%s: a ProviderConfig reads Secrets of its own namespace only: "+
-			"leave namespace out, or use a ClusterProviderConfig", r.Namespace, r.Name)
+		return types.NamespacedName{}, fmt.Errorf("cannot read Secret %s/%s: a ProviderConfig can only read Secrets in its own namespace: "+
+			"remove namespace from the reference, or use a ClusterProviderConfig", r.Namespace, r.Name)
 	default:
 		return types.NamespacedName{Namespace: namespace, Name: r.Name}, nil
 	}
 }
 
-// nameOf returns the name of a Secret that has been read.
+// nameOf is secretName for a reference that is known to be valid.
 func nameOf(r v1alpha1.SecretReference, namespace string) types.NamespacedName {
 	n, _ := secretName(r, namespace)
 	return n
 }
 
-// lookup returns the value of a key of a Secret, and whether the Secret has the key.
+// lookup returns the value of a key in a Secret, and whether the key exists.
 func (s Secrets) lookup(r v1alpha1.SecretReference, namespace, key string) ([]byte, bool, error) {
 	n, err := secretName(r, namespace)
 	if err != nil {
@@ -94,7 +97,7 @@ func (s Secrets) lookup(r v1alpha1.SecretReference, namespace, key string) ([]by
 	secret, ok := s[n]
 	switch {
 	case !ok:
-		return nil, false, fmt.Errorf("cannot get Secret %s: create it, or correct the reference to it", n)
+		return nil, false, fmt.Errorf("cannot get Secret %s: not found: create the Secret, or correct the reference", n)
 	case secret.Err != nil:
 		return nil, false, fmt.Errorf("cannot get Secret %s: %w", n, secret.Err)
 	}
@@ -102,19 +105,20 @@ func (s Secrets) lookup(r v1alpha1.SecretReference, namespace, key string) ([]by
 	return v, ok, nil
 }
 
-// value returns the value of a key of a Secret. An empty value is an error.
+// value is like lookup, but a missing key or an empty value is an error.
 func (s Secrets) value(r v1alpha1.SecretReference, namespace, key string) ([]byte, error) {
 	v, found, err := s.lookup(r, namespace, key)
 	if err == nil && (!found || len(v) == 0) {
-		err = fmt.Errorf("cannot find a value of key %s in Secret %s: add it%s", key, nameOf(r, namespace), s.otherKeys(r, namespace, key))
+		err = fmt.Errorf("key %s in Secret %s is missing or empty: set the key%s", key, nameOf(r, namespace), s.otherKeys(r, namespace, key))
 	}
 	return v, err
 }
 
-// maxKeys limits the number of a Secret's keys in a message.
+// maxKeys is the largest number of keys that an error message lists.
 const maxKeys = 5
 
-// otherKeys returns the end of a message, with the keys that a Secret has in place of the missing one.
+// otherKeys returns a message suffix that lists the Secret's non-empty keys other than key. The
+// list helps a user to spot a misspelled key.
 func (s Secrets) otherKeys(r v1alpha1.SecretReference, namespace, key string) string {
 	var has []string
 	for k, v := range s[nameOf(r, namespace)].Data {
@@ -126,23 +130,22 @@ func (s Secrets) otherKeys(r v1alpha1.SecretReference, namespace, key string) st
 		return ""
 	}
 	slices.Sort(has)
-	return "; it has " + strings.Join(has, " and ")
+	return "; the Secret contains " + strings.Join(has, " and ")
 }
 
-// login returns the user name and the password of basic authentication, once for each way in which Kea may have read
-// them.
+// login returns the basic authentication logins to try for a Secret. See loginsOf.
 func (s Secrets) login(r v1alpha1.SecretReference, namespace string) ([]kea.Login, error) {
 	username, err := s.value(r, namespace, keyUsername)
 	if err != nil {
 		return nil, err
 	}
-	// Kea has no user without a name, but accepts an empty password.
+	// Kea requires a user name, but accepts an empty password.
 	if lineOf(username) == "" {
-		return nil, fmt.Errorf("cannot use key %s in Secret %s: it has an end of line and nothing else: set it to the user's name", keyUsername, nameOf(r, namespace))
+		return nil, fmt.Errorf("cannot use key %s in Secret %s: the value is only a newline: set it to the user name", keyUsername, nameOf(r, namespace))
 	}
 	password, found, err := s.lookup(r, namespace, keyPassword)
 	if err == nil && !found {
-		err = fmt.Errorf("cannot find key %s in Secret %s: add it, with an empty value for an empty password%s",
+		err = fmt.Errorf("key %s in Secret %s is missing: add the key, with an empty value if the user has no password%s",
 			keyPassword, nameOf(r, namespace), s.otherKeys(r, namespace, keyUsername))
 	}
 	if err != nil {
@@ -151,11 +154,12 @@ func (s Secrets) login(r v1alpha1.SecretReference, namespace string) ([]kea.Logi
 	return loginsOf(username, password), nil
 }
 
-// byteOrderMark is put before a text by Windows programs.
+// byteOrderMark is written at the start of text files by many Windows programs.
 const byteOrderMark = "\uFEFF"
 
-// textOf returns the text in a value of a Secret. Editors and shells of Windows save a text with a byte-order mark or
-// in UTF-16. PowerShell's Unicode.GetBytes, with which people make base64, writes UTF-16 without a mark.
+// textOf decodes a Secret value as text. Windows editors and shells often save text with a
+// byte-order mark or as UTF-16. PowerShell's Unicode.GetBytes, which is commonly used to produce
+// base64, writes UTF-16 without a mark.
 func textOf(v []byte) string {
 	var order binary.ByteOrder
 	switch {
@@ -175,7 +179,7 @@ func textOf(v []byte) string {
 	return string(utf16.Decode(units))
 }
 
-// lineOf returns a text without its last end of line, which editors and echo add to a file.
+// lineOf decodes a Secret value and removes the trailing newline that editors and echo add.
 func lineOf(v []byte) string {
 	text := textOf(v)
 	line, ended := strings.CutSuffix(text, "\n")
@@ -185,9 +189,11 @@ func lineOf(v []byte) string {
 	return line
 }
 
-// loginsOf returns the logins that Kea may have made of a user name and a password, the likeliest first: the plain
-// texts; those from its configuration, where Kea takes each byte for a letter of Latin-1; and those from a user-file
-// or password-file, of which Kea takes the first word.
+// loginsOf returns the forms in which Kea may have read a user name and password, the most likely
+// first:
+//   - the values as they are;
+//   - the values as read from Kea's configuration file, where each byte is a Latin-1 character;
+//   - the values as read from a user-file or password-file, where Kea uses only the first word.
 func loginsOf(username, password []byte) []kea.Login {
 	out := []kea.Login{{Username: lineOf(username), Password: lineOf(password)}}
 	for _, read := range []func([]byte) string{
@@ -208,8 +214,8 @@ func firstWord(s string) string {
 	return ""
 }
 
-// oddities returns a hint on unusual features of a user name or password, for a login that Kea refuses. It quotes
-// neither.
+// oddities describes likely mistakes in a user name or password, as a hint for when Kea rejects the
+// login. It never quotes the values.
 func oddities(username, password string) string {
 	var out []string
 	for _, v := range []struct{ name, text string }{{keyUsername, username}, {keyPassword, password}} {
@@ -224,26 +230,26 @@ func oddity(s string) string {
 	isLetter := func(r rune) bool { return r > unicode.MaxASCII }
 	switch {
 	case !utf8.ValidString(s):
-		return "is no text in UTF-8"
+		return "is not valid UTF-8"
 	case len(s) > 1 && strings.ContainsRune(`"'`, rune(s[0])) && s[0] == s[len(s)-1]:
-		return "is in quotes, which belong to it"
+		return "is enclosed in quotes, which are sent as part of it"
 	case isEncoded(s):
-		return "looks like one that was encoded with base64 twice: encode it once, or write it in stringData"
+		return "appears to be encoded with base64 twice: encode it once, or use stringData"
 	case strings.HasPrefix(s, "-n "):
-		return "begins with -n, as the echo of some shells writes it: use printf"
+		return "begins with -n, which echo prints in some shells: use printf instead"
 	case strings.ContainsAny(s, "\r\n"):
-		return "has several lines"
+		return "contains several lines"
 	case strings.TrimSpace(s) != s:
-		return "begins or ends with a blank"
+		return "begins or ends with whitespace"
 	case strings.ContainsFunc(s, isLetter):
-		return "has letters outside ASCII, which Kea may read otherwise: use one without"
+		return "contains non-ASCII characters, which Kea may decode differently: use only ASCII"
 	default:
 		return ""
 	}
 }
 
-// isEncoded reports whether a text is the base64 encoding of another text. A password of letters and digits can be
-// valid base64 as well, but does not decode to a text.
+// isEncoded reports whether s is the base64 encoding of printable text. An alphanumeric password
+// can also be valid base64, but it rarely decodes to printable text.
 func isEncoded(s string) bool {
 	v, err := base64.StdEncoding.DecodeString(s)
 	text := textOf(v)

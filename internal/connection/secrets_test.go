@@ -88,15 +88,15 @@ func TestOddities(t *testing.T) {
 		"s3cret":       "",
 		"password":     "",
 		"abcd1234":     "",
-		`"s3cret"`:     "the password is in quotes",
-		"czNjcmV0":     "the password looks like one that was encoded with base64 twice",
-		"czNjcmV0Cg==": "the password looks like one that was encoded with base64 twice",
-		"YQBiAA==":     "the password looks like one that was encoded with base64 twice",
+		`"s3cret"`:     "the password is enclosed in quotes",
+		"czNjcmV0":     "the password appears to be encoded with base64 twice",
+		"czNjcmV0Cg==": "the password appears to be encoded with base64 twice",
+		"YQBiAA==":     "the password appears to be encoded with base64 twice",
 		"-n s3cret":    "the password begins with -n",
-		"s3cret ":      "the password begins or ends with a blank",
-		"s3\ncret":     "the password has several lines",
-		"grün":         "the password has letters outside ASCII",
-		"gr\xfcn":      "the password is no text in UTF-8",
+		"s3cret ":      "the password begins or ends with whitespace",
+		"s3\ncret":     "the password contains several lines",
+		"grün":         "the password contains non-ASCII characters",
+		"gr\xfcn":      "the password is not valid UTF-8",
 	} {
 		got := oddities("kea", password)
 		if !strings.HasPrefix(got, want) || (want == "") != (got == "") || (got != "" && strings.Contains(got, password)) {

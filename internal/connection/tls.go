@@ -62,11 +62,11 @@ func newTLSConfig(t v1alpha1.TLS) *tls.Config {
 	return &tls.Config{
 		MinVersion:         tls.VersionTLS12,
 		ServerName:         t.ServerName,
-		InsecureSkipVerify: t.InsecureSkipVerify, //nolint:gosec // What the user asked for; the API says what it is for.
+		InsecureSkipVerify: t.InsecureSkipVerify, //nolint:gosec // The user opted in explicitly.
 	}
 }
 
-// setCA sets the CA certificates in out.TLS. Messages use where to name their origin.
+// setCA sets the CA certificates in out.TLS. where describes their origin for error messages.
 func setCA(out *kea.Config, ca []byte, where string) error {
 	pool, unused, err := poolOf(ca)
 	if err != nil {
@@ -78,24 +78,26 @@ func setCA(out *kea.Config, ca []byte, where string) error {
 	return nil
 }
 
-// pemContent has the usable parts of a PEM file.
+// pemContent contains the usable blocks of a PEM file.
 type pemContent struct {
 	certificates []*x509.Certificate
 	keys         []any
-	// problem is the first problem with the file, and the remedy; nil if there is none. It quotes nothing.
+	// problem describes the first unusable block and how to fix it, or is nil. It never quotes the
+	// file.
 	problem error
 }
 
-// boundary matches the first or the last line of a PEM block, with the blanks around it.
+// boundary matches the BEGIN or END line of a PEM block and the surrounding whitespace.
 var boundary = regexp.MustCompile(`\s*(-----(?:BEGIN|END) [A-Z0-9 ]+-----)\s*`)
 
-// readPEM reads a PEM file block by block.
+// readPEM parses each block of a PEM file separately, so that a bad block does not hide the rest.
 func readPEM(v []byte) (out pemContent) {
 	const begin = "-----BEGIN "
-	// Files that were concatenated may have a byte-order mark in the middle.
+	// Concatenated files can have a byte-order mark in the middle.
 	text := strings.ReplaceAll(textOf(v), byteOrderMark, "")
-	// pem.Decode wants boundaries on lines of their own. They are not where files were concatenated without an end of
-	// line between them, in indented YAML, and in text that was pasted into a field of one line.
+	// pem.Decode requires each boundary on its own line. Restore the line breaks that get lost when
+	// files are concatenated without a newline, indented in YAML or pasted into a single-line
+	// field.
 	rest := boundary.ReplaceAll([]byte(text), []byte("\n$1\n"))
 	blocks := bytes.Count(rest, []byte(begin))
 	for n := 1; n <= blocks; n++ {
@@ -108,7 +110,7 @@ func readPEM(v []byte) (out pemContent) {
 			_, rest, _ = bytes.Cut(rest, []byte(begin))
 		}
 		if err != nil && out.problem == nil {
-			out.problem = fmt.Errorf("block %d %w", n, err)
+			out.problem = fmt.Errorf("PEM block %d %w", n, err)
 		}
 	}
 	if len(out.certificates)+len(out.keys) == 0 && (blocks == 0 || errors.Is(out.problem, errDamaged)) {
@@ -122,19 +124,19 @@ var errDamaged = errors.New("is damaged: copy the whole file again")
 // add adds the certificate or the private key of a block.
 func (p *pemContent) add(b *pem.Block) error {
 	switch {
-	case b.Type == "PKCS7" || isPKCS7(b.Bytes): // Some CAs call it CERTIFICATE.
+	case b.Type == "PKCS7" || isPKCS7(b.Bytes): // Some CAs label PKCS#7 as CERTIFICATE.
 		return errPKCS7
 	case b.Type == "CERTIFICATE" || b.Type == "TRUSTED CERTIFICATE" || b.Type == "X509 CERTIFICATE":
-		var first asn1.RawValue // A trusted one is followed by its uses.
+		var first asn1.RawValue // A TRUSTED CERTIFICATE has trust settings after the certificate.
 		_, _ = asn1.Unmarshal(b.Bytes, &first)
 		c, err := x509.ParseCertificate(first.FullBytes)
 		if err != nil {
-			return errors.New("is a certificate that cannot be read: copy the file again, or leave it out")
+			return errors.New("is a certificate that cannot be parsed: copy the file again, or remove the block")
 		}
 		p.certificates = append(p.certificates, c)
 		return nil
 	case b.Type == "ENCRYPTED PRIVATE KEY" || b.Headers["DEK-Info"] != "":
-		return keyError{errors.New("is an encrypted private key, which needs a passphrase: write it without, with openssl pkey -in FILE -out NEW")}
+		return keyError{errors.New("is an encrypted private key: remove the passphrase with openssl pkey -in FILE -out NEW")}
 	case strings.HasSuffix(b.Type, "PRIVATE KEY"):
 		for _, parse := range []func([]byte) (any, error){
 			x509.ParsePKCS8PrivateKey,
@@ -146,22 +148,22 @@ func (p *pemContent) add(b *pem.Block) error {
 				return nil
 			}
 		}
-		return keyError{errors.New("is a private key of a kind that cannot be used: make one with RSA or ECDSA")}
+		return keyError{errors.New("is a private key of an unsupported type: use an RSA or ECDSA key")}
 	case strings.HasSuffix(b.Type, " PARAMETERS"):
-		return nil // openssl ecparam writes them before the key, which has them as well.
+		return nil // openssl ecparam writes this block, but the key contains the parameters too.
 	case strings.HasSuffix(b.Type, "CERTIFICATE REQUEST"):
-		return errors.New("is a request for a certificate: have it signed, and use the certificate")
+		return errors.New("is a certificate signing request: use the certificate that the CA issues for it")
 	default:
 		return errors.New("is neither a certificate nor a private key")
 	}
 }
 
-// keyError is a problem with a private key, which CA certificates do not need.
+// keyError marks a problem with a private key. It can be ignored in a CA bundle.
 type keyError struct{ error }
 
-var errPKCS7 = errors.New("is PKCS#7 (.p7b): write the certificates with openssl pkcs7 -print_certs -in FILE -out NEW")
+var errPKCS7 = errors.New("is PKCS#7 (.p7b): extract the certificates with openssl pkcs7 -print_certs -in FILE -out NEW")
 
-// isPKCS7 reports whether DER is signed data, in which certificates are sent.
+// isPKCS7 reports whether der is PKCS#7 signed data, the format of .p7b certificate bundles.
 func isPKCS7(der []byte) bool {
 	var message struct {
 		Type asn1.ObjectIdentifier
@@ -170,10 +172,11 @@ func isPKCS7(der []byte) bool {
 	return isDER(der, &message) && message.Type.Equal(asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 7, 2})
 }
 
-// notPEM returns an error that names the format of a file without PEM blocks, and the remedy.
+// notPEM returns an error that identifies the format of a file without usable PEM blocks, and
+// explains how to convert it.
 func notPEM(v []byte, text string) error {
 	if _, err := x509.ParseCertificate(v); err == nil {
-		return errors.New("it is a certificate in DER: write it as PEM with openssl x509 -inform der -in FILE -out NEW")
+		return errors.New("the certificate is in DER format: convert it to PEM with openssl x509 -inform der -in FILE -out NEW")
 	}
 	var pfx struct {
 		Version int
@@ -182,17 +185,17 @@ func notPEM(v []byte, text string) error {
 	decoded, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
 	switch {
 	case isDER(v, &pfx) && pfx.Version == 3:
-		return errors.New("it is PKCS#12 (.p12, .pfx): write it as PEM with openssl pkcs12 -in FILE -out NEW, and -nokeys for a CA, or -nodes for a client")
+		return errors.New("the data is PKCS#12 (.p12, .pfx): convert it to PEM with openssl pkcs12 -in FILE -out NEW, adding -nokeys for a CA or -nodes for a client certificate")
 	case isPKCS7(v):
-		return errors.New("it is PKCS#7 (.p7b): write the certificates with openssl pkcs7 -inform der -print_certs -in FILE -out NEW")
+		return errors.New("the data is PKCS#7 (.p7b): extract the certificates with openssl pkcs7 -inform der -print_certs -in FILE -out NEW")
 	case err == nil && bytes.Contains(decoded, []byte("-----BEGIN")):
-		return errors.New("it was encoded with base64 twice: encode it once, or write it in stringData")
+		return errors.New("the data was encoded with base64 twice: encode it once, or use stringData")
 	case strings.Contains(text, "-----BEGIN") && strings.Contains(text, `\n`):
-		return errors.New(`it has \n in place of ends of line: write it in stringData as a block, after a |`)
+		return errors.New(`the data contains a literal \n instead of line breaks: put it in stringData as a YAML block scalar (|)`)
 	case strings.Contains(text, "-----BEGIN"):
-		return fmt.Errorf("its PEM %w", errDamaged)
+		return fmt.Errorf("the PEM data %w", errDamaged)
 	default:
-		return errors.New("it has no PEM, which begins with -----BEGIN")
+		return errors.New("the data is not in PEM format: use a file that contains a -----BEGIN line")
 	}
 }
 
@@ -201,8 +204,8 @@ func isDER(v []byte, into any) bool {
 	return err == nil
 }
 
-// poolOf returns the CA certificates in a PEM file. A problem with one of them is returned as unused, so that the
-// others can be used.
+// poolOf returns the CA certificates in a PEM file. If at least one certificate is readable, a
+// problem with another block is returned as unused instead of err, so that the pool is still used.
 func poolOf(v []byte) (pool *x509.CertPool, unused, err error) {
 	content := readPEM(v)
 	if _, isKey := errors.AsType[keyError](content.problem); isKey {
@@ -210,14 +213,15 @@ func poolOf(v []byte) (pool *x509.CertPool, unused, err error) {
 	}
 	if len(content.certificates) == 0 {
 		if content.problem == nil {
-			content.problem = errors.New("it is a private key, which only the CA needs: put its certificate there")
+			content.problem = errors.New("the data is a private key: use the CA's certificate instead")
 		}
 		return nil, nil, content.problem
 	}
 	pool = x509.NewCertPool()
 	for _, c := range content.certificates {
 		pool.AddCert(c)
-		// If the server sends its own new CA along, Go does not report this one as expired.
+		// Report expiry here: if the server sends its renewed CA in the chain, Go's verification
+		// error does not mention the expired CA.
 		if content.problem == nil && time.Now().After(c.NotAfter) {
 			content.problem = fmt.Errorf("the certificate of %q has expired", c.Subject)
 		}
@@ -225,8 +229,8 @@ func poolOf(v []byte) (pool *x509.CertPool, unused, err error) {
 	return pool, content.problem, nil
 }
 
-// pairOf returns the client certificate and its key from the values of tls.crt and tls.key. The two may be swapped, and
-// the certificates may have any order.
+// pairOf builds a client certificate from the values of tls.crt and tls.key. It accepts swapped
+// values, and a chain in any order.
 func pairOf(crt, key []byte) (tls.Certificate, error) {
 	a, b := readPEM(crt), readPEM(key)
 	certificates, keys := slices.Concat(a.certificates, b.certificates), slices.Concat(a.keys, b.keys)
@@ -247,11 +251,11 @@ func pairOf(crt, key []byte) (tls.Certificate, error) {
 	case len(keys) == 0:
 		return tls.Certificate{}, errors.New("tls.crt and tls.key are both certificates: put the private key into tls.key")
 	default:
-		return tls.Certificate{}, errors.New("tls.key is the key of another certificate than tls.crt")
+		return tls.Certificate{}, errors.New("the private key in tls.key does not match the certificate in tls.crt: use the key that the certificate was issued for")
 	}
 }
 
-// chain returns a certificate followed by the others in their order.
+// chain returns c followed by the other certificates in their original order.
 func chain(c *x509.Certificate, all []*x509.Certificate) [][]byte {
 	out := [][]byte{c.Raw}
 	for _, other := range all {
@@ -262,7 +266,7 @@ func chain(c *x509.Certificate, all []*x509.Certificate) [][]byte {
 	return out
 }
 
-// belongs reports whether a private key belongs to a certificate.
+// belongs reports whether a private key matches a certificate.
 func belongs(key any, c *x509.Certificate) bool {
 	private, ok := key.(interface{ Public() crypto.PublicKey })
 	if !ok {

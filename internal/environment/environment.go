@@ -23,7 +23,7 @@ type Settings struct {
 	Connection connection.Environment
 	Timeout    time.Duration
 	Hosts      Hosts
-	// ClientClasses are evaluated for the pool of a new subnet.
+	// ClientClasses are the additional client classes to evaluate for the pool of a new subnet.
 	ClientClasses  []string
 	StrictDefaults bool
 	// Ignored lists the variables that are set and have no effect.
@@ -142,7 +142,8 @@ func (v *variables) hosts() Hosts {
 	return h
 }
 
-// clientClasses returns an empty, non-nil list for a value such as ",", which asks for no classes.
+// clientClasses returns nil if the variable is unset. For a value such as ",", which explicitly
+// requests no classes, it returns an empty list.
 func (v *variables) clientClasses() []string {
 	const name = "KEA_REQUIRE_CLIENT_CLASSES"
 	if v.text(name) == "" {

@@ -28,7 +28,7 @@ func (v *variables) invalid(name, want string) {
 	v.fail("%s is %q, but must be %s", name, v.text(name), want)
 }
 
-// ignore records those of the variables that are set, each with its first reason.
+// ignore records each named variable that is set as ignored. A variable keeps its first reason.
 func (v *variables) ignore(reason string, names ...string) {
 	for _, name := range names {
 		if v.text(name) != "" && !slices.ContainsFunc(v.ignored, func(i Ignored) bool { return i.Name == name }) {

@@ -21,31 +21,32 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// A CRD that a part needs.
+// A CRD is a CustomResourceDefinition that a part requires.
 type CRD struct {
 	schema.GroupVersionResource
 
-	// Otherwise are alternatives to Version.
+	// Otherwise lists the versions that are acceptable instead of Version.
 	Otherwise []string
 
-	// Schema means that the part reads the schema. Otherwise it is dropped to save memory.
+	// Schema is true if the part reads the CRD's schema. By default the schema is dropped to save
+	// memory.
 	Schema bool
 
-	// Created means that the part creates objects of the kind. It stops as soon as the CRD is being deleted, or it would
-	// recreate the objects that are deleted with it. Other parts go on until the CRD is gone, since they may have
-	// finalizers to remove.
+	// Created is true if the part creates objects of this kind. Such a part stops as soon as the
+	// CRD is being deleted, because it would recreate the objects that are deleted with the CRD.
+	// Other parts run until the CRD is gone, because they may have finalizers to remove.
 	Created bool
 
-	// Remedy is logged if the CRD is missing. It is empty if that is normal.
+	// Remedy is logged when the CRD is missing. Leave it empty for a CRD that is normally absent.
 	Remedy string
 }
 
 func (c CRD) name() string { return c.GroupResource().String() }
 
-// CRDs are the CRDs of a part by resource.
+// CRDs contains the installed CRDs of a part, by resource.
 type CRDs map[schema.GroupResource]*extv1.CustomResourceDefinition
 
-// same reports whether both are the same CRDs with the same specs.
+// same reports whether c and other contain the same objects at the same generations.
 func (c CRDs) same(other CRDs) bool {
 	for name, crd := range c {
 		o, ok := other[name]
@@ -56,7 +57,7 @@ func (c CRDs) same(other CRDs) bool {
 	return len(c) == len(other)
 }
 
-// terminating reports whether one of them is being deleted.
+// terminating reports whether any of the CRDs is being deleted.
 func (c CRDs) terminating() bool {
 	for _, crd := range c {
 		if !crd.DeletionTimestamp.IsZero() {
@@ -66,8 +67,8 @@ func (c CRDs) terminating() bool {
 	return false
 }
 
-// A crdWatch watches each needed CRD by its name, since a cluster may have thousands. It may be used by several goroutines
-// at once.
+// A crdWatch watches each required CRD by name, because a cluster can have thousands of CRDs. It is
+// safe for concurrent use.
 type crdWatch struct {
 	informers map[string]cache.SharedIndexInformer
 	changed   func()
@@ -92,7 +93,7 @@ func newInformer(c extclient.Interface, log logging.Logger, name string, schema 
 		o.FieldSelector = fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()
 	})
 	failures := repeatLogger{logger: log.WithValues("name", name)}
-	// These fail only if the informer has started.
+	// These setters fail only on an informer that has already started.
 	_ = i.SetWatchErrorHandlerWithContext(func(_ context.Context, _ *cache.Reflector, err error) {
 		failures.log("Cannot watch CustomResourceDefinition", err)
 	})
@@ -107,11 +108,11 @@ func newInformer(c extclient.Interface, log logging.Logger, name string, schema 
 	return i
 }
 
-// run starts the watches with spawn. They end with ctx. It does not block.
+// run uses spawn to start the watches, which stop when ctx is canceled. It does not block.
 func (w *crdWatch) run(ctx context.Context, spawn func(func())) {
 	for _, i := range w.informers {
 		spawn(func() { i.RunWithContext(ctx) })
-		// There is no event for a CRD that does not exist.
+		// A missing CRD causes no event, so also signal a change when the informer has synced.
 		spawn(func() {
 			if cache.WaitForCacheSync(ctx.Done(), i.HasSynced) {
 				w.changed()
@@ -120,7 +121,7 @@ func (w *crdWatch) run(ctx context.Context, spawn func(func())) {
 	}
 }
 
-// known reports whether all watches have listed their CRD, or found that it does not exist.
+// known reports whether all watches have synced.
 func (w *crdWatch) known() bool {
 	for _, i := range w.informers {
 		if !i.HasSynced() {
@@ -130,12 +131,12 @@ func (w *crdWatch) known() bool {
 	return true
 }
 
-// split returns the needed CRDs that are served, and those that are not.
+// split separates the required CRDs into those that are served and those that are missing.
 func (w *crdWatch) split(needs []CRD) (CRDs, []CRD) {
 	found, missing := CRDs{}, []CRD(nil)
 	for _, need := range needs {
 		var crd *extv1.CustomResourceDefinition
-		for _, o := range w.informers[need.name()].GetStore().List() { // there is one at most
+		for _, o := range w.informers[need.name()].GetStore().List() { // at most one
 			crd, _ = o.(*extv1.CustomResourceDefinition)
 		}
 		if serves(crd, need) {
@@ -147,7 +148,8 @@ func (w *crdWatch) split(needs []CRD) (CRDs, []CRD) {
 	return found, missing
 }
 
-// serves reports whether a CRD meets a need. While it is being deleted, it is served until the last of its objects is gone.
+// serves reports whether an installed CRD meets a requirement. A CRD that is being deleted still
+// does, unless need.Created is set.
 func serves(crd *extv1.CustomResourceDefinition, need CRD) bool {
 	if crd == nil || need.Created && !crd.DeletionTimestamp.IsZero() {
 		return false
@@ -171,7 +173,7 @@ func waitingText(p Part, missing []CRD) string {
 	return fmt.Sprintf("Not serving %s: CustomResourceDefinition %s is missing: %s", p.Name, strings.Join(names, ", "), strings.Join(slices.Compact(remedies), "; "))
 }
 
-// CRDs of the provider's own kinds. They may be created a moment after the provider starts.
+// CRDs of the provider's own kinds. They may be created shortly after the provider starts.
 var (
 	ProviderConfigs        = packaged("providerconfigs")
 	ClusterProviderConfigs = packaged("clusterproviderconfigs")
@@ -179,27 +181,30 @@ var (
 	KeaReservations = managed(v1alpha1.KeaReservationGroupResource)
 	KeaSubnets      = managed(v1alpha1.KeaSubnetGroupResource)
 
-	// ProviderConfigUsages is no longer in the package. Crossplane does not delete that of an older version.
+	// ProviderConfigUsages exists only in clusters that ran an older version of the provider,
+	// because Crossplane does not delete CRDs on upgrade.
 	ProviderConfigUsages = CRD{GroupVersionResource: v1alpha1.SchemeGroupVersion.WithResource("providerconfigusages")}
 )
 
-// packaged returns the CRD of one of the provider's resources that is created with the package.
+// packaged returns the requirement for a CRD that Crossplane installs with the package.
 func packaged(resource string) CRD {
 	return CRD{
 		GroupVersionResource: v1alpha1.SchemeGroupVersion.WithResource(resource),
-		Remedy:               "it comes with the package in Crossplane; apply package/crds without Crossplane",
+		Remedy:               "with Crossplane, check that the package is installed; without Crossplane, apply package/crds",
 	}
 }
 
-// managed returns the CRD of managed resources, which Crossplane creates from the package's ManagedResourceDefinition.
+// managed returns the requirement for the CRD of a managed resource. Crossplane creates that CRD
+// when the package's ManagedResourceDefinition is activated.
 func managed(r schema.GroupResource) CRD {
 	return CRD{
 		GroupVersionResource: r.WithVersion(v1alpha1.SchemeGroupVersion.Version),
-		Remedy:               "have a ManagedResourceActivationPolicy of Crossplane activate it, or apply package/crds without Crossplane",
+		Remedy:               "with Crossplane, activate it in a ManagedResourceActivationPolicy; without Crossplane, apply package/crds",
 	}
 }
 
-// ToConnect returns what it takes to use provider configurations of some kinds, which is to read them and their Secrets.
+// ToConnect returns the requirements for using the given kinds of provider configuration: their
+// CRDs, and permission to watch them and Secrets.
 func ToConnect(kinds ...CRD) Need {
 	n := Need{CRDs: kinds}
 	for _, crd := range n.CRDs {

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gate runs each part of the provider while its CRDs are served and the provider has the necessary permissions.
-// Either may be missing when the provider starts. Its own CRDs and roles may be applied a moment later. Crossplane creates
-// the CRD of a managed resource when it is activated (safe-start). VitiStack's CRDs come with VitiStack, and a user applies
-// the ClusterRole with the permissions that Crossplane does not grant. The manager cannot wait for any of them: it ends the
-// process if an informer does not sync.
+// Package gate runs each part of the provider only while the part's CRDs are served and its
+// permissions are granted. Any of these can be missing when the provider starts:
+//   - The provider's own CRDs and roles may be applied shortly after the Deployment.
+//   - Crossplane creates the CRD of a managed resource only when it is activated (safe-start).
+//   - VitiStack's CRDs are installed with VitiStack.
+//   - A user applies the ClusterRole for the permissions that Crossplane does not grant.
+//
+// controller-runtime's manager cannot wait for them, because it exits when an informer fails to
+// sync. crossplane-runtime's gate does not fit either: it watches every CRD in the cluster, never
+// closes again, and does not check permissions.
 //
 //	CRD informers ──changed──┐             ┌──▶ supervise(part) ──▶ Part.Run
 //	  (crds.go)              ├──▶ changed ─┼──▶ supervise(part) ──▶ Part.Run
@@ -12,12 +17,11 @@
 //	   (permission.go) │         that is closed)
 //	                   └──▶ permissionReport ──▶ log, Announce
 //
-// crossplane-runtime's gate watches all CRDs of a cluster, opens once for good, and knows no permissions.
-//
-// Goroutines and locks:
-//   - Start runs reviewLoop, one goroutine for each part and two for each CRD. It returns when all have ended.
-//   - Gate.mu guards granted and changed. It is not held while anything else is called.
-//   - parts and needs are set before Start and not changed after.
-//   - When changed is closed, all parts wake and check their needs.
-//   - permissionReport and repeatLogger belong to one goroutine each.
+// Concurrency:
+//   - Start runs reviewLoop, one goroutine per part and two per CRD. It returns when all of them
+//     have exited.
+//   - Gate.mu guards granted and changed. No other code is called while it is held.
+//   - parts and needs are set before Start and are read-only afterwards.
+//   - Closing changed wakes all parts, which then check their needs again.
+//   - Each permissionReport and repeatLogger is used by a single goroutine.
 package gate

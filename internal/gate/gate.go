@@ -16,53 +16,56 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-// askEvery is the interval of reviews while a permission is missing, and of attempts to run a part that failed. No event
-// announces that a role has changed.
+// askEvery is the interval between access reviews while a permission is missing, and between
+// attempts to run a failed part. The gate has to poll because it cannot watch roles.
 const askEvery = 10 * time.Second
 
-// calmFactor prolongs the interval to five minutes while nothing is missing. A permission may still be revoked.
+// calmFactor extends the interval to five minutes while no permission is missing. Reviews continue
+// because a permission can be revoked.
 const calmFactor = 30
 
 // jitter spreads the reviews of several providers over time.
 const jitter = 0.3
 
-// A Need is the CRDs and permissions that a part needs.
+// A Need lists the CRDs and permissions that a part requires.
 type Need struct {
-	// The permissions are reviewed once all CRDs are served.
+	// CRDs must all be served before Permissions are reviewed.
 	CRDs []CRD
 
 	Permissions []Permission
 }
 
-// A Part of the provider runs while its needs are met.
+// A Part is a component of the provider, usually a controller, that runs while its Need is met.
 type Part struct {
 	Need
 
-	// Name of the served kinds in messages.
+	// Name describes what the part serves, for log messages.
 	Name string
 
-	// Run runs the part. Its context ends when one of the CRDs changes or is gone, but not while another is being deleted:
-	// its objects may have finalizers to remove. Run is called again when the needs are met again, and some seconds after
-	// an error.
+	// Run runs the part. Its context is canceled when one of the CRDs changes or disappears.
+	// Cancellation is postponed while any of the CRDs is being deleted, because its objects may
+	// have finalizers to remove. Run is called again when the Need is met again, or about ten
+	// seconds after it returns an error.
 	Run func(ctx context.Context, crds CRDs) error
 
 	// once is set by AddOnce.
 	once bool
 }
 
-// Options of a gate.
+// Options configures a Gate.
 type Options struct {
-	// Logger of the gate. If it is nil, nothing is logged.
+	// Logger receives the gate's log lines. It may be nil.
 	Logger logging.Logger
 
-	// Announce is called once with a message about missing permissions. It may be nil, and must not block.
+	// Announce is called once for each new message about missing permissions. It may be nil, and
+	// must not block.
 	Announce func(message string)
 
 	// AskEvery replaces askEvery in tests.
 	AskEvery time.Duration
 }
 
-// A Gate runs the parts whose needs are met. It is a runnable of the manager.
+// A Gate runs the parts whose needs are met. It implements manager.Runnable.
 type Gate struct {
 	options Options
 	log     logging.Logger
@@ -71,10 +74,10 @@ type Gate struct {
 		access *access
 	}
 	parts []Part
-	needs []Need // of the parts, and of AlsoReport
+	needs []Need // from parts and AlsoReport
 	crds  *crdWatch
 
-	// ask has an item when a review is requested.
+	// ask holds a value while an access review is requested.
 	ask chan struct{}
 
 	mu sync.Mutex // guards the fields below
@@ -90,11 +93,11 @@ type Gate struct {
 func New(mgr ctrl.Manager, o Options) (*Gate, error) {
 	crds, err := extclient.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for CustomResourceDefinitions: %w", err)
+		return nil, fmt.Errorf("cannot create a client for CustomResourceDefinitions: %w", err)
 	}
 	auth, err := authclient.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a client for access reviews: %w", err)
+		return nil, fmt.Errorf("cannot create a client for access reviews: %w", err)
 	}
 	if o.Logger == nil {
 		o.Logger = logging.NewNopLogger()
@@ -120,15 +123,15 @@ func (g *Gate) AddWhileServed(p Part) {
 	g.AlsoReport(p.Need)
 }
 
-// AddOnce adds a part whose Run only starts something that outlives the CRDs. Run is called again only after an error. Call
-// it before the manager starts.
+// AddOnce adds a part whose Run only starts something that outlives the CRDs, such as a controller
+// in the manager. Run is retried until it succeeds once. Call AddOnce before the manager starts.
 func (g *Gate) AddOnce(p Part) {
 	p.once = true
 	g.AddWhileServed(p)
 }
 
-// AlsoReport adds permissions that are reported if they are missing, although no part waits for them. Call it before the
-// manager starts.
+// AlsoReport adds permissions that are reported when missing, but that block no part. Call it
+// before the manager starts.
 func (g *Gate) AlsoReport(n Need) { g.needs = append(g.needs, n) }
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
@@ -150,14 +153,15 @@ func (g *Gate) Start(ctx context.Context) error {
 	return nil
 }
 
-// Lacks reports whether a kind is known not to be served, or the provider may not list and watch it. It is for parts that run, and
-// for the kind of another part.
+// Lacks reports whether a kind is known to be unavailable, because its CRD is not served or the
+// provider may not list and watch it. Call it only from a running part, for a CRD that some part
+// requires.
 func (g *Gate) Lacks(crd CRD) bool {
 	_, missing := g.crds.split([]CRD{crd})
 	return g.crds.known() && (len(missing) > 0 || !g.isGranted(MayWatch(crd.GroupResource())...))
 }
 
-// reviewLoop reviews the permissions at intervals and when CRDs change, until ctx ends.
+// reviewLoop reviews the permissions periodically and when a CRD changes, until ctx is canceled.
 func (g *Gate) reviewLoop(ctx context.Context) {
 	t := permissionReport{log: g.log, announce: g.options.Announce}
 	failures := repeatLogger{logger: g.log}
@@ -224,14 +228,14 @@ func (g *Gate) needed() []Permission {
 	return out
 }
 
-// isGranted reports whether the last review found all of these permissions.
+// isGranted reports whether the last review granted all of ps.
 func (g *Gate) isGranted(ps ...Permission) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return !slices.ContainsFunc(ps, func(p Permission) bool { return !g.granted[p] })
 }
 
-// notify wakes all parts, which check their needs.
+// notify wakes all parts so that they check their needs again.
 func (g *Gate) notify() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -243,7 +247,7 @@ func (g *Gate) notify() {
 func (g *Gate) askNow() {
 	select {
 	case g.ask <- struct{}{}:
-	default: // a review is due already
+	default: // A review is already pending.
 	}
 }
 

@@ -169,7 +169,7 @@ func TestRevoked(t *testing.T) {
 		after(time.Hour)
 		answers.set(false, errors.New("refused"))
 		after(time.Hour)
-		want = append(want, "Cannot review permissions: cannot ask whether the provider may get namespaces: refused")
+		want = append(want, "Cannot review permissions: cannot check whether the provider may get namespaces: refused")
 		if diff := cmp.Diff(want, log.all()); diff != "" {
 			t.Errorf("log: -want, +got:\n%s", diff)
 		}

@@ -19,14 +19,14 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// A Permission is a permission in all namespaces.
+// A Permission is a verb on a resource, in all namespaces.
 type Permission struct {
 	verb        string
 	resource    schema.GroupResource
 	subresource string
 }
 
-// Secrets is the resource of Secrets.
+// Secrets identifies the core Secret resource.
 var Secrets = schema.GroupResource{Resource: "secrets"}
 
 // May returns the permission for a verb on a resource.
@@ -45,7 +45,7 @@ func (p Permission) Sub(resource string) Permission {
 	return p
 }
 
-// on returns the resource in messages.
+// on returns the name of the resource and subresource, for messages.
 func (p Permission) on() string {
 	if p.subresource == "" {
 		return p.resource.String()
@@ -53,8 +53,8 @@ func (p Permission) on() string {
 	return p.resource.String() + "/" + p.subresource
 }
 
-// remedy returns the remedy if the permission is missing. Crossplane's RBAC manager grants a provider to watch CRDs, and all
-// verbs on Secrets and on the kinds in its package, except delete on these.
+// remedy tells a user how to obtain the permission. Crossplane's RBAC manager lets a provider watch
+// CRDs, use all verbs on Secrets, and use all verbs except delete on the kinds in its package.
 func (p Permission) remedy() string {
 	own := p.resource.Group == v1alpha1.Group && p.resource != ProviderConfigUsages.GroupResource() && p.verb != "delete"
 	if own || p.resource == Secrets || p.resource.Group == extv1.GroupName {
@@ -63,10 +63,11 @@ func (p Permission) remedy() string {
 	return ApplyClusterRole
 }
 
-// toSeeCRDs are the permissions of the gate itself. Without them every kind would seem to be missing.
+// toSeeCRDs are the permissions that the gate itself needs. Without them every kind would appear to
+// be missing.
 var toSeeCRDs = MayWatch(schema.GroupResource{Group: extv1.GroupName, Resource: "customresourcedefinitions"})
 
-// access asks the API server about the provider's permissions. It has no state.
+// access checks the provider's permissions with SelfSubjectAccessReviews.
 type access struct {
 	reviews authclient.SelfSubjectAccessReviewInterface
 }
@@ -83,37 +84,38 @@ func (a *access) allowed(ctx context.Context, p Permission) (bool, error) {
 	}}
 	got, err := a.reviews.Create(ctx, review, metav1.CreateOptions{})
 	if err != nil {
-		return false, fmt.Errorf("cannot ask whether the provider may %s %s: %w", p.verb, p.on(), err)
+		return false, fmt.Errorf("cannot check whether the provider may %s %s: %w", p.verb, p.on(), err)
 	}
 	return got.Status.Allowed, nil
 }
 
-// ApplyClusterRole is the remedy for missing permissions that Crossplane does not grant, and awaitCrossplane the one for the
-// others.
+// ApplyClusterRole is the remedy for missing permissions that Crossplane does not grant.
+// awaitCrossplane is the remedy for permissions that it does grant.
 var ApplyClusterRole, awaitCrossplane = remedies(os.Getenv("REVISION_NAME"))
 
-// remedies returns both remedies for a ProviderRevision of Crossplane. Without one all permissions come from the same
-// manifests.
+// remedies returns the values of ApplyClusterRole and awaitCrossplane. revision is empty when the
+// provider runs without Crossplane, where all permissions come from the same manifests.
 func remedies(revision string) (beyond, granted string) {
 	if revision == "" {
-		const again = "apply again what the provider was installed with: cluster/standalone, cluster/sharded or the Helm chart"
+		const again = "reapply the manifests that installed the provider: cluster/standalone, cluster/sharded or the Helm chart"
 		return again, again
 	}
-	return "apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount", "Crossplane's RBAC manager grants them"
+	return "apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount", "check that Crossplane's RBAC manager is running, because it grants these permissions"
 }
 
-// A permissionReport reports missing permissions once, not after each review. It is for one goroutine.
+// A permissionReport reports missing permissions once instead of after every review. It is not safe
+// for concurrent use.
 type permissionReport struct {
 	log      logging.Logger
 	announce func(message string)
 
-	// reported is the last message, and seen that of the last review.
+	// reported is the last message logged, and seen is the message from the latest review.
 	reported, seen string
 }
 
-// found takes the result of a review. It reports a result that two reviews have in common, the second of them caused by the
-// interval alone (onTime). Roles and CRDs may be created one by one after the provider has started, and a new role is in
-// force a moment later.
+// found records the result of a review. It reports missing permissions only when two consecutive
+// reviews agree and the second one was triggered by the timer (onTime). This avoids false alarms
+// during installation, when roles and CRDs appear one by one and take a moment to apply.
 func (t *permissionReport) found(lacking []Permission, onTime bool) {
 	now := missingText(lacking)
 	same := t.seen == now
@@ -128,7 +130,7 @@ func (t *permissionReport) found(lacking []Permission, onTime bool) {
 	}
 }
 
-// missingText returns the message about missing permissions; "" if there are none.
+// missingText returns the message about missing permissions, or "" if none are missing.
 func missingText(lacking []Permission) string {
 	var says []string
 	for _, remedy := range slices.Compact([]string{ApplyClusterRole, awaitCrossplane}) {
@@ -143,7 +145,7 @@ func missingText(lacking []Permission) string {
 	return "Missing permissions: " + strings.Join(says, ". ")
 }
 
-// list returns the text for some permissions, by resource.
+// list formats permissions, grouped by resource.
 func list(ps []Permission) string {
 	verbs := map[string][]string{}
 	var resources []string
@@ -159,13 +161,14 @@ func list(ps []Permission) string {
 	return strings.Join(resources, "; ")
 }
 
-// A repeatLogger logs recurring errors. An error that equals the last one is logged at level debug. It is for one goroutine.
+// A repeatLogger logs an error at info level the first time, and at debug level when it repeats. It
+// is not safe for concurrent use.
 type repeatLogger struct {
 	logger logging.Logger
 	last   string
 }
 
-// log logs an error. Call it with nil when the attempt succeeds.
+// log logs err. Call it with nil after a success, so that the next error is logged as new.
 func (c *repeatLogger) log(message string, err error) {
 	if err == nil {
 		c.last = ""

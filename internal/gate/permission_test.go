@@ -28,11 +28,11 @@ func TestMissingText(t *testing.T) {
 	cases := map[string]struct{ reason, revision, want string }{
 		"Crossplane": {
 			reason: "With Crossplane, some permissions come from its RBAC manager, and the others from cluster/rbac.", revision: "provider-kea-1",
-			want: "Missing permissions: get namespaces: apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount. list secrets: Crossplane's RBAC manager grants them",
+			want: "Missing permissions: get namespaces: apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount. list secrets: check that Crossplane's RBAC manager is running, because it grants these permissions",
 		},
 		"Standalone": {
 			reason: "Without Crossplane, all come from what installed the provider: cluster/rbac is for another ServiceAccount.",
-			want:   "Missing permissions: list secrets; get namespaces: apply again what the provider was installed with: cluster/standalone, cluster/sharded or the Helm chart",
+			want:   "Missing permissions: list secrets; get namespaces: reapply the manifests that installed the provider: cluster/standalone, cluster/sharded or the Helm chart",
 		},
 	}
 	for name, tc := range cases {

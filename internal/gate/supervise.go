@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// supervise runs a part while its needs are met, until ctx ends.
+// supervise runs a part whenever its needs are met, until ctx is canceled.
 func (g *Gate) supervise(ctx context.Context, p Part) {
-	// The same error may recur for hours, and is logged once.
+	// The same error can recur for hours, so it is logged only once.
 	failures, repeated := repeatLogger{logger: g.log}, false
 	for {
 		crds, ok := g.await(ctx, p)
@@ -30,7 +30,8 @@ func (g *Gate) supervise(ctx context.Context, p Part) {
 		repeated = err != nil && err.Error() == failures.last
 		failures.log("Serving "+p.Name+" failed, trying again", err)
 		if err != nil {
-			// A permission may have been revoked. The review is done after the pause.
+			// The cause may be a revoked permission. Request a review, which completes during the
+			// pause.
 			g.askNow()
 			if !sleep(ctx, wait.Jitter(g.options.AskEvery, jitter)) {
 				return
@@ -39,7 +40,7 @@ func (g *Gate) supervise(ctx context.Context, p Part) {
 	}
 }
 
-// await waits until the needs of a part are met. It returns false when ctx ends.
+// await waits until the needs of a part are met. It returns false if ctx is canceled first.
 func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 	waiting := ""
 	for ctx.Err() == nil {
@@ -72,7 +73,7 @@ func (g *Gate) run(ctx context.Context, p Part, crds CRDs) error {
 		g.whileSame(ctx, p, crds)
 	})
 	err := p.Run(ctx, crds)
-	// The API server's discovery is a moment behind a CRD's condition Established.
+	// API discovery lags briefly behind a CRD's Established condition.
 	delay := repeatLogger{logger: g.log}
 	for meta.IsNoMatchError(err) && sleep(ctx, time.Second) {
 		delay.log("Serving "+p.Name+" is waiting", err)
@@ -87,7 +88,7 @@ func (g *Gate) run(ctx context.Context, p Part, crds CRDs) error {
 	return err
 }
 
-// whileSame blocks until the CRDs of a part have changed, or ctx ends.
+// whileSame blocks until the part's CRDs change or ctx is canceled.
 func (g *Gate) whileSame(ctx context.Context, p Part, crds CRDs) {
 	for ctx.Err() == nil {
 		changed := g.changes()
@@ -101,14 +102,15 @@ func (g *Gate) whileSame(ctx context.Context, p Part, crds CRDs) {
 	}
 }
 
-// same reports whether a part can go on with the CRDs that it was started with. It goes on while one of them is being
-// deleted, even if another is gone: no other part removes the finalizers of the remaining objects.
+// same reports whether a part can continue with the CRDs that it was started with. A part always
+// continues while one of its CRDs is being deleted, even if another CRD is already gone, because
+// nothing else would remove the finalizers of the remaining objects.
 func (g *Gate) same(p Part, crds CRDs) bool {
 	now, _ := g.crds.split(p.CRDs)
 	return crds.same(now) || now.terminating()
 }
 
-// sleep waits for d. It returns false if ctx ends first.
+// sleep waits for d. It returns false if ctx is canceled first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()

@@ -57,7 +57,7 @@ func TestTenantHosts(t *testing.T) {
 	tenants := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "own"}, Spec: fx.config().Spec.ProviderConfigSpec}
 	fx.create(tenants)
 	t.Cleanup(func() { fx.abandon(tenants) })
-	fx.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not lead to the host "})
+	fx.await(tenants, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonHostNotAllowed, Message: "a ProviderConfig may not connect to the host "})
 	if asked.Load() {
 		t.Error("it was connected to")
 	}

@@ -43,7 +43,7 @@ func TestSecrets(t *testing.T) {
 		t.Helper()
 		fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
 	}
-	fails(v1alpha1.ReasonSecretUnusable, "/login: create it")
+	fails(v1alpha1.ReasonSecretUnusable, "/login: not found")
 	loginSecret, clientSecret := fx.secret("login", login(before)), fx.secret("client", first.issue())
 	fx.created(fx.numbered(11))
 

@@ -24,7 +24,7 @@ func TestProviderConfigDeletion(t *testing.T) {
 	fx := newFixture(t, testenv.KeaOptions{})
 	config, first, second := fx.clusterConfig(), fx.created(fx.numbered(11)), fx.created(fx.numbered(12))
 	inUse := func(users string) is {
-		return is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: users + " it: delete them first"}
+		return is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: users + " this configuration: delete the resources"}
 	}
 	fx.delete(config)
 	fx.await(config, isReady, inUse("2 KeaReservations use"))

@@ -38,14 +38,14 @@ func TestStart(t *testing.T) {
 	c := newCluster(t)
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")
-	const comesWithPackage = " is missing: it comes with the package in Crossplane; apply package/crds without Crossplane"
+	const comesWithPackage = " is missing: with Crossplane, check that the package is installed; without Crossplane, apply package/crds"
 	c.awaitLog("Not serving ClusterProviderConfigs: CustomResourceDefinition clusterproviderconfigs.kea.crossplane.io" + comesWithPackage)
 	c.install(packaged...)
 	config := fx.config()
 	fx.create(config)
-	const noPermission = "cannot get the namespace kube-system, whose UID marks reservations as this cluster's: apply the ClusterRole provider-kea of cluster/rbac"
+	const noPermission = "cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: apply the ClusterRole provider-kea of cluster/rbac"
 	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNoPermission, Message: noPermission})
-	c.awaitLog("Not serving KeaReservations: CustomResourceDefinition keareservations.kea.crossplane.io is missing: have a ManagedResourceActivationPolicy")
+	c.awaitLog("Not serving KeaReservations: CustomResourceDefinition keareservations.kea.crossplane.io is missing: with Crossplane, activate it in a ManagedResourceActivationPolicy")
 	c.awaitEvent(lacks)
 
 	c.install(keaReservations)

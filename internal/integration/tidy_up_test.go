@@ -68,7 +68,7 @@ func TestTidyUp(t *testing.T) {
 	}
 
 	run("kubectl delete secret login --namespace=" + fx.namespace)
-	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "/login: create it"})
+	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "/login: not found"})
 	late := fx.numbered(99)
 	fx.create(late)
 	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "for anything new: cannot get Secret"})
@@ -81,9 +81,9 @@ func TestTidyUp(t *testing.T) {
 	untouched("the Secret was made again")
 
 	run("kubectl delete --wait=false clusterproviderconfigs.kea.crossplane.io " + config.Name)
-	fx.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "keeps everything: "})
+	fx.await(config, is{Type: "Terminating", Status: corev1.ConditionTrue, Reason: "InUse", Message: "restore it with: "})
 	deleted := config.UID
-	_, undo, _ := strings.Cut(config.GetCondition("Terminating").Message, "keeps everything: ")
+	_, undo, _ := strings.Cut(config.GetCondition("Terminating").Message, "restore it with: ")
 	run(undo)
 	fx.await(config, isReady)
 	if config.UID == deleted || config.DeletionTimestamp != nil {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package network has what the controllers of VitiStack's kinds share:
-//
-//	NetworkNamespace ──ServedByKea──▶ is it Kea's? ──Policy.TargetOf──▶ Target{provider configuration, prefix}
-//	CRD ──▶ a need of the gate       NewCache ──▶ a cache of VitiStack's kinds       Recorder ──▶ each event once
-//
-// Recorder.mu guards its events. All else has no state.
+// Package network contains the code that the NetworkConfiguration and NetworkNamespace controllers
+// share:
+//   - ServedByKea decides whether a NetworkNamespace gets its addresses from Kea.
+//   - Policy.TargetOf returns a NetworkNamespace's provider configuration and prefix.
+//   - CRD and NewCache set up the watches of VitiStack's kinds.
+//   - Recorder records each warning event once.
 package network

@@ -64,7 +64,7 @@ func (a *Recorder) logWarning(msg, messageKey string, name types.NamespacedName,
 	a.log.Log(name.Namespace+" "+w.message, msg, "kind", a.kind, "resource", name.String(), "reason", w.reason, messageKey, w.message)
 }
 
-// Forget drops the events of an object that is gone.
+// Forget drops the recorded warnings of a deleted object.
 func (a *Recorder) Forget(name types.NamespacedName) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -12,17 +12,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// AnnotationProviderConfig is that of a NetworkNamespace which names the provider configuration that serves it, as
-// <Kind>/<name>.
+// AnnotationProviderConfig selects the provider configuration of a NetworkNamespace. Its value has
+// the format <Kind>/<name>.
 const AnnotationProviderConfig = v1alpha1.Group + "/provider-config"
 
-// ServedByKea reports whether the addresses of a NetworkNamespace come from Kea: that is the default. provider is that of a
-// machine, which counts more than that of the network; "" if it has none. unknown is a DHCP server of the network that is not
-// Kea.
+// ServedByKea reports whether a NetworkNamespace gets its addresses from Kea, which is the default.
+// provider is a NetworkConfiguration's spec.provider, or "". If it is kea, it overrides the
+// network's DHCP provider. If the network uses a different DHCP provider, unknown is its name.
 func ServedByKea(nn *vitistack.NetworkNamespace, provider string) (ours bool, unknown string) {
 	a := nn.Spec.IPAllocation
 	if a == nil {
-		// As the conversion to v1alpha1 has it: the addresses of a network that is written by hand are static.
+		// VitiStack's conversion to v1alpha1 treats a manually provisioned network as static.
 		by := nn.Spec.NetworkProvisioning
 		return by == nil || !strings.EqualFold(by.Provider, vitistack.ProvisioningManual), ""
 	}
@@ -36,23 +36,25 @@ func ServedByKea(nn *vitistack.NetworkNamespace, provider string) (ours bool, un
 	return false, server
 }
 
-// A Policy has the provider's settings for all NetworkNamespaces.
+// A Policy contains the provider settings that apply to all NetworkNamespaces.
 type Policy struct {
-	// Strict refuses NetworkNamespaces without ipAllocation.
+	// Strict rejects NetworkNamespaces without spec.ipAllocation.
 	Strict bool
 
-	// Config is used if a NetworkNamespace names none. It has no namespace.
+	// Config is the default for NetworkNamespaces without AnnotationProviderConfig. Its namespace
+	// is empty.
 	Config connection.Ref
 }
 
-// A Target is where the addresses of a NetworkNamespace are served.
+// A Target is the provider configuration and the subnet that serve a NetworkNamespace.
 type Target struct {
 	Config connection.Ref
 	Prefix netip.Prefix // without host bits
 }
 
-// TargetOf returns the target of a NetworkNamespace that Kea serves. While that is not known, either waiting names a state
-// that will pass, or wrong a mistake that a user has to correct.
+// TargetOf returns the target of a NetworkNamespace that Kea serves. If the target cannot be
+// determined, one of two messages is set: waiting for a temporary state, or wrong for a mistake
+// that a user must correct.
 func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at Target, waiting, wrong string) {
 	if p.Strict && nn.Spec.IPAllocation == nil {
 		return Target{}, "", fmt.Sprintf("NetworkNamespace %s has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: "+

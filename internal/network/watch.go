@@ -16,26 +16,27 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// ReadLimit is how long NewCache's caches may take to fill. A conversion webhook may be down for hours: starting again would
-// not help, and each start is logged.
+// ReadLimit is the sync timeout for the caches of NewCache. It is long because a conversion webhook
+// can be down for hours, and restarting the controller would only fill the log.
 const ReadLimit = 24 * time.Hour
 
-// CRD returns the CRD of one of VitiStack's kinds with the versions that the provider can read, the best one first. It keeps
-// the schema, as an old CRD lacks some of the fields.
+// CRD returns the gate requirement for one of VitiStack's kinds. versions lists the supported
+// versions in order of preference. The schema is retained because older CRDs lack some fields.
 func CRD(r schema.GroupResource, versions ...string) gate.CRD {
 	return gate.CRD{
 		GroupVersionResource: r.WithVersion(versions[0]),
 		Otherwise:            versions[1:],
 		Schema:               true,
-		Remedy:               "install VitiStack's CRDs where it is to be served",
+		Remedy:               "install VitiStack's CRDs if this cluster uses VitiStack",
 	}
 }
 
-// NewCache returns a cache of VitiStack's kinds for a controller, which starts it and ends with it: the manager's would go on
-// listing kinds that are gone. version is that of NetworkNamespaces. All objects are repeated at each interval; never if
-// it is zero.
+// NewCache returns a cache of VitiStack's kinds that a controller starts and stops itself. The
+// manager's cache would keep listing a kind after its CRD is deleted. version is the API version of
+// NetworkNamespaces. repeat is the resync period, and zero disables resyncs.
 func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cache, error) {
-	// The manager's scheme lasts, and a scheme can have a type in one version only.
+	// Use a new scheme: a type can be registered under only one version, and the served version can
+	// change while the manager runs.
 	scheme := runtime.NewScheme()
 	if err := vitistack.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("cannot add VitiStack's kinds to a scheme: %w", err)
@@ -49,7 +50,7 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 		DefaultTransform: cached.Share,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a cache for VitiStack's kinds: %w", err)
+		return nil, fmt.Errorf("cannot create a cache for VitiStack's kinds: %w", err)
 	}
 	return c, nil
 }

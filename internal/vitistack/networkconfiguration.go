@@ -11,14 +11,14 @@ import (
 // from ISC Kea.
 const ProviderKea = "kea"
 
-// KeaOperatorFinalizer was put on NetworkConfigurations by kea-operator, and
-// OldKeaOperatorFinalizer by its versions up to 0.0.12, which never replaced it.
+// Finalizers that kea-operator adds to NetworkConfigurations. Versions up to 0.0.12 used
+// OldKeaOperatorFinalizer, and later versions do not replace it on existing objects.
 const (
 	KeaOperatorFinalizer    = "vitistack.io/networkconfiguration-finalizer"
 	OldKeaOperatorFinalizer = "networkconfiguration.finalizers.vitistack.io"
 )
 
-// KeaOperatorFinalizers returns both of them.
+// KeaOperatorFinalizers returns kea-operator's current and old finalizer.
 func KeaOperatorFinalizers() []string {
 	return []string{KeaOperatorFinalizer, OldKeaOperatorFinalizer}
 }
@@ -37,25 +37,26 @@ const (
 	StatusFailed     = "Failed"
 )
 
-// ConditionReady is the type of the condition that says whether all interfaces of
-// a NetworkConfiguration have their addresses.
+// ConditionReady is the condition type that reports whether every interface of a
+// NetworkConfiguration has an address.
 const ConditionReady = "Ready"
 
 // Reasons of a NetworkConfiguration's Ready condition.
 const (
-	// ReasonConfigured means that each interface has its address, reserved in Kea.
+	// ReasonConfigured means that every interface has an address reserved in Kea.
 	ReasonConfigured = "Configured"
-	// ReasonReconciling means that an interface waits, for example for its first lease. The message says
-	// what for.
+	// ReasonReconciling means that an interface is waiting, usually for its first lease. Boot the
+	// machine so that it requests an address, or check the resource that the message names.
 	ReasonReconciling = "Reconciling"
-	// ReasonError means that something has to be corrected. The message says what.
+	// ReasonError means that the NetworkConfiguration, its NetworkNamespace or one of its
+	// KeaReservations has a problem. Correct the resource that the message names.
 	ReasonError = "Error"
 )
 
 // AllocationMethod is where an interface's address comes from.
 type AllocationMethod string
 
-// Where an interface's address may come from.
+// Values of AllocationMethod.
 const (
 	AllocationMethodDHCP   AllocationMethod = "dhcp"
 	AllocationMethodStatic AllocationMethod = "static"
@@ -81,7 +82,7 @@ type NetworkConfigurationSpec struct {
 	NetworkNamespaceName string `json:"networkNamespaceName,omitempty"`
 }
 
-// A NetworkConfigurationStatus is what the machine got.
+// A NetworkConfigurationStatus reports the addresses assigned to a machine.
 type NetworkConfigurationStatus struct {
 	Conditions        []metav1.Condition              `json:"conditions,omitempty"`
 	Phase             string                          `json:"phase,omitempty"`

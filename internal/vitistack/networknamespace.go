@@ -7,17 +7,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// AllocationTypeDHCP is the type of an IPAllocation that a DHCP server serves.
+// AllocationTypeDHCP is the IPAllocation type of a network that uses DHCP.
 const AllocationTypeDHCP = "dhcp"
 
-// ProvisioningManual is the provider of a network whose prefix a user wrote.
+// ProvisioningManual is the provisioning provider of a network whose prefix a user specifies.
 const ProvisioningManual = "manual"
 
-// ProvisioningPhaseReady is the phase of a network that may be used.
+// ProvisioningPhaseReady is the phase of a network that is ready for use.
 const ProvisioningPhaseReady = "Ready"
 
-// A NetworkNamespace is a network that machines are attached to. It has the fields that the
-// provider reads. It is never written, so that no other field can get lost.
+// A NetworkNamespace is a network that machines are attached to. The type contains only the fields
+// that the provider reads. Never write it back, because that would drop the other fields.
 //
 // +kubebuilder:object:root=true
 type NetworkNamespace struct {
@@ -28,25 +28,25 @@ type NetworkNamespace struct {
 	Status NetworkNamespaceStatus `json:"status,omitempty"`
 }
 
-// A NetworkNamespaceSpec is the network that is wanted.
+// A NetworkNamespaceSpec is the desired state of a network.
 type NetworkNamespaceSpec struct {
-	// IPAllocation is where the network's addresses come from; nil is DHCP.
-	// vitistack/crds lacks it.
+	// IPAllocation specifies how addresses are allocated. nil means DHCP. The field does not exist
+	// in vitistack/crds.
 	IPAllocation *IPAllocation `json:"ipAllocation,omitempty"`
 
-	// NetworkProvisioning is where the network's prefix comes from. Only v1alpha2 has it.
+	// NetworkProvisioning specifies how the prefix is assigned. The field exists only in v1alpha2.
 	NetworkProvisioning *NetworkProvisioning `json:"networkProvisioning,omitempty"`
 }
 
-// A NetworkProvisioning is where a network's prefix comes from.
+// A NetworkProvisioning specifies how a network's prefix is assigned.
 type NetworkProvisioning struct {
 	// Provider that provisions the network, for example nam or manual.
 	Provider string `json:"provider"`
 }
 
-// An IPAllocation is where a network's addresses come from. Of its settings of DHCP,
-// requireClientClasses is ignored, as by kea-operator, which has the classes of all pools in its own
-// settings.
+// An IPAllocation specifies how a network's addresses are allocated. The DHCP setting
+// requireClientClasses is deliberately omitted: kea-operator ignores it too, and takes the classes
+// for all pools from its own settings.
 type IPAllocation struct {
 	// Type is dhcp or static.
 	Type string `json:"type"`
@@ -55,12 +55,12 @@ type IPAllocation struct {
 	Provider string `json:"provider,omitempty"`
 }
 
-// A NetworkNamespaceStatus is the network that is there.
+// A NetworkNamespaceStatus is the observed state of a network.
 type NetworkNamespaceStatus struct {
 	crds.NetworkNamespaceStatus `json:",inline"`
 
-	// ProvisioningPhase is Pending, Ready or Error: nothing may act on a network before it is
-	// Ready. It is empty where the CRD is older than vitistack/common v1.0.0.
+	// ProvisioningPhase is Pending, Ready or Error. Controllers must not use a network before it is
+	// Ready. The field is empty with CRDs older than vitistack/common v1.0.0.
 	ProvisioningPhase string `json:"provisioningPhase,omitempty"`
 }
 

@@ -9,12 +9,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// GroupVersion of NetworkConfigurations, in every release of VitiStack.
+// GroupVersion is the group and version of NetworkConfiguration in every VitiStack release.
 var GroupVersion = crds.GroupVersion
 
-// NetworkNamespaceVersions are the versions of NetworkNamespaces that the types fit, the best one
-// first. VitiStack's operators read v1alpha1, and its conversion fills in what decides whose a network
-// is: ipAllocation for a prefix that a user wrote, and the phase of a network of before v1alpha2.
+// NetworkNamespaceVersions lists the supported versions of NetworkNamespace in order of preference.
+// v1alpha1 comes first because VitiStack's operators read it, and because the conversion to it
+// fills in two fields that the provider depends on: ipAllocation for manually provisioned networks,
+// and the phase of networks created before v1alpha2.
 var NetworkNamespaceVersions = []string{"v1alpha1", "v1alpha2"}
 
 // Kinds of this package.
@@ -29,8 +30,7 @@ var (
 	NetworkNamespaceResource     = schema.GroupResource{Group: GroupVersion.Group, Resource: "networknamespaces"}
 )
 
-// NetworkConfigurationGroupVersionKind is how owner references name a
-// NetworkConfiguration.
+// NetworkConfigurationGroupVersionKind identifies NetworkConfigurations in owner references.
 var NetworkConfigurationGroupVersionKind = GroupVersion.WithKind(NetworkConfigurationKind)
 
 // AddToScheme adds NetworkConfigurations to a scheme.
@@ -40,8 +40,8 @@ func AddToScheme(s *runtime.Scheme) error {
 	return nil
 }
 
-// AddNetworkNamespaces adds NetworkNamespaces to a scheme in one of their versions. The scheme must
-// not have them in another: a client would not know which one to use.
+// AddNetworkNamespaces registers NetworkNamespace in a scheme under one version. The scheme must
+// not contain another version, because a client could not choose between them.
 func AddNetworkNamespaces(s *runtime.Scheme, version string) {
 	gv := schema.GroupVersion{Group: GroupVersion.Group, Version: version}
 	s.AddKnownTypes(gv, &NetworkNamespace{}, &NetworkNamespaceList{})

@@ -8,9 +8,9 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// HasAllocationFields reports whether a NetworkConfiguration's CRD keeps what vitistack/common
-// added to an interface's status. An old CRD prunes it, so that a writer who compares what it
-// wrote with what it reads would write forever.
+// HasAllocationFields reports whether the NetworkConfiguration CRD defines the interface status
+// fields that vitistack/common added. With an older CRD the API server prunes these fields, so a
+// controller that compares desired and stored status would write forever.
 func HasAllocationFields(crd *extv1.CustomResourceDefinition) bool {
 	interfaces := property(property(schemaOf(crd, GroupVersion.Version), "status"), "networkInterfaces")
 	if interfaces == nil || interfaces.Items == nil {
@@ -19,13 +19,13 @@ func HasAllocationFields(crd *extv1.CustomResourceDefinition) bool {
 	return property(interfaces.Items.Schema, "allocationMethod") != nil
 }
 
-// HasIPAllocation reports whether a NetworkNamespace's CRD has spec.ipAllocation in a version. An
-// old CRD prunes it, so that it cannot be set.
+// HasIPAllocation reports whether a version of the NetworkNamespace CRD defines spec.ipAllocation.
+// With an older CRD a user cannot set the field.
 func HasIPAllocation(crd *extv1.CustomResourceDefinition, version string) bool {
 	return property(property(schemaOf(crd, version), "spec"), "ipAllocation") != nil
 }
 
-// NetworkNamespaceVersion returns the best version that a NetworkNamespace's CRD serves, or "".
+// NetworkNamespaceVersion returns the first of NetworkNamespaceVersions that the CRD serves, or "".
 func NetworkNamespaceVersion(crd *extv1.CustomResourceDefinition) string {
 	for _, want := range NetworkNamespaceVersions {
 		if slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool { return v.Served && v.Name == want }) {
@@ -56,7 +56,7 @@ func property(s *extv1.JSONSchemaProps, name string) *extv1.JSONSchemaProps {
 	return &p
 }
 
-// WithoutAllocation returns the interfaces as an old CRD keeps them.
+// WithoutAllocation returns a copy of the interfaces without the fields that an older CRD prunes.
 func WithoutAllocation(in []NetworkConfigurationInterface) []NetworkConfigurationInterface {
 	out := slices.Clone(in)
 	for i := range out {

@@ -50,7 +50,8 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.
 		Name: "the KEA_* variables",
 		Need: gate.ToConnect(gate.ClusterProviderConfigs),
 		Run: func(ctx context.Context, _ gate.CRDs) error {
-			// Fill the cache first: the gate retries this error, but a controller would end the process.
+			// Sync the cache first. The gate retries this error, whereas a controller's sync
+			// timeout would make the process exit.
 			if _, err := mgr.GetCache().GetInformer(ctx, &v1alpha1.ClusterProviderConfig{}); err != nil {
 				return err
 			}

@@ -266,7 +266,7 @@ func TestAssignmentOf(t *testing.T) {
 				nn("net", "10.0.0.0/24", 0, annotated("Secret/kea")),
 			}},
 			want: assignment{ours: true, wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "Secret/kea": ` +
-				"write <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+				"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
 		},
 		"AnnotationEmpty": {
 			reason: "An empty annotation is malformed, and does not mean the default",
@@ -274,7 +274,7 @@ func TestAssignmentOf(t *testing.T) {
 				nn("net", "10.0.0.0/24", 0, annotated("")),
 			}},
 			want: assignment{ours: true, wrong: `annotation kea.crossplane.io/provider-config of NetworkNamespace net is "": ` +
-				"write <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
+				"use the format <Kind>/<name>, for example ClusterProviderConfig/default or ProviderConfig/default"},
 		},
 	}
 	for name, tc := range cases {

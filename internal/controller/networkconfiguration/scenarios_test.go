@@ -164,7 +164,7 @@ func malformedAnnotation(fx *fixture) {
 	child := fx.child(nc, "02:00:00:00:07:01")
 
 	annotate(fx, nn, "other")
-	fx.phase(nc, vitistack.PhaseError, `is "other": write <Kind>/<name>, for example ClusterProviderConfig/default`)
+	fx.phase(nc, vitistack.PhaseError, `is "other": use the format <Kind>/<name>, for example ClusterProviderConfig/default`)
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.reserved("eth0", "02:00:00:00:07:01", "10.7.0.5", "10.7.0.0/24"),
 	}, nc.Status.NetworkInterfaces)

@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 )
 
-// config has the common methods of ProviderConfig and ClusterProviderConfig.
+// config is the interface shared by ProviderConfig and ClusterProviderConfig.
 type config interface {
 	resource.ProviderConfig
 	GetSpec() *v1alpha1.ProviderConfigSpec
@@ -48,8 +48,8 @@ var (
 // newConfig returns an empty provider configuration of the kind.
 func (k kind) newConfig() config { return connection.Ref{Kind: k.name}.Empty().(config) }
 
-// configs is a client that reads provider configurations of one kind from the cache, and writes them. The reconcilers
-// of that kind share it, so that none begins with an older version than one of them wrote.
+// configs is a client for one kind of provider configuration, which it reads from the cache. All
+// reconcilers of the kind share it, so that each one sees the others' last writes.
 type configs struct {
 	client.Client
 
@@ -61,8 +61,8 @@ func newConfigs(c client.Client, k kind) configs {
 	return configs{Client: c, kind: k, written: cached.NewWrites()}
 }
 
-// read returns the provider configuration of a request; nil if it does not exist. kerrors.IsConflict is true of the error
-// if the cache does not have its last write yet.
+// read returns the requested provider configuration, or nil if it does not exist. It returns a
+// Conflict error if the cache does not yet contain the provider's last write.
 func (c configs) read(ctx context.Context, req ctrl.Request) (connection.Ref, config, error) {
 	ref, pc := connection.Ref{Kind: c.kind.name, Namespace: req.Namespace, Name: req.Name}, c.kind.newConfig()
 	err := c.written.Get(ctx, c, req.NamespacedName, pc)
@@ -75,10 +75,11 @@ func (c configs) read(ctx context.Context, req ctrl.Request) (connection.Ref, co
 	return ref, pc, nil
 }
 
-// patchStatus writes the changes of a status, if there are any. Several reconcilers write it, so a write of an older
-// version fails. It is no error if the configuration is gone.
+// patchStatus writes the status if it differs from before. The patch uses optimistic locking
+// because several reconcilers write the status. A deleted configuration is not an error.
 func (c configs) patchStatus(ctx context.Context, pc, before config) error {
-	// The cache may lack a write that failed and was carried out. Only the API server can tell whether there is a change.
+	// A write that returned an error may have been applied without reaching the cache yet. In that
+	// case only the API server can tell whether the status differs.
 	if equality.Semantic.DeepEqual(before, pc) && !c.written.IsUnknown(client.ObjectKeyFromObject(pc)) {
 		return nil
 	}
@@ -98,41 +99,42 @@ func (c configs) protect(ctx context.Context, pc config) error {
 	before := pc.DeepCopyObject().(config)
 	meta.AddFinalizer(pc, InUseFinalizer)
 	if err := c.patchFinalizers(ctx, pc, before); err != nil {
-		return fmt.Errorf("cannot add the finalizer that keeps the provider configuration while it is used: %w", err)
+		return fmt.Errorf("cannot add the in-use finalizer to the provider configuration: %w", err)
 	}
 	return nil
 }
 
-// release removes the finalizer from a provider configuration. It is no error if the configuration is gone.
+// release removes the finalizer. A deleted configuration is not an error.
 func (c configs) release(ctx context.Context, pc config) error {
 	before := pc.DeepCopyObject().(config)
 	meta.RemoveFinalizer(pc, InUseFinalizer)
 	return client.IgnoreNotFound(c.patchFinalizers(ctx, pc, before))
 }
 
-// patchFinalizers writes the finalizers alone. An update would also rewrite the spec in the provider's own form, such as
-// 60s as 1m0s, and conflict with the next server-side apply of its author.
+// patchFinalizers writes only the finalizers. An update would also normalize the spec, for example
+// 60s to 1m0s, which would conflict with the author's next server-side apply.
 func (c configs) patchFinalizers(ctx context.Context, pc, before config) error {
 	err := c.Patch(ctx, pc, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	if kerrors.IsForbidden(err) {
-		// Without Crossplane, the roles of earlier versions allow update but not patch.
+		// The standalone roles of earlier versions allow update but not patch.
 		err = c.Update(ctx, pc)
 	}
 	c.written.Add(pc, err)
 	return err
 }
 
-// cluster knows the identity of the Kubernetes cluster. It may be used by several goroutines at once.
+// cluster looks up and caches the identity of the Kubernetes cluster. It is safe for concurrent
+// use.
 type cluster struct {
 	reader client.Reader
 
-	mu  sync.Mutex // guards uid, also during the first read
-	uid string     // "" until it is known
+	mu  sync.Mutex // guards uid, and is held during the lookup
+	uid string     // "" until a lookup succeeds
 }
 
-// id returns the UID of the namespace kube-system, which identifies the cluster in the marks of reservations. Without it
-// the owner of a reservation is unknown, so nothing may be done in Kea. Crossplane does not grant the permission to read
-// it.
+// id returns the UID of the kube-system namespace, which identifies this cluster in ownership
+// markers. Without the UID the provider cannot tell what it owns, so it must not change Kea.
+// Crossplane does not grant the permission to read namespaces.
 func (c *cluster) id(ctx context.Context) (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,9 +145,9 @@ func (c *cluster) id(ctx context.Context) (string, error) {
 	err := c.reader.Get(ctx, client.ObjectKey{Name: "kube-system"}, ns)
 	switch {
 	case kerrors.IsForbidden(err):
-		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID marks reservations as this cluster's: %s: %w", gate.ApplyClusterRole, err)
+		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: %s: %w", gate.ApplyClusterRole, err)
 	case err != nil:
-		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID marks reservations as this cluster's: %w", err)
+		return "", fmt.Errorf("cannot get the namespace kube-system, whose UID identifies this cluster in ownership markers: %w", err)
 	}
 	c.uid = string(ns.GetUID())
 	return c.uid, nil

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package providerconfig opens the sets of Kea servers of ProviderConfigs and ClusterProviderConfigs,
-// reports the state of their servers in the status, and counts their users and orphans.
+// Package providerconfig contains the controllers for ProviderConfigs and ClusterProviderConfigs.
+// They connect to the Kea servers, report the servers' state in the status, and count users (the
+// managed resources that refer to a configuration) and orphaned reservations.
 //
 //	ProviderConfig, Secret ──▶ reconciler ──Open, Fail, Close──▶ connection.Sets
 //	      ▲                        │   ▲                              │
@@ -10,14 +11,13 @@
 //	managed resources ──▶ lifecycle.UsageTracker ──▶ usageReconciler: status.users, finalizer
 //	                            └──────────────────▶ orphansReconciler: status.orphans ◀── servers.Set
 //
-// setup.go adds the three controllers, and configs.go reads and writes provider configurations for
-// them. status.go turns the statuses of a set's servers into the status of the provider
-// configuration; it is pure. orphans.go also lists orphans for the provider's command.
+// setup.go registers the three controllers, which read and write through configs.go. status.go
+// computes the status without I/O. orphans.go also implements the orphans command. old_usages.go
+// removes a finalizer that older versions added.
 //
-// A deleted configuration can be removed when the API server has no managed resource that uses it,
-// and no reconcile is creating one (UsageTracker.Begin). The UsageTracker's count is only reported.
-// A configuration of another process's shard is left alone, see shard_events.go. old_usages.go
-// removes a finalizer that older versions left.
+// A deleted configuration loses its finalizer when the API server lists no user and no reconcile is
+// creating one (UsageTracker.Begin). The UsageTracker's count plays no part in this decision.
+// Configurations in another process's shard are ignored (shard_events.go).
 //
-// queueSource.mu and cluster.mu guard their fields. No other lock is taken while one of them is held.
+// queueSource.mu and cluster.mu each guard the fields of their struct, and are never held together.
 package providerconfig

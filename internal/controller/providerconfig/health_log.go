@@ -48,7 +48,7 @@ func (l *healthLog) record(ref connection.Ref, servers []v1alpha1.ServerStatus, 
 	for _, s := range servers {
 		h := serverHealth{string(s.State), s.HAState, s.Message, strings.Join(s.Warnings, "; ")}
 		if last := previous.servers[s.Name]; s.State == v1alpha1.ServerReturning && h.problem == last.problem {
-			h = last // The server answers again, but keeps the error of the outage until it has been read.
+			h = last // The server is back, but reports the old error until it is read again.
 		}
 		current.servers[s.Name] = h
 		if h != previous.servers[s.Name] {

@@ -18,19 +18,21 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 )
 
-// usageFinalizer is the finalizer that older versions of the provider added to ProviderConfigUsages. Unless it is removed,
-// their namespace cannot be deleted.
+// usageFinalizer is the finalizer that older versions of the provider added to
+// ProviderConfigUsages. It blocks the deletion of their namespace until it is removed.
 const usageFinalizer = v1alpha1.Group + "/usage"
 
-// SetupOldUsages adds a controller that removes the finalizer from ProviderConfigUsages of older versions, if their CRD
-// still exists. Kubernetes then deletes them together with the KeaReservations that own them.
+// SetupOldUsages adds a controller that removes usageFinalizer from ProviderConfigUsages, if their
+// CRD still exists. Kubernetes can then garbage-collect each usage when the KeaReservation that
+// owns it is deleted.
 func SetupOldUsages(mgr ctrl.Manager, g *gate.Gate) {
 	resource := gate.ProviderConfigUsages.GroupResource()
 	g.AddOnce(gate.Part{
 		Name: "ProviderConfigUsages of older versions",
 		Need: gate.Need{CRDs: []gate.CRD{gate.ProviderConfigUsages}, Permissions: append(gate.MayWatch(resource), gate.May("patch", resource))},
 		Run: func(ctx context.Context, _ gate.CRDs) error {
-			// A controller whose cache is not filled in time ends the process.
+			// Sync the cache first, because a controller's sync timeout would make the process
+			// exit.
 			ctx, cancel := context.WithTimeout(ctx, syncLimit)
 			defer cancel()
 			if _, err := mgr.GetCache().GetInformer(ctx, newUsage()); err != nil {
@@ -56,7 +58,7 @@ func newUsage() *metav1.PartialObjectMetadata {
 	return u
 }
 
-// releaseUsage removes the finalizer from a usage, if it has it.
+// releaseUsage removes usageFinalizer from a ProviderConfigUsage.
 func releaseUsage(ctx context.Context, c client.Client, req reconcile.Request) error {
 	u := newUsage()
 	if err := c.Get(ctx, req.NamespacedName, u); err != nil {

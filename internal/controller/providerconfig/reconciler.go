@@ -27,20 +27,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// permissionDelay is the interval of retries for a missing permission. No event announces that it is granted.
+// permissionDelay is the retry interval while a permission is missing. Granting a permission causes
+// no event, so the reconciler polls.
 const permissionDelay = 10 * time.Second
 
-// reconciler opens the set of a provider configuration, and reports the state of its servers in the
-// status. It may run for several provider configurations at the same time.
+// reconciler opens the server set of a provider configuration and reports the servers' state in the
+// status. It can reconcile several configurations concurrently.
 type reconciler struct {
 	configs configs
-	// reader reads from the API server. Secrets are not cached, and namespaces are read too seldom for a watch.
+	// reader bypasses the cache. Secret data is not cached, and namespaces are read too rarely to
+	// justify a watch.
 	reader  client.Reader
 	sets    *connection.Sets
 	shard   connection.Shard
 	network connection.Network
 	usage   *lifecycle.UsageTracker
-	// running is the context of the sets, which ends with the manager.
+	// running is the context in which the sets run. It is canceled when the manager stops.
 	running  context.Context
 	cluster  *cluster
 	recorder event.Recorder
@@ -51,7 +53,7 @@ type reconciler struct {
 	gone sync.Map
 }
 
-// Reconcile a provider configuration.
+// Reconcile opens, updates or closes the server set of one provider configuration.
 func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	ref, pc, err := r.configs.read(ctx, req)
 	if err != nil {
@@ -82,7 +84,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if a.err == nil && !a.set.Probed() {
 		wait, serves := untilReport(statuses, time.Now())
 		if !serves {
-			return res, nil // The set calls its listeners when it has probed its servers.
+			return res, nil // The set triggers a reconcile once it has probed its servers.
 		}
 		if wait > 0 {
 			res.RequeueAfter = wait
@@ -100,9 +102,10 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return res, r.writeStatus(ctx, pc, st)
 }
 
-// closeDelay is how long a set keeps running without its provider configuration. A configuration
-// that is gone while it has users lost its finalizer by hand, as a rule to be created again; see
-// undoCommand. The set then keeps running, and no KeaReservation is written to.
+// closeDelay is how long a set keeps running after its provider configuration disappears. A
+// configuration that is in use only disappears when someone removes its finalizer, usually in order
+// to recreate it (see undoCommand). The delay bridges that gap, so that no KeaReservation changes
+// its status.
 const closeDelay = 10 * time.Second
 
 // close stops the set of a provider configuration that has been missing for closeDelay. Otherwise
@@ -122,21 +125,22 @@ func (r *reconciler) close(ref connection.Ref, now time.Time) time.Duration {
 
 // attempt is the result of opening a set.
 type attempt struct {
-	// set is nil if it could not be opened. err then says why, and reason is the one of the Ready
-	// condition. If there is a set, err is why nothing new may be reserved; it is usually nil.
+	// set is nil if the set could not be opened. In that case err is the cause, and reason is the
+	// reason for the Ready condition. If set is not nil, a non-nil err explains why new
+	// reservations are rejected.
 	set    *servers.Set
 	reason xpv2.ConditionReason
 	err    error
-	// servers with the errors of their Secrets.
+	// servers carries each server's Secret error.
 	servers []servers.ServerConfig
-	// forbidden means that a permission is missing, be it for one server only.
+	// forbidden is true if a permission is missing, even if that affects only one server.
 	forbidden bool
 }
 
-// open opens the set of a provider configuration. After an error it must be called again; a running
-// set keeps running meanwhile.
+// open opens the set of a provider configuration. If it returns an error, the caller must retry,
+// and a running set continues unchanged in the meantime.
 func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (attempt, error) {
-	// The finalizer must be there before the configuration has a user.
+	// Add the finalizer before any resource can start to use the configuration.
 	err := r.configs.protect(ctx, pc)
 	var id string
 	if err == nil {
@@ -172,7 +176,8 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 	if _, ok := errors.AsType[*connection.SecretError](a.err); ok {
 		a.reason = v1alpha1.ReasonSecretUnusable
 		if n, known := r.usage.Count(ref); a.set != nil && known && n == 0 {
-			// Nobody needs the former credentials. They may have been deleted to revoke them.
+			// No resource needs the old credentials, and the Secret may have been deleted to revoke
+			// them, so stop using them.
 			r.sets.Close(ref)
 			r.sets.Fail(ref, a.err)
 			a.set = nil
@@ -184,29 +189,30 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 
 // Reasons of events about a provider configuration.
 const (
-	// reasonStaysBehind means that a server is no longer used, and still has reservations of this cluster.
-	// Stop the server, or remove the reservations as the message says.
+	// reasonStaysBehind means that a server was removed from the configuration but still stores
+	// reservations of this cluster. Shut the server down, or find the reservations with
+	// reservation-get-page and delete them.
 	reasonStaysBehind event.Reason = "ReservationsStayBehind"
-	// reasonInUse means that the configuration is being deleted, and stays until no KeaReservation needs it.
-	// Delete these; the message says how many there are.
+	// reasonInUse means that the configuration was deleted while KeaReservations or KeaSubnets
+	// still use it. Delete those resources; the message includes a command that lists them.
 	reasonInUse event.Reason = "InUse"
 )
 
-// reportDepartures reports reservations that stay on servers which are no longer used.
+// reportDepartures records an event for each removed server that still stores reservations.
 func (r *reconciler) reportDepartures(pc config, cluster string, departed []servers.Departure) {
 	for _, d := range departed {
 		if d.Reservations == 0 || pc.GetSpec().Hosts.Shared {
 			continue
 		}
-		r.recorder.Event(pc, event.Normal(reasonStaysBehind, fmt.Sprintf("server %s is no longer used at %s; %d reservations of this cluster stay there: "+
-			"to find them, send reservation-get-page to it and look for %q in user-context", d.Server, d.URL, d.Reservations, cluster)))
+		r.recorder.Event(pc, event.Normal(reasonStaysBehind, fmt.Sprintf("server %s is no longer used at %s; %d reservations of this cluster remain on it: "+
+			"to find them, send reservation-get-page to that server and look for %q in user-context", d.Server, d.URL, d.Reservations, cluster)))
 	}
 }
 
-// errSecretWentFirst is the error of a provider that was started while a namespace is being deleted. The Secret cannot be
-// created there again.
-var errSecretWentFirst = errors.New("it was deleted with its namespace, and Kea cannot be asked without it: " +
-	`set spec.managementPolicies of the remaining KeaReservations to ["Observe"], so that they can be deleted, and remove their reservations from Kea`)
+// errSecretWentFirst reports a Secret that was deleted with its namespace before this process could
+// read it. The usual remedy does not apply: nothing can be created in a terminating namespace.
+var errSecretWentFirst = errors.New("the Secret was deleted with its namespace, and the provider cannot connect to Kea without it: " +
+	`set spec.managementPolicies of the remaining KeaReservations to ["Observe"], so that they can be deleted, then remove their reservations from Kea manually`)
 
 // namespaceTerminating reports whether the namespace of a provider configuration is being deleted.
 func namespaceTerminating(ctx context.Context, reader client.Reader, pc config) bool {
@@ -218,7 +224,7 @@ func namespaceTerminating(ctx context.Context, reader client.Reader, pc config) 
 	return err == nil && meta.WasDeleted(ns)
 }
 
-// readSecrets returns the Secrets that exist, and whether the permission to read one of them is missing.
+// readSecrets returns the Secrets that exist, and whether reading any of them was forbidden.
 func readSecrets(ctx context.Context, reader client.Reader, names []types.NamespacedName) (found connection.Secrets, forbidden bool, err error) {
 	found = connection.Secrets{}
 	for _, n := range names {
@@ -243,7 +249,8 @@ func (r *reconciler) writeStatus(ctx context.Context, pc config, st status) erro
 	before := pc.DeepCopyObject().(config)
 	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
 	pc.SetServers(st.servers, st.serving)
-	// The generation is not observed while Kea is down. In a status of an earlier version it is added with the next change.
+	// Do not advance observedGeneration while Kea is unreachable. If an earlier version wrote the
+	// status without the field, add it only with the next change, so an upgrade causes no writes.
 	if st.ready.Reason != v1alpha1.ReasonUnreachable && (before.GetObservedGeneration() != 0 || !equality.Semantic.DeepEqual(before, pc)) {
 		pc.SetObservedGeneration(pc.GetGeneration())
 	}

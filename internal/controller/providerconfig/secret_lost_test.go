@@ -32,7 +32,7 @@ import (
 // and reservations can be removed. When the Secret is back, it is Ready again, and nobody has heard of it.
 func TestSecretLost(t *testing.T) {
 	t.Parallel()
-	const deleted = "cannot get Secret ns/login: create it, or correct the reference to it; until then nothing new is reserved, and all else goes on as before"
+	const deleted = "cannot get Secret ns/login: not found: create the Secret, or correct the reference; until then nothing new is reserved, and all else goes on as before"
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name} }
 	secret := func() *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "login"}, Data: map[string][]byte{"username": []byte("kea"), "password": []byte("s3cret")}}

@@ -32,12 +32,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// bySecret is an index of provider configurations by their Secrets.
+// bySecret names the index of provider configurations by the Secrets that they use.
 const bySecret = "secret"
 
-// Setup adds the controllers of both kinds of provider configuration to the manager once their kind
-// is served. They stay there if the CRD is deleted. Provider configurations outside the shard are
-// neither opened nor written to. The sets run until ctx ends.
+// Setup adds the controllers for each kind of provider configuration once its CRD is served. The
+// controllers keep running if the CRD is deleted. They ignore provider configurations outside the
+// shard. The server sets run until ctx is canceled.
 func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
@@ -45,7 +45,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 		r := &reconciler{
 			configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, running: ctx, cluster: cluster,
 			log: log, health: healthLog{log: log},
-			recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor("connection/" + k.name)), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+			recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor("connection/" + k.name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
 		}
 		g.AddOnce(gate.Part{
 			Name: k.name + "s",
@@ -58,21 +58,22 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 					return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
 				}
 				if err := setupUsage(mgr, c, shard, usage); err != nil {
-					return fmt.Errorf("cannot set up the user counter of %s: %w", k.name, err)
+					return fmt.Errorf("cannot set up the usage controller of %s: %w", k.name, err)
 				}
 				if err := setupOrphans(mgr, c, sets, usage); err != nil {
-					return fmt.Errorf("cannot set up the counter of orphans of %s: %w", k.name, err)
+					return fmt.Errorf("cannot set up the orphan controller of %s: %w", k.name, err)
 				}
 				return nil
 			},
 		})
 	}
-	// Nothing waits for this permission, since the reconcilers retry by themselves.
+	// This permission blocks no part, because the reconcilers retry until it is granted.
 	g.AlsoReport(gate.Need{Permissions: []gate.Permission{gate.May("get", schema.GroupResource{Resource: "namespaces"})}})
 }
 
-// openers is the number of provider configurations of a kind that are opened at the same time. Each waits for the API
-// server several times, and KeaReservations that are created together with it wait for two seconds only.
+// openers is the number of provider configurations per kind that are opened concurrently. Opening
+// one takes several API requests, and KeaReservations created at the same time wait only two
+// seconds for it.
 const openers = 4
 
 // setupConnection adds the controller that opens sets and reports their status.
@@ -81,14 +82,15 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 	changed := &queueSource{kind: k.name}
 	r.sets.Listen(changed.addServers)
 	r.usage.Listen(func(ref connection.Ref) {
-		if n, _ := r.usage.Count(ref); n == 0 { // See open.
+		if n, _ := r.usage.Count(ref); n == 0 { // open stops using kept credentials when the last user is gone.
 			changed.add(ref)
 		}
 	})
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("connection/"+k.name).
 		Watches(k.newConfig(), &shardEvents{shard: r.shard}, specOrLabels).
-		// The metadata is enough to notice a changed Secret. Its data is read when it is needed, and is not cached.
+		// Watching metadata is enough to detect a change. Secret data is read on demand, never
+		// cached.
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.configs.withSecret)).
 		WatchesRawSource(source.Func(changed.start)).
 		WatchesRawSource(certificateFiles{env: r.network.Environment, configs: r.configs}).
@@ -96,14 +98,15 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
 
-// setupUsage adds the controller that reports the number of users, and keeps a configuration while it has any.
+// setupUsage adds the controller that counts a configuration's users and blocks its deletion while
+// it is in use.
 func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *lifecycle.UsageTracker) error {
 	name := xpconfig.ControllerName(c.kind.name)
 	changed := &queueSource{kind: c.kind.name, delay: usageDelay}
 	usage.Listen(changed.add)
 	r := &usageReconciler{
 		configs: c, reader: mgr.GetAPIReader(), usage: usage, shard: shard,
-		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
 	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
@@ -135,32 +138,32 @@ func (c configs) withSecret(ctx context.Context, secret client.Object) []reconci
 		return nil
 	}
 	var out []reconcile.Request
-	_ = apimeta.EachListItem(l, func(o runtime.Object) error { // The function returns no error.
+	_ = apimeta.EachListItem(l, func(o runtime.Object) error { // The callback never fails.
 		out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o.(config))})
 		return nil
 	})
 	return out
 }
 
-// rateLimiter returns a rate limiter that retries at least once in a minute. That of controller-runtime waits for up to a
-// quarter of an hour.
+// rateLimiter caps the retry backoff at one minute. controller-runtime's default grows to more than
+// 16 minutes.
 func rateLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](10*time.Millisecond, time.Minute)
 }
 
-// queueSource enqueues provider configurations of one kind when something about them has changed. Its methods may be
-// called by several goroutines at once, and do not block.
+// queueSource lets code outside a controller enqueue provider configurations of one kind. Its
+// methods are safe for concurrent use and do not block.
 type queueSource struct {
 	kind string
-	// delay lets many changes cause one reconcile.
+	// delay coalesces a burst of changes into one reconcile.
 	delay time.Duration
 
 	mu    sync.Mutex // guards queue
 	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
-// add enqueues a provider configuration of the kind. Before the controller starts that is not needed, since it begins with
-// all of them.
+// add enqueues ref if it has the source's kind. Calls before the controller starts are dropped,
+// because the controller reconciles every configuration at startup.
 func (s *queueSource) add(ref connection.Ref) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -169,14 +172,15 @@ func (s *queueSource) add(ref connection.Ref) {
 	}
 }
 
-// addServers is a listener of connection.Sets. It enqueues provider configurations whose servers have changed.
+// addServers is a connection.Sets listener that enqueues a provider configuration when the state of
+// its servers changes.
 func (s *queueSource) addServers(ref connection.Ref, c mirror.Changes) {
 	if c.Servers {
 		s.add(ref)
 	}
 }
 
-// start is a source of controller-runtime.
+// start is the source.Func that connects the source to the controller's queue.
 func (s *queueSource) start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -184,12 +188,13 @@ func (s *queueSource) start(_ context.Context, q workqueue.TypedRateLimitingInte
 	return nil
 }
 
-// StripSecret is a transform for the cache of all Secrets' metadata. It keeps only the name and the version of a Secret,
-// since annotations may contain its data (kubectl.kubernetes.io/last-applied-configuration).
+// StripSecret is the transform for the cache of Secret metadata. It keeps only a Secret's identity
+// and resource version, because annotations such as
+// kubectl.kubernetes.io/last-applied-configuration can contain the Secret's data.
 func StripSecret(o any) (any, error) {
 	secret, ok := o.(*metav1.PartialObjectMetadata)
 	if !ok {
-		return nil, fmt.Errorf("cannot cache a Secret as %T: it is to be read with the API reader", o)
+		return nil, fmt.Errorf("cannot cache a Secret as %T: read Secrets with the API reader", o)
 	}
 	return &metav1.PartialObjectMetadata{
 		TypeMeta: secret.TypeMeta,
@@ -199,11 +204,12 @@ func StripSecret(o any) (any, error) {
 	}, nil
 }
 
-// syncLimit is the time in which a cache must be filled. After that the gate tries again.
+// syncLimit is the timeout for syncing a cache. The gate retries after a timeout.
 const syncLimit = 2 * time.Minute
 
-// fillCaches fills the caches of a kind's controllers before these are added to the manager. A controller whose cache is
-// not filled in time ends the process. It may be called again after an error.
+// fillCaches syncs the caches that a kind's controllers need. Call it before adding the
+// controllers, because a controller's sync timeout would make the process exit. It is safe to call
+// again after an error.
 func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object, env connection.Environment) error {
 	secret := &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
@@ -212,7 +218,7 @@ func fillCaches(ctx context.Context, mgr ctrl.Manager, config client.Object, env
 	if _, err := mgr.GetCache().GetInformer(ctx, secret); err != nil {
 		return fmt.Errorf("cannot fill the cache of Secrets: %w", err)
 	}
-	// The index comes last, because it cannot be added twice. This waits for the cache, too.
+	// Add the index last, because it cannot be added twice. IndexField also waits for the sync.
 	if err := mgr.GetFieldIndexer().IndexField(ctx, config, bySecret, secretsOf(env)); err != nil {
 		return fmt.Errorf("cannot index provider configurations by Secret: %w", err)
 	}

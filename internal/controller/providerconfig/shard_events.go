@@ -17,15 +17,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// handOver is the delay before a provider configuration that comes from another process's shard is opened. The other process
-// sees the new labels at about the same time. It then sends no further commands, and has the answers to earlier ones within
-// this time, unless Kea hangs.
+// handOver is how long a process waits before it opens a provider configuration that moved in from
+// another shard. The previous process sees the label change at about the same time and stops
+// sending commands. The delay lets its commands in flight complete, unless Kea hangs.
 const handOver = 5 * time.Second
 
-// specOrLabels lets updates of a provider configuration's spec or labels pass. The labels decide whose shard it is in.
+// specOrLabels filters out updates that change neither the spec nor the labels. Labels matter
+// because they determine the shard.
 var specOrLabels = builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}))
 
-// shardEvents enqueues provider configurations, after handOver if they come from another shard.
+// shardEvents enqueues provider configurations, and delays by handOver those that move in from
+// another shard.
 type shardEvents struct {
 	handler.EnqueueRequestForObject
 

@@ -34,7 +34,7 @@ func TestProblems(t *testing.T) {
 		"Unreachable":  {reason: "No answer.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
 		"Unprobed":     {reason: "No answer yet.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "it has not answered yet: check that kea-dhcp4 is running and not overloaded"},
 		"Unauthorized": {reason: "Wrong password.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
-		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: create it, or correct the reference to it"},
+		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
 		"Unsupported":  {reason: "A hook that nothing works without.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
 		"NoDatabase":   {reason: "A database is wanted.", change: failing(servers.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: servers.ErrNoDatabase.Error()},
 		"ReadOnly":     {reason: "A database that only others write.", change: failing(servers.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: servers.ErrDatabaseReadOnly.Error()},
@@ -199,7 +199,7 @@ func TestStatusOf(t *testing.T) {
 // TestSecretErrors: a server whose own Secret cannot be used is reported with that, and counts as what it is.
 func TestSecretErrors(t *testing.T) {
 	t.Parallel()
-	const text = "cannot get Secret ns/login: create it, or correct the reference to it"
+	const text = "cannot get Secret ns/login: not found: create the Secret, or correct the reference"
 	down := &kea.UnreachableError{Reason: "down"}
 	cases := map[string]struct {
 		reason           string
@@ -236,7 +236,7 @@ func lostSecret(kept bool) error {
 // TestAddProblem: Ready says that all goes on only if it does.
 func TestAddProblem(t *testing.T) {
 	t.Parallel()
-	const secret = "cannot get Secret ns/login: create it, or correct the reference to it"
+	const secret = "cannot get Secret ns/login: not found: create the Secret, or correct the reference"
 	refused := &kea.UnauthorizedError{Command: "status-get", Status: 401}
 	cases := map[string]struct {
 		reason       string

@@ -23,22 +23,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// InUseFinalizer keeps a provider configuration while it has users. It is crossplane-runtime's finalizer. That counts
-// ProviderConfigUsages, one object for each managed resource, which would be a fourth of all writes.
+// InUseFinalizer blocks the deletion of a provider configuration that is in use. The name is
+// crossplane-runtime's, but its tracking is not used: one ProviderConfigUsage per managed resource
+// would account for 25% of all API writes.
 const InUseFinalizer = "in-use.crossplane.io"
 
 const (
-	// usageDelay lets many changes cause one report.
+	// usageDelay coalesces a burst of changes into one status update.
 	usageDelay = time.Second
-	// recountInterval is the interval of reconciles while the number of users is not known.
+	// recountInterval is the requeue interval while the number of users is unknown.
 	recountInterval = 10 * time.Second
-	// recheckInterval is the interval of reconciles while a deleted configuration has users. It is reconciled at once when
-	// the last user goes.
+	// recheckInterval is the requeue interval while a deleted configuration is in use. Deleting the
+	// last user triggers a reconcile without this wait.
 	recheckInterval = time.Minute
 )
 
-// usageReconciler reports the number of users of a provider configuration, and removes the finalizer of a deleted one
-// without users. It may run for several provider configurations at the same time.
+// usageReconciler reports how many resources use a provider configuration, and removes the
+// finalizer once a deleted configuration has no users.
 type usageReconciler struct {
 	configs configs
 	// reader reads from the API server.
@@ -48,7 +49,7 @@ type usageReconciler struct {
 	recorder event.Recorder
 }
 
-// Reconcile a provider configuration.
+// Reconcile updates status.users and the finalizer of one provider configuration.
 func (r *usageReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	ref, pc, err := r.configs.read(ctx, req)
 	if err != nil {
@@ -66,7 +67,7 @@ func (r *usageReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 		return ctrl.Result{RequeueAfter: recountInterval}, nil
 	}
 	if n > 0 {
-		// The finalizer is missing only if someone has removed it.
+		// Restore the finalizer if someone has removed it.
 		if err := r.configs.protect(ctx, pc); err != nil {
 			return ctrl.Result{}, err
 		}
@@ -74,7 +75,8 @@ func (r *usageReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 	return ctrl.Result{}, r.report(ctx, pc, n)
 }
 
-// release removes the finalizer of a deleted provider configuration, or reports why it stays.
+// release removes the finalizer of a deleted provider configuration, or reports what blocks the
+// deletion.
 func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc config) (ctrl.Result, error) {
 	if !meta.FinalizerExists(pc, InUseFinalizer) {
 		return ctrl.Result{}, nil
@@ -86,7 +88,7 @@ func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc co
 	n, known := r.usage.Count(ref)
 	switch {
 	case kerrors.IsForbidden(err):
-		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, pc, pc.GetUsers(), terminating(pc, "cannot list KeaReservations and KeaSubnets or get namespaces, to find out whether it is used: "+gate.ApplyClusterRole))
+		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list KeaReservations and KeaSubnets or get namespaces: "+gate.ApplyClusterRole))
 	case err != nil:
 		return ctrl.Result{}, err
 	case len(by) > 0 && !known:
@@ -108,14 +110,14 @@ func terminating(pc config, message string) xpv2.Condition {
 // inUse returns the condition of a deleted provider configuration with users.
 func (r *usageReconciler) inUse(ctx context.Context, ref connection.Ref, pc config, by []lifecycle.KindCount) xpv2.Condition {
 	message := inUseMessage(ref, by)
-	if !namespaceTerminating(ctx, r.reader, pc) { // Nothing can be created there.
-		message += "; if it was deleted by mistake, this keeps everything: " + undoCommand(ref)
+	if !namespaceTerminating(ctx, r.reader, pc) { // A terminating namespace does not allow recreating the object.
+		message += "; if the configuration was deleted by mistake, restore it with: " + undoCommand(ref)
 	}
 	return terminating(pc, message)
 }
 
-// undoCommand returns the shell command that creates a deleted provider configuration again. Its
-// set keeps running if that takes less than closeDelay.
+// undoCommand returns a shell command that recreates a deleted provider configuration. The server
+// set keeps running if the command completes within closeDelay.
 func undoCommand(ref connection.Ref) string {
 	object, file := gate.ClusterProviderConfigs.GroupResource().String()+" "+ref.Name, ref.Name+".yaml"
 	if ref.Namespace != "" {
@@ -125,7 +127,8 @@ func undoCommand(ref connection.Ref) string {
 		object, file, object, file)
 }
 
-// inUseMessage returns the number of users, as far as it is known, and the command that lists them.
+// inUseMessage describes the remaining users, with counts where known, and gives the command that
+// lists them.
 func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
 	who, kinds, verb, where := make([]string, len(by)), make([]string, len(by)), "use", "--all-namespaces"
 	for i, k := range by {
@@ -143,7 +146,7 @@ func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
 	if ref.Namespace != "" {
 		where = "--namespace=" + ref.Namespace
 	}
-	return fmt.Sprintf("%s %s it: delete them first, kubectl get %s %s --field-selector=%s=%s,%s=%s lists them",
+	return fmt.Sprintf("%s %s this configuration: delete the resources listed by kubectl get %s %s --field-selector=%s=%s,%s=%s",
 		strings.Join(who, " and "), verb, strings.Join(kinds, ","), where, lifecycle.FieldConfigKind, ref.Kind, lifecycle.FieldConfigName, ref.Name)
 }
 

@@ -157,7 +157,7 @@ func TestRelease(t *testing.T) {
 		return func(r *v1alpha1.KeaReservation) { r.CreationTimestamp = metav1.NewTime(at) }
 	}
 	later := created(deletedAt.Add(time.Second))
-	const list = "kubectl get keareservations --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a lists them; if it was deleted by mistake, this keeps everything: " +
+	const list = "kubectl get keareservations --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a; if the configuration was deleted by mistake, restore it with: " +
 		"kubectl get clusterproviderconfigs.kea.crossplane.io a --output=yaml > a.yaml && " +
 		`kubectl patch clusterproviderconfigs.kea.crossplane.io a --type=merge --patch='{"metadata":{"finalizers":null}}' && kubectl create --filename=a.yaml`
 	cases := map[string]struct {
@@ -171,14 +171,14 @@ func TestRelease(t *testing.T) {
 		err   string
 	}{
 		"Unused":    {reason: "One without users goes.", usage: watched(0)},
-		"Used":      {reason: "One with a user stays.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute},
-		"UsedLots":  {reason: "The number is in the message.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use it: delete them first, " + list, after: time.Minute},
-		"CacheLags": {reason: "A user that the cache does not have yet counts.", usage: watched(0), there: []client.Object{reservation()}, stays: "KeaReservations use it: delete them first, " + list, after: time.Minute},
+		"Used":      {reason: "One with a user stays.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute},
+		"UsedLots":  {reason: "The number is in the message.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
+		"CacheLags": {reason: "A user that the cache does not have yet counts.", usage: watched(0), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
 		"CacheLost": {reason: "One that is gone does not, although the cache has it still.", usage: watched(1)},
-		"Unwatched": {reason: "Users count before they can be watched.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use it: delete them first, " + list, after: 10 * time.Second},
+		"Unwatched": {reason: "Users count before they can be watched.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: 10 * time.Second},
 		"Starting":  {reason: "Without users it goes also then.", usage: unwatched()},
 		"Deleting": {
-			reason: "A user that is being deleted is one.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			reason: "A user that is being deleted is one.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.DeletionTimestamp = &deletedAt })},
 		},
 		"OtherConfig": {reason: "A user of another one does not count.", usage: watched(0), there: []client.Object{reservation(named("b"))}},
@@ -188,16 +188,16 @@ func TestRelease(t *testing.T) {
 		},
 		"Refused": {reason: "One that came after the deletion was refused.", usage: watched(1), there: []client.Object{reservation(later)}},
 		"CameBefore": {
-			reason: "One of the same second may have come before.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			reason: "One of the same second may have come before.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(created(deletedAt.Time))},
 		},
 		"NotRefused": {
-			reason: "One that came later, and may have something in Kea, is a user.", usage: watched(1), stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			reason: "One that came later, and may have something in Kea, is a user.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(later, pending)},
 		},
 		"Forbidden": {
 			reason: "Without the permission it stays.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
-			stays: "cannot list KeaReservations and KeaSubnets or get namespaces, to find out whether it is used: " + gate.ApplyClusterRole,
+			stays: "cannot check whether the configuration is in use, because the provider may not list KeaReservations and KeaSubnets or get namespaces: " + gate.ApplyClusterRole,
 		},
 		"NoCRD":     {reason: "Without the kind there are no users.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
 		"NotServed": {reason: "A kind that is not served now says nothing.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},
@@ -205,7 +205,7 @@ func TestRelease(t *testing.T) {
 		"OldCRD":    {reason: "What cannot be selected is looked through.", usage: watched(0), faults: answers(selects, kerrors.NewBadRequest("field label not supported")), there: []client.Object{reservation(named("b"))}},
 		"OldCRDAndUsed": {
 			reason: "A user is found there, too.", usage: watched(1), faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
-			there: []client.Object{reservation()}, stays: "1 KeaReservation uses it: delete them first, " + list, after: time.Minute,
+			there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 		},
 	}
 	for name, tc := range cases {
@@ -232,16 +232,16 @@ func TestRelease(t *testing.T) {
 // served.
 func TestInUseMessage(t *testing.T) {
 	t.Parallel()
-	const tail = " --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a lists them"
+	const tail = " --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a"
 	cases := map[string]struct {
 		by   []lifecycle.KindCount
 		want string
 	}{
-		"Subnet":  {by: []lifecycle.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses it: delete them first, kubectl get keasubnets"},
-		"Unknown": {by: []lifecycle.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use it: delete them first, kubectl get keasubnets"},
+		"Subnet":  {by: []lifecycle.KindCount{{Kind: "KeaSubnet", N: 1}}, want: "1 KeaSubnet uses this configuration: delete the resources listed by kubectl get keasubnets"},
+		"Unknown": {by: []lifecycle.KindCount{{Kind: "KeaSubnet"}}, want: "KeaSubnets use this configuration: delete the resources listed by kubectl get keasubnets"},
 		"Both": {
 			by:   []lifecycle.KindCount{{Kind: "KeaReservation", N: 3}, {Kind: "KeaSubnet", N: 1}},
-			want: "3 KeaReservations and 1 KeaSubnet use it: delete them first, kubectl get keareservations,keasubnets",
+			want: "3 KeaReservations and 1 KeaSubnet use this configuration: delete the resources listed by kubectl get keareservations,keasubnets",
 		},
 	}
 	for name, tc := range cases {

@@ -26,7 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestHelmHooks has the commands that the Helm chart's hooks run meet a real API server.
+// TestHelmHooks runs the commands of the chart's hooks against a real API server.
 func TestHelmHooks(t *testing.T) {
 	plane := testenv.StartControlPlane(t)
 	s, err := newScheme()
@@ -45,7 +45,7 @@ func TestHelmHooks(t *testing.T) {
 	t.Run("RemoveFinalizers", func(t *testing.T) { testRemoveFinalizers(t, c) })
 }
 
-// testApplyCRDs: CRDs that are missing are created, and those of another version are replaced.
+// testApplyCRDs checks that missing CRDs are created and outdated CRDs are replaced.
 func testApplyCRDs(t *testing.T, c client.Client) {
 	if err := applyCRDs(t.Context(), c); err != nil {
 		t.Fatal(err)
@@ -58,7 +58,7 @@ func testApplyCRDs(t *testing.T, c client.Client) {
 		return crd
 	}
 	want := read().Spec
-	testenv.Eventually(t, "another version of the CRD", func(ctx context.Context) error { // Its status is written at this time.
+	testenv.Eventually(t, "another version of the CRD", func(ctx context.Context) error { // Retry: the API server is still updating the status.
 		crd := read()
 		v := &crd.Spec.Versions[0]
 		v.AdditionalPrinterColumns = nil
@@ -100,7 +100,8 @@ func testCrossplaneOwnsCRDs(t *testing.T, c client.Client) {
 	}
 }
 
-// testRemoveFinalizers: the provider's finalizers are removed when its pods are gone, and nobody else's.
+// testRemoveFinalizers checks that only the provider's finalizers are removed, and only after its
+// pods are gone.
 func testRemoveFinalizers(t *testing.T, c client.Client) {
 	const others = "example.com/others"
 	meta := func(name string, finalizers ...string) metav1.ObjectMeta {
@@ -124,7 +125,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}}
 	deployment.Finalizers, deployment.Spec.Replicas = []string{others}, new(int32(0))
 	for _, o := range append([]client.Object{deployment, pod, lease}, objects...) {
-		testenv.Eventually(t, "an object to be created", func(ctx context.Context) error { return c.Create(ctx, o) }) // The kinds are new.
+		testenv.Eventually(t, "an object to be created", func(ctx context.Context) error { return c.Create(ctx, o) }) // Retry until the new CRDs are served.
 	}
 	finalizers := func() [][]string {
 		var out [][]string
@@ -169,7 +170,8 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}
 }
 
-// TestRemoveOtherFinalizers: a kind that may not be listed keeps no other one from losing its finalizers.
+// TestRemoveOtherFinalizers checks that a forbidden list of one kind does not stop the removal of
+// finalizers from the other kinds.
 func TestRemoveOtherFinalizers(t *testing.T) {
 	t.Parallel()
 	s, err := newScheme()
@@ -177,7 +179,7 @@ func TestRemoveOtherFinalizers(t *testing.T) {
 		t.Fatal(err)
 	}
 	reservation := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", Finalizers: []string{managed.FinalizerName}}}
-	for range 10 { // The kinds have no order.
+	for range 10 { // The kinds are visited in random order.
 		c := fake.NewClientBuilder().WithScheme(s).WithObjects(reservation.DeepCopy()).WithInterceptorFuncs(interceptor.Funcs{
 			List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
 				if l.GetObjectKind().GroupVersionKind().Kind == v1alpha1.KeaSubnetKind {

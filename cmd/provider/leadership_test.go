@@ -16,14 +16,14 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
-// answers answers each request with a status.
+// answers is a transport that responds to every request with a fixed status.
 type answers struct{ status int }
 
 func (a answers) RoundTrip(*http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: a.status, Body: http.NoBody}, nil
 }
 
-// lease is one that answers each write with an error, or nil, after some time.
+// lease is a fake lock whose writes return a fixed result after a delay.
 type lease struct {
 	resourcelock.Interface
 
@@ -36,12 +36,13 @@ func (l *lease) Create(context.Context, resourcelock.LeaderElectionRecord) error
 func (l *lease) Update(context.Context, resourcelock.LeaderElectionRecord) error { return l.write() }
 
 func (l *lease) write() error {
-	time.Sleep(l.takes) // in a bubble: it takes no time
+	time.Sleep(l.takes) // fake clock
 	l.writes++
 	return l.err
 }
 
-// TestLeadership: a leader writes while the lease is certain to be its own, and gives no other's back.
+// TestLeadership checks that a leader writes only while it is certain to hold the Lease, and never
+// releases another replica's Lease.
 func TestLeadership(t *testing.T) {
 	t.Parallel()
 	conflict := kerrors.NewConflict(schema.GroupResource{Resource: "leases"}, "provider", errors.New("another one has it"))
@@ -51,7 +52,7 @@ func TestLeadership(t *testing.T) {
 		lease  lease
 		after  time.Duration
 		gives  bool
-		// ending is how long the process still writes while it ends.
+		// ending is how long the last writes take during shutdown.
 		ending time.Duration
 		want   error
 		writes int
@@ -72,7 +73,7 @@ func TestLeadership(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := &leadership{now: time.Now}
 				l.ending = func() {
-					time.Sleep(tc.ending) // in a bubble: it takes no time
+					time.Sleep(tc.ending) // fake clock
 					if got := l.mayWrite(); tc.ending < endLimit && got != nil {
 						t.Errorf("%s\nmayWrite() while the process ends: %v", tc.reason, got)
 					}
@@ -81,7 +82,7 @@ func TestLeadership(t *testing.T) {
 				if err := of.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "this"}); !errors.Is(err, tc.lease.err) {
 					t.Fatal(err)
 				}
-				defer time.Sleep(tc.ending) // in a bubble: it takes no time
+				defer time.Sleep(tc.ending) // fake clock
 				time.Sleep(tc.after)
 				if tc.gives {
 					if err := of.Update(t.Context(), resourcelock.LeaderElectionRecord{}); err != nil {
@@ -96,8 +97,8 @@ func TestLeadership(t *testing.T) {
 	}
 }
 
-// TestGuard: a process that may not be the leader any more writes nothing that another one may have
-// written since.
+// TestGuard checks that a process that may have lost leadership cannot write objects that the new
+// leader manages.
 func TestGuard(t *testing.T) {
 	t.Parallel()
 	const (
@@ -128,7 +129,7 @@ func TestGuard(t *testing.T) {
 				l := &leadership{now: time.Now}
 				l.renewed = time.Now()
 				if tc.frozen {
-					time.Sleep(time.Minute) // in a bubble: it takes no time
+					time.Sleep(time.Minute) // fake clock
 				}
 				g := &guarded{RoundTripper: answers{status: http.StatusOK}, of: l}
 				req, err := http.NewRequestWithContext(t.Context(), tc.method, "https://api.example.com"+tc.path, http.NoBody)
@@ -147,7 +148,8 @@ func TestGuard(t *testing.T) {
 	}
 }
 
-// TestLockTimeout: requests for the lease end soon, all others take the time they need. A watch lasts for minutes.
+// TestLockTimeout checks that the short timeout of Lease requests does not apply to other requests,
+// such as watches.
 func TestLockTimeout(t *testing.T) {
 	t.Parallel()
 	cfg := &rest.Config{Host: "https://api.example.com"}

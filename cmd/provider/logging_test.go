@@ -23,7 +23,8 @@ func (c counting) MarshalLogObject(e zapcore.ObjectEncoder) error {
 	return nil
 }
 
-// TestFieldsAreEncodedWhenLogged: a logger costs little that logs nothing, and loses nothing if it does.
+// TestFieldsAreEncodedWhenLogged checks that a logger encodes its fields only when it writes a
+// line, and that the line contains them.
 func TestFieldsAreEncodedWhenLogged(t *testing.T) {
 	out, times := &bytes.Buffer{}, 0
 	log := newLogger(out, zapcore.InfoLevel)
@@ -46,7 +47,8 @@ func TestFieldsAreEncodedWhenLogged(t *testing.T) {
 	}
 }
 
-// TestDebugLosesNothing: what became of one resource among many is in the log.
+// TestDebugLosesNothing checks that the debug level does not sample, so that one resource among
+// many can be traced.
 func TestDebugLosesNothing(t *testing.T) {
 	out := &bytes.Buffer{}
 	log := newLogger(out, zapcore.DebugLevel)

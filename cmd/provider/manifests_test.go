@@ -17,14 +17,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestManifests: the provider runs in the same way whatever runs it, and with
-// flags that it has.
+// TestManifests checks that all installation methods run the same pod, with flags that exist.
 func TestManifests(t *testing.T) {
 	packaged := deployed(t, "cluster/crossplane/deploymentruntimeconfig.yaml")
 	cases := map[string]struct {
 		reason string
 		file   string
-		// unlike is what another manifest has besides.
+		// unlike handles the fields in which this manifest is expected to differ.
 		unlike func(*corev1.PodSpec)
 	}{
 		"Crossplane": {reason: "It should run with flags that it has.", file: "cluster/crossplane/deploymentruntimeconfig.yaml", unlike: func(*corev1.PodSpec) {}},
@@ -67,7 +66,7 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-// deployed reads the pods of a Deployment, or of a DeploymentRuntimeConfig.
+// deployed reads the pod spec of a Deployment or a DeploymentRuntimeConfig.
 func deployed(t *testing.T, file string) *corev1.PodSpec {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(testenv.Root(), file))

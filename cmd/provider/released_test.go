@@ -12,12 +12,13 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// releasedFlags are the flags of the released version, dd64a65, as flags printed them there.
+// releasedFlags is the output of flags for the released version.
 //
 //go:embed testdata/released-flags.txt
 var releasedFlags string
 
-// TestReleasedFlags: people have these in DeploymentRuntimeConfigs and scripts.
+// TestReleasedFlags checks that released flags keep working, because users have them in
+// DeploymentRuntimeConfigs and scripts.
 func TestReleasedFlags(t *testing.T) {
 	now := flags(t)
 	for line := range strings.Lines(releasedFlags) {

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestStandaloneRoles: what cluster/standalone lets the provider and the users of a namespace do, also if
-// someone has applied cluster/rbac, which is for Crossplane.
+// TestStandaloneRoles checks the permissions that cluster/standalone grants to the provider and to
+// namespace users, even after cluster/rbac has been applied on top.
 func TestStandaloneRoles(t *testing.T) {
 	plane := testenv.StartControlPlane(t)
 	admin, err := plane.Env.AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
@@ -71,8 +71,8 @@ func TestStandaloneRoles(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			args := append([]string{"auth", "can-i", "--as=" + tc.as}, strings.Fields(tc.do)...)
-			testenv.Eventually(t, tc.reason, func(context.Context) error { // Roles are aggregated soon.
-				said, _ := kubectl(args...) // It fails if the answer is no.
+			testenv.Eventually(t, tc.reason, func(context.Context) error { // Role aggregation is asynchronous.
+				said, _ := kubectl(args...) // kubectl exits with an error when the answer is no.
 				if answer := said[strings.LastIndex(said, "\n")+1:]; answer != tc.want {
 					return fmt.Errorf("kubectl %q: want %s, got:\n%s", args, tc.want, said)
 				}

@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestSharded: the Deployments of the example have selectors that together are everything, and no two
-// of them the same configuration.
+// TestSharded checks that the selectors in cluster/sharded assign every provider configuration to
+// exactly one Deployment.
 func TestSharded(t *testing.T) {
 	t.Parallel()
 	shards := map[string]connection.Shard{}
@@ -75,7 +75,7 @@ func addedArgs(t *testing.T, folder string) []string {
 	for _, p := range k.Patches {
 		var ops []struct{ Path, Value string }
 		if yaml.Unmarshal([]byte(p.Patch), &ops) != nil {
-			continue // It is no JSON patch.
+			continue // not a JSON patch
 		}
 		for _, op := range ops {
 			if op.Path == "/spec/template/spec/containers/0/args/-" {

@@ -33,7 +33,8 @@ func labeled(name string, values ...string) *corev1.ConfigMap {
 	return o
 }
 
-// TestIndexFind: the index has what the store has, whatever objects share a bucket.
+// TestIndexFind checks that Find returns exactly the matching objects, even when keys share a
+// bucket.
 func TestIndexFind(t *testing.T) {
 	const many = 20_000 // five in each bucket
 	store := toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, labels.Indexers())
@@ -69,8 +70,8 @@ func TestIndexFind(t *testing.T) {
 	}
 }
 
-// TestIndexSize: an index of client-go with a key for each object takes 300 bytes for one, and one of
-// controller-runtime 700.
+// TestIndexSize checks an Index's memory use per object. With unique keys, client-go's index needs
+// 300 bytes per object and controller-runtime's needs 700.
 func TestIndexSize(t *testing.T) {
 	const many, most = 50_000, 80
 	objects := make([]*corev1.ConfigMap, many)

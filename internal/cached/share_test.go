@@ -46,7 +46,7 @@ func decoded(t *testing.T, i int) *v1alpha1.KeaReservation {
 	return out
 }
 
-// TestShareKeepsAll: an object loses its managedFields and nothing else.
+// TestShareKeepsAll checks that Share removes managedFields and nothing else.
 func TestShareKeepsAll(t *testing.T) {
 	want := decoded(t, 7)
 	want.ManagedFields = nil
@@ -61,7 +61,8 @@ func TestShareKeepsAll(t *testing.T) {
 	}
 }
 
-// TestShareSize: without Share a KeaReservation takes 3,150 bytes.
+// TestShareSize checks the memory use of a cached KeaReservation, which is 3,150 bytes without
+// Share.
 func TestShareSize(t *testing.T) {
 	const many = 5000
 	before := heap()

@@ -51,7 +51,7 @@ type synced struct {
 
 func (synced) HasSynced() bool { return true }
 
-// TestSharedCache: a source leaves nothing behind in a cache that outlives it.
+// TestSharedCache checks that a stopped source leaves no event handler in the cache.
 func TestSharedCache(t *testing.T) {
 	t.Parallel()
 	c := &countingCache{}

@@ -25,8 +25,8 @@ func version(v string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", ResourceVersion: v}}
 }
 
-// lagging is a cache that gets a version of an object after a while, or loses the object. It is to be
-// read without copies.
+// lagging is a cache in which an object is updated or deleted after a delay. Callers must read it
+// without deep copies.
 type lagging struct {
 	client.Reader
 
@@ -48,19 +48,20 @@ func (c lagging) Get(_ context.Context, _ client.ObjectKey, o client.Object, opt
 	return nil
 }
 
-// TestGet: nothing begins with an older version of an object than the provider wrote.
+// TestGet checks that Get waits for the provider's last write instead of returning an older
+// version.
 func TestGet(t *testing.T) {
 	t.Parallel()
 	const never = time.Hour
 	cases := map[string]struct {
 		reason string
-		// written is the version of the last write, which was some time ago.
+		// written is the resource version of the last write.
 		written string
 		ago     time.Duration
-		// The cache has version 999, and after a while another one.
+		// The cache starts at version 999, and changes after this delay.
 		after time.Duration
 		gets  string
-		want  string // the version that is begun with
+		want  string // the version that Get returns
 		gone  bool
 		late  bool
 	}{
@@ -84,7 +85,7 @@ func TestGet(t *testing.T) {
 				if tc.written != "" {
 					w.Add(version(tc.written), nil)
 				}
-				time.Sleep(tc.ago) // in the bubble
+				time.Sleep(tc.ago) // fake clock
 				o := version("")
 				cache := lagging{at: time.Now().Add(tc.after), version: tc.gets}
 				err := w.Get(t.Context(), cache, client.ObjectKeyFromObject(o), o, client.UnsafeDisableDeepCopy)
@@ -99,8 +100,8 @@ func TestGet(t *testing.T) {
 	}
 }
 
-// TestSeveralWriters: controllers that write one object record that in any order, and look at it with
-// caches that have different versions of it.
+// TestSeveralWriters covers controllers that record their writes to one object out of order, and
+// whose caches hold different versions of the object.
 func TestSeveralWriters(t *testing.T) {
 	t.Parallel()
 	w := cached.NewWrites()
@@ -116,7 +117,7 @@ func TestSeveralWriters(t *testing.T) {
 	}
 }
 
-// TestWritesAreDropped: what was written long ago is not kept.
+// TestWritesAreDropped checks that old writes are removed from memory.
 func TestWritesAreDropped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -126,7 +127,7 @@ func TestWritesAreDropped(t *testing.T) {
 			o.Name = strconv.Itoa(i)
 			w.Add(o, nil)
 		}
-		time.Sleep(time.Minute) // in the bubble
+		time.Sleep(time.Minute) // fake clock
 		w.Add(version("1001"), nil)
 		if got := w.Len(); got != 1 {
 			t.Errorf("%d writes are kept, want 1", got)
@@ -134,7 +135,7 @@ func TestWritesAreDropped(t *testing.T) {
 	})
 }
 
-// TestFailedWrites: what is known of a write that failed.
+// TestFailedWrites checks which errors leave the outcome of a write unknown.
 func TestFailedWrites(t *testing.T) {
 	t.Parallel()
 	configMaps := schema.GroupResource{Resource: "configmaps"}
@@ -168,7 +169,7 @@ func TestFailedWrites(t *testing.T) {
 	}
 }
 
-// TestForget: what is known of an object does not outlive it.
+// TestForget checks that the record of an object is dropped when the object is deleted.
 func TestForget(t *testing.T) {
 	t.Parallel()
 	w, o := cached.NewWrites(), version("1000")

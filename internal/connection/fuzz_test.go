@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// FuzzParseRef: a reference that is read names what it says, and writing it gives the same.
+// FuzzParseRef checks that every accepted reference survives a round trip through its text form.
 func FuzzParseRef(f *testing.F) {
 	for _, seed := range []string{"ClusterProviderConfig/default", " ProviderConfig/a.b ", "ProviderConfig/a/b", "Secret/x", "/", "", "ProviderConfig/A"} {
 		f.Add(seed, "ns")
@@ -37,8 +37,8 @@ func FuzzParseRef(f *testing.F) {
 	})
 }
 
-// FuzzSecrets: a ProviderConfig reads Secrets of its own namespace only, whatever it names; each is
-// named once; and no error has the content of one in it.
+// FuzzSecrets checks that a ProviderConfig reads only Secrets in its own namespace, that each
+// Secret is listed once, and that no error contains a Secret's value.
 func FuzzSecrets(f *testing.F) {
 	f.Add("ns", "ns", "login", "ca.crt", []byte("s3cret-value\n"))
 	f.Add("ns", "other", "login", "", []byte("-----BEGIN CERTIFICATE-----\ns3cret-value\n-----END CERTIFICATE-----"))

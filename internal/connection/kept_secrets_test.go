@@ -17,7 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// unavailable is the way to a server that does not answer.
+// unavailable is a transport to an unreachable server.
 type unavailable struct{}
 
 // RoundTrip implements http.RoundTripper.
@@ -25,8 +25,8 @@ func (unavailable) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("no answer")
 }
 
-// TestKeptSecrets: what two servers are reached with after something has happened to their Secrets. The first
-// one has the common credentials, the second one its own.
+// TestKeptSecrets checks which credentials two servers use after their Secrets change or disappear.
+// The first server uses the common credentials, and the second has its own.
 func TestKeptSecrets(t *testing.T) {
 	t.Parallel()
 	const first, second = "provider:s3cret", "second:other"
@@ -35,14 +35,15 @@ func TestKeptSecrets(t *testing.T) {
 	}
 	cases := map[string]struct {
 		reason string
-		// insecure means that before the change no CA is asked for, and any certificate is good.
+		// insecure means that the configuration starts without a CA and skips certificate
+		// verification.
 		insecure bool
 		change   func(*v1alpha1.ProviderConfigSpec, map[string]Secret)
-		// uid is that of the provider configuration after the change; "" if it is the same one.
+		// uid is the provider configuration's UID after the change, or "" if it was not recreated.
 		uid types.UID
-		// want has the credentials of each server, or why it has none.
+		// want contains each server's credentials or error.
 		want []string
-		// err is why nothing new may be reserved; "" if it may.
+		// err is the reason for rejecting new reservations, or "" if they are allowed.
 		err string
 	}{
 		"Deleted": {

@@ -14,7 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestUnusedProxy: who relies on a proxy that is no longer used without a flag is told which flag that is.
+// TestUnusedProxy checks that connection errors name the proxy flag when the environment sets a
+// proxy that the provider does not use.
 func TestUnusedProxy(t *testing.T) {
 	const (
 		proxy  = "http://user:hunter2@proxy.example.com:3128"
@@ -56,9 +57,9 @@ func TestAllowedHosts(t *testing.T) {
 		reason   string
 		patterns []string
 		host     string
-		// addresses that the host has, and whether it may be connected to them.
+		// addresses maps each address of the host to whether a connection is allowed.
 		addresses map[string]bool
-		// refused means that the URL is enough to refuse the host.
+		// refused means that the host is rejected by its URL alone.
 		refused bool
 	}{
 		"Default": {
@@ -118,7 +119,8 @@ func bracketed(host string) string {
 	return host
 }
 
-// TestAllowedHostsOfClusterProviderConfigs: a ClusterProviderConfig is the platform's, which sets the list.
+// TestAllowedHostsOfClusterProviderConfigs checks that the allowlist does not apply to
+// ClusterProviderConfigs, whose authors also control the list.
 func TestAllowedHostsOfClusterProviderConfigs(t *testing.T) {
 	t.Parallel()
 	cfg := servers.Config{Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://127.0.0.1:8000"}}}}

@@ -12,11 +12,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestResolveServers: what each of two servers is reached with, where the second may have settings of
-// its own, and what a mistake in these does to the first.
+// TestResolveServers checks per-server overrides, and that an error in the second server's settings
+// does not affect the first server.
 func TestResolveServers(t *testing.T) {
 	t.Parallel()
-	// reached is how a server is reached, or why it cannot be.
+	// reached contains a server's resolved settings or its error.
 	type reached struct {
 		Username, Password, ServerName string
 		TLS, CA, Certificate, Insecure bool
@@ -85,7 +85,8 @@ func TestResolveServers(t *testing.T) {
 	}
 }
 
-// What is kept of a tenant's servers is less than of the platform's own.
+// TestMemory checks that a ProviderConfig's servers get a lower memory limit than a
+// ClusterProviderConfig's.
 func TestMemory(t *testing.T) {
 	t.Parallel()
 	for namespace, want := range map[string]int{"": servers.OwnMemory, "ns": servers.TenantMemory} {

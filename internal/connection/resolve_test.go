@@ -112,13 +112,13 @@ func TestSecretNames(t *testing.T) {
 	}
 }
 
-// basic are credentials from a Secret.
+// basic returns basic authentication credentials from a Secret.
 func basic(namespace, name string) *v1alpha1.Credentials {
 	ref := secretRef(namespace, name)
 	return &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &ref}
 }
 
-// hasText reports whether an error has a text; "" stands for no error.
+// hasText reports whether err contains text. An empty text matches only a nil error.
 func hasText(err error, text string) bool {
 	if err == nil || text == "" {
 		return err == nil && text == ""
@@ -216,7 +216,7 @@ func TestResolve(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for range 20 { // Go's maps come in any order: the message must not.
+			for range 20 { // The message must not depend on map iteration order.
 				spec, s := specOf("ns"), secretsIn(t, "ns")
 				if tc.change != nil {
 					tc.change(spec, func(n string) map[string][]byte { return s[types.NamespacedName{Namespace: "ns", Name: n}].Data }, s)
@@ -250,7 +250,7 @@ func TestFingerprint(t *testing.T) {
 	of := func(change func(*v1alpha1.ProviderConfigSpec, Secrets)) string {
 		spec, s := specOf("ns"), secretsIn(t, "ns")
 		for name := range s {
-			if name != login { // Their keys are others each time.
+			if name != login { // The generated keys differ on every run.
 				s[name] = Secret{Data: map[string][]byte{"bundle": nil}}
 			}
 		}

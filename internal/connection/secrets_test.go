@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestLogins: what is sent for a Secret's user name and password, as people save them. More than one is what Kea may
-// have made of the same text.
+// TestLogins checks which logins are tried for user names and passwords in the encodings that
+// editors and shells produce.
 func TestLogins(t *testing.T) {
 	t.Parallel()
 	const utf16 = "\xff\xfes\x003\x00c\x00r\x00e\x00t\x00\r\x00\n\x00"
@@ -51,7 +51,7 @@ func TestLogins(t *testing.T) {
 	}
 }
 
-// TestLoginOfPasswordFile: a Secret that is made of the very file that Kea reads its password from works.
+// TestLoginOfPasswordFile checks that a Secret created from Kea's own password file works.
 func TestLoginOfPasswordFile(t *testing.T) {
 	t.Parallel()
 	const password = "\ufeffgrün und blau\n\n"
@@ -81,7 +81,7 @@ func TestLoginOfPasswordFile(t *testing.T) {
 	}
 }
 
-// TestOddities: what is said of a login that Kea does not accept.
+// TestOddities checks the hints for a login that Kea rejects.
 func TestOddities(t *testing.T) {
 	t.Parallel()
 	for password, want := range map[string]string{
@@ -105,8 +105,8 @@ func TestOddities(t *testing.T) {
 	}
 }
 
-// TestImpossibleSecretNames: a name that no Secret can have is not asked for, and reported: a provider
-// configuration that could never be read would have workers wait for it.
+// TestImpossibleSecretNames checks that an invalid Secret name is reported without being requested.
+// Otherwise the request would fail forever, and workers would keep waiting for the configuration.
 func TestImpossibleSecretNames(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"a/b", "..", "UPPER", "a%2fb", "login?x=y"} {

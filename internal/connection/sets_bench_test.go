@@ -65,7 +65,7 @@ func newFleetPages(n int) *fleetPages {
 
 func benchAddress(i int) string { return fmt.Sprintf("10.%d.%d.%d", i>>16, i>>8&0xff, i&0xff) }
 
-// pagingServer answers pages from what is encoded, and the rest as keatest does.
+// pagingServer serves pre-encoded pages, and passes all other commands to keatest.
 type pagingServer struct {
 	kea   *keatest.Server
 	pages *fleetPages
@@ -118,7 +118,7 @@ func (s *pagingServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-// usage is what the process has used so far, and what it holds.
+// usage is the process's resource consumption at one point in time.
 type usage struct {
 	at   time.Time
 	cpu  time.Duration
@@ -126,7 +126,7 @@ type usage struct {
 }
 
 func usageNow() usage {
-	debug.FreeOSMemory() // It collects, too, and the kernel has back what is free.
+	debug.FreeOSMemory() // Collects garbage and returns free memory to the kernel.
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return usage{at: time.Now(), cpu: cpuTime(), heap: m.HeapAlloc}
@@ -156,8 +156,8 @@ func resident(line string) float64 {
 	return 0
 }
 
-// BenchmarkSets opens many provider configurations in one process, reads all that their servers have,
-// and measures what that costs, and what they cost at rest. It does so once: make bench-groups.
+// BenchmarkSets opens many provider configurations in one process, and measures the cost of the
+// first snapshots and of idling afterwards. It runs a single iteration; use make bench-groups.
 func BenchmarkSets(b *testing.B) {
 	pages := newFleetPages(*benchHosts)
 	servers := make([]*pagingServer, *benchSets)
@@ -208,14 +208,15 @@ func measureSets(b *testing.B, keas []*pagingServer) {
 	report("resident: %.0f MB before (%.0f MB of it the pages that the servers send), %.0f MB after, at most %.0f MB", rss, pages(keas), resident("VmRSS"), resident("VmHWM"))
 
 	sent := sentBy(keas)
-	time.Sleep(*benchRest) // What is at rest is measured over time.
+	time.Sleep(*benchRest) // The idle cost is measured over real time.
 	rested := cpuTime() - after.cpu
 	commands := sentBy(keas)
 	for name, n := range sent {
 		commands[name] -= n
 	}
 	hours := time.Since(after.at).Hours()
-	// Some have been read in part; a listing ends with an empty page.
+	// The count is fractional because some snapshots are incomplete. A listing ends with an empty
+	// page.
 	snapshots := float64(commands["reservation-get-page"]+commands["lease4-get-page"]) / float64(len(keas[0].pages.hosts)+len(keas[0].pages.leases)+2)
 	report("at rest for %s: %.2f %% of one core, %.3f s of CPU for each of %.1f snapshots", benchRest, 100*rested.Seconds()/time.Since(after.at).Seconds(), rested.Seconds()/snapshots, snapshots)
 	total := 0
@@ -242,7 +243,7 @@ func isRead(b *testing.B, sets *Sets, ref Ref) bool {
 	})
 }
 
-// sentBy adds up what was sent to servers.
+// sentBy returns the number of commands that the servers received, by name.
 func sentBy(servers []*pagingServer) map[string]int {
 	out := map[string]int{}
 	for _, s := range servers {
@@ -255,7 +256,7 @@ func sentBy(servers []*pagingServer) map[string]int {
 	return out
 }
 
-// pages returns how large the pages are that servers share, in MB.
+// pages returns the size of the shared pages in MB.
 func pages(servers []*pagingServer) float64 {
 	n := 0
 	for _, page := range slices.Concat(servers[0].pages.hosts, servers[0].pages.leases) {

@@ -27,7 +27,7 @@ type signer struct {
 	crt, key    string
 }
 
-// newSigner makes a certificate that is signed by another one; by itself without one.
+// newSigner creates a certificate signed by by, or a self-signed certificate if by is nil.
 func newSigner(t *testing.T, name string, by *signer) *signer {
 	t.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -58,7 +58,7 @@ func block(kind string, der []byte) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }
 
-// TestCACertificates: how people save CA certificates, and what is said of what cannot be used.
+// TestCACertificates checks which CA file formats are accepted, and the errors for the others.
 func TestCACertificates(t *testing.T) {
 	t.Parallel()
 	a, b, old := newSigner(t, "a", nil), newSigner(t, "b", nil), newSigner(t, "old", nil)
@@ -122,7 +122,7 @@ func TestCACertificates(t *testing.T) {
 	}
 }
 
-// TestClientCertificate: how people fill in tls.crt and tls.key.
+// TestClientCertificate checks common ways of filling in tls.crt and tls.key, including mistakes.
 func TestClientCertificate(t *testing.T) {
 	t.Parallel()
 	root := newSigner(t, "root", nil)

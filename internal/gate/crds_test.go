@@ -18,7 +18,7 @@ var (
 	racks    = CRD{GroupVersionResource: schema.GroupVersionResource{Group: "example.com", Version: "v1", Resource: "racks"}}
 )
 
-// crdOf returns a CRD that is served, changed as wanted.
+// crdOf returns a served CRD with the given changes applied.
 func crdOf(c CRD, change ...func(*extv1.CustomResourceDefinition)) *extv1.CustomResourceDefinition {
 	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: c.name(), UID: "1", Generation: 1}}
 	crd.Spec.Versions = []extv1.CustomResourceDefinitionVersion{{Name: "v1alpha1", Served: true}, {Name: "v1", Served: true}}
@@ -29,7 +29,7 @@ func crdOf(c CRD, change ...func(*extv1.CustomResourceDefinition)) *extv1.Custom
 	return crd
 }
 
-// terminating is what a deletion makes of a CRD that has objects.
+// terminating marks a CRD as being deleted while it still has objects.
 func terminating(crd *extv1.CustomResourceDefinition) {
 	crd.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
 	crd.Generation++
@@ -37,7 +37,7 @@ func terminating(crd *extv1.CustomResourceDefinition) {
 
 func changed(crd *extv1.CustomResourceDefinition) { crd.Generation++ }
 
-// watched is a watch that has seen some of the CRDs.
+// watched returns a crdWatch whose cache contains the given CRDs.
 func watched(t *testing.T, needs []CRD, crds ...*extv1.CustomResourceDefinition) *crdWatch {
 	t.Helper()
 	w := newCRDWatch(nil, logging.NewNopLogger(), []Need{{CRDs: needs}}, func() {})
@@ -93,7 +93,7 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// TestSame tells when a part that runs has to end.
+// TestSame checks which CRD changes stop a running part.
 func TestSame(t *testing.T) {
 	created := racks
 	created.Created = true

@@ -23,7 +23,7 @@ import (
 
 var mayGet = May("get", schema.GroupResource{Resource: "namespaces"})
 
-// reviews answers as an API server does.
+// reviews is a fake SelfSubjectAccessReview client.
 type reviews struct {
 	authclient.SelfSubjectAccessReviewInterface
 
@@ -32,7 +32,7 @@ type reviews struct {
 	err     error
 }
 
-// set what is answered from now on.
+// set changes the response to all later reviews.
 func (r *reviews) set(refuses bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -46,7 +46,7 @@ func (r *reviews) Create(_ context.Context, review *authv1.SelfSubjectAccessRevi
 	return review, r.err
 }
 
-// runGate runs a gate with a part for a while.
+// runGate starts a gate with one part.
 func runGate(t *testing.T, p Part) (*lines, *reviews) {
 	t.Helper()
 	log, answers := &lines{Logger: logging.NewNopLogger()}, &reviews{}
@@ -65,13 +65,13 @@ func runGate(t *testing.T, p Part) (*lines, *reviews) {
 	return log, answers
 }
 
-// after lets some time go by.
+// after advances the fake clock.
 func after(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-// TestPartFails: a part that fails is run again, when it may be.
+// TestPartFails checks that a failed part is retried while its needs are met.
 func TestPartFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fail := make(chan error)
@@ -128,7 +128,7 @@ func TestPartFails(t *testing.T) {
 	})
 }
 
-// TestAddOnce: a part that only starts something is not run again.
+// TestAddOnce checks that a part added with AddOnce is not run again after it succeeds.
 func TestAddOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
@@ -146,7 +146,7 @@ func TestAddOnce(t *testing.T) {
 	})
 }
 
-// TestRevoked: a permission that is taken away while its part runs is reported.
+// TestRevoked checks that a permission revoked while its part runs is reported.
 func TestRevoked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, answers := runGate(t, Part{
@@ -176,7 +176,7 @@ func TestRevoked(t *testing.T) {
 	})
 }
 
-// TestLacks: nobody need wait for a kind that is not served, or may not be watched.
+// TestLacks checks that Lacks reports a kind that is not served or may not be watched.
 func TestLacks(t *testing.T) {
 	t.Parallel()
 	may := map[Permission]bool{May("list", machines.GroupResource()): true, May("watch", machines.GroupResource()): true}

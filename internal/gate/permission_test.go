@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// installed has the remedies be those for a provider that Crossplane runs for a revision, or that runs
-// without Crossplane.
+// installed selects the remedies for a provider that runs under a Crossplane revision, or without
+// Crossplane if revision is empty.
 func installed(t *testing.T, revision string) {
 	t.Helper()
 	beyond, granted := ApplyClusterRole, awaitCrossplane
@@ -57,8 +57,7 @@ func TestPermissionReport(t *testing.T) {
 		lacksGet   = lacks + "get namespaces: " + ApplyClusterRole
 		lacksAll   = lacks + "get namespaces; list, watch machines.example.com; patch machines.example.com/status: " + ApplyClusterRole
 	)
-	// A look is a review. It is on time if nothing else has
-	// happened since the last.
+	// A look is one access review. It is on time if the timer triggered it.
 	type look struct {
 		lacking []Permission
 		onTime  bool
@@ -132,7 +131,7 @@ func TestComplaints(t *testing.T) {
 	}
 }
 
-// lines keeps what is logged for people.
+// lines records log lines above the debug level.
 type lines struct {
 	logging.Logger
 

@@ -21,14 +21,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// release is a release of VitiStack's CRDs, and which fields of ours it lacks.
+// release describes a release of VitiStack's CRDs, and the fields of our types that it lacks.
 type release struct {
 	networkConfigurations, networkNamespaces string // files
 
-	// version that NetworkNamespaces are read in.
+	// version is the API version in which NetworkNamespaces are read.
 	version string
 
-	// lacksNC are fields that other releases have, lacksNN the same of each version that is served.
+	// lacksNC lists the missing NetworkConfiguration fields. lacksNN lists the missing
+	// NetworkNamespace fields of each served version.
 	lacksNC []string
 	lacksNN map[string][]string
 }
@@ -41,9 +42,9 @@ func added(of string) []string {
 	return []string{of + ".networkInterfaces[].allocationExpiry", of + ".networkInterfaces[].allocationMethod", of + ".networkInterfaces[].ipAllocated"}
 }
 
-// releases returns those that the types have to fit. The first one's CRDs come with vitistack/crds;
-// those of vitistack/common, which cannot be imported, were written by hand and held to the real
-// ones.
+// releases returns the releases that the types must support. The first release's CRDs come from the
+// vitistack/crds module. vitistack/common cannot be imported, so testdata contains reduced versions
+// of its CRDs, which were compared with the originals.
 func releases(t *testing.T) map[string]release {
 	t.Helper()
 	dir, err := testenv.VitiStackCRDs()
@@ -76,8 +77,9 @@ func releases(t *testing.T) map[string]release {
 	}
 }
 
-// TestFieldsOfCRDs: each field has the type that every CRD has for it, and no field of a
-// NetworkConfiguration's status is unknown, because it would be lost when a list is written.
+// TestFieldsOfCRDs checks that each Go field has the type that the CRDs define, and that the types
+// contain every field of a NetworkConfiguration's status. A missing field would be lost when the
+// provider writes a list.
 func TestFieldsOfCRDs(t *testing.T) {
 	for name, r := range releases(t) {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +102,8 @@ func TestFieldsOfCRDs(t *testing.T) {
 	}
 }
 
-// compare compares the fields that are on both sides, and which of ours are not there.
+// compare checks the types of the fields on both sides, and that the CRD lacks only the expected
+// fields.
 func compare(t *testing.T, what string, ours, there map[string]string, lacks []string) {
 	t.Helper()
 	if diff := cmp.Diff(lacks, without(ours, there)); diff != "" {
@@ -163,7 +166,7 @@ func addFields(out map[string]string, path string, t reflect.Type) {
 	}
 }
 
-// properties returns the same of a version's schema.
+// properties is the equivalent of fieldsOf for the schema of a CRD version.
 func properties(crd *extv1.CustomResourceDefinition, version string) map[string]string {
 	out := map[string]string{}
 	for _, part := range []string{"spec", "status"} {

@@ -10,8 +10,8 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// TestRoundTrip reads NetworkConfigurations as the CRDs have them and writes them again.
-// Nothing may get lost, and nothing may appear.
+// TestRoundTrip checks that decoding and encoding a NetworkConfiguration neither drops nor adds
+// fields.
 func TestRoundTrip(t *testing.T) {
 	cases := map[string]struct {
 		reason string

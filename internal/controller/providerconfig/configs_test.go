@@ -23,8 +23,8 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// TestStatusGoesBack: a status that is again as it was before the last write is written, although the
-// cache still has it so.
+// TestStatusGoesBack checks that a status that reverts to its previous value is written, even
+// though the lagging cache still shows that value.
 func TestStatusGoesBack(t *testing.T) {
 	for name, answer := range map[string]error{"Written": nil, "WrittenWithoutAnswer": errors.New("timeout")} {
 		t.Run(name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { statusGoesBack(t, answer) }) })
@@ -78,7 +78,7 @@ func statusGoesBack(t *testing.T, answer error) {
 	behindUntil = time.Now().Add(20 * time.Millisecond)
 	err := report(0)
 	if answer != nil {
-		// Which version that write made is not known, so only the API server can tell.
+		// The version of that write is unknown, so only the API server can detect it.
 		if !kerrors.IsConflict(err) {
 			t.Errorf("patchStatus(...) of what may have been replaced: %v, want a conflict", err)
 		}
@@ -113,7 +113,7 @@ func statusGoesBack(t *testing.T, answer error) {
 	}
 }
 
-// finalizerComesAndGoes adds the finalizer and removes it, with a cache that lags with an object.
+// finalizerComesAndGoes adds and removes the finalizer while the cache lags behind.
 func finalizerComesAndGoes(t *testing.T, c configs, lag func(*v1alpha1.ClusterProviderConfig)) {
 	t.Helper()
 	req := ctrl.Request{NamespacedName: types.NamespacedName{Name: "a"}}
@@ -136,7 +136,8 @@ func finalizerComesAndGoes(t *testing.T, c configs, lag func(*v1alpha1.ClusterPr
 	}
 }
 
-// TestFinalizerWithFormerRole: the role of an earlier version lets the provider update a configuration, not patch it.
+// TestFinalizerWithFormerRole checks the fallback for the role of earlier versions, which allows
+// update but not patch.
 func TestFinalizerWithFormerRole(t *testing.T) {
 	s := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(s); err != nil {

@@ -29,8 +29,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// TestBadInputRests: a configuration that cannot be used is reported once, and then nothing is done
-// for it until something has changed.
+// TestBadInputRests checks that an unusable configuration is reported once, and causes no more work
+// until something changes.
 func TestBadInputRests(t *testing.T) {
 	noCredentials := v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}
 	cases := map[string]struct {
@@ -84,7 +84,8 @@ func TestBadInputRests(t *testing.T) {
 	}
 }
 
-// reconcileUntilEnd reconciles a configuration when a controller would, and returns how often that was.
+// reconcileUntilEnd reconciles a configuration whenever a controller would, and returns the number
+// of reconciles.
 func reconcileUntilEnd(ctx context.Context, t *testing.T, r *reconciler, name client.ObjectKey, changed <-chan struct{}) int {
 	t.Helper()
 	again := time.After(0)
@@ -106,8 +107,8 @@ func reconcileUntilEnd(ctx context.Context, t *testing.T, r *reconciler, name cl
 	}
 }
 
-// openOffline opens the set of a configuration whose Kea needs no network and has a fault. The
-// reconciler finds the set by its fingerprint.
+// openOffline opens a configuration's set against an in-process Kea with a fault. The reconciler
+// reuses that set because the fingerprint matches.
 func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.ClusterProviderConfig, fault keatest.Fault) (*servers.Set, *keatest.Server) {
 	t.Helper()
 	server := keatest.NewOffline(t, keatest.Options{})
@@ -123,8 +124,8 @@ func openOffline(ctx context.Context, t *testing.T, r *reconciler, pc *v1alpha1.
 	return set, server
 }
 
-// TestNotSaved: a Kea that cannot write its configuration file is reported, and takes reservations all
-// the same. They are saved once it can.
+// TestNotSaved checks that a Kea that cannot write its configuration file is reported but still
+// accepts reservations, and that they are saved once it recovers.
 func TestNotSaved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
@@ -136,7 +137,7 @@ func TestNotSaved(t *testing.T) {
 		defer r.sets.Wait()
 		defer cancel()
 		set, server := openOffline(ctx, t, r, pc, keatest.Fault{Command: "config-write", Kind: keatest.Reject})
-		time.Sleep(time.Second) // Of the bubble's clock.
+		time.Sleep(time.Second) // fake clock
 		reserve := func(n byte) {
 			t.Helper()
 			desired := reservations.Desired{
@@ -170,8 +171,8 @@ func TestNotSaved(t *testing.T) {
 	})
 }
 
-// TestClose: the set of a deleted provider configuration keeps running for closeDelay, whatever
-// triggers a reconcile meanwhile, so that the configuration can be created again.
+// TestClose checks that the set of a deleted provider configuration runs for the full closeDelay,
+// regardless of other reconciles, so that the configuration can be recreated.
 func TestClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}

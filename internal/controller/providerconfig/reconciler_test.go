@@ -33,14 +33,14 @@ func specOf(namespace string) *v1alpha1.ProviderConfigSpec {
 	}
 }
 
-// basic are credentials from a Secret.
+// basic returns basic authentication credentials from a Secret.
 func basic(namespace, name string) *v1alpha1.Credentials {
 	return &v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Namespace: namespace, Name: name}}
 }
 
 var ref = connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
 
-// hasText reports whether an error has a text; "" stands for no error.
+// hasText reports whether err contains text. An empty text matches only a nil error.
 func hasText(err error, text string) bool {
 	if err == nil || text == "" {
 		return err == nil && text == ""
@@ -48,8 +48,8 @@ func hasText(err error, text string) bool {
 	return strings.Contains(err.Error(), text)
 }
 
-// TestForbiddenSecret: a Secret that the provider may not read is reported, and
-// tried again: no event says when the permission comes.
+// TestForbiddenSecret checks that a Secret that the provider may not read is reported and retried,
+// because granting the permission causes no event.
 func TestForbiddenSecret(t *testing.T) {
 	t.Parallel()
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
@@ -83,8 +83,8 @@ func TestForbiddenSecret(t *testing.T) {
 	}
 }
 
-// TestSecretOfOneServer: if a server's own Secret is missing or may not be read, the
-// others are used, and the API server is asked again where no event would say so.
+// TestSecretOfOneServer checks that the other servers stay in use when one server's Secret is
+// missing or forbidden, and that a forbidden Secret is retried.
 func TestSecretOfOneServer(t *testing.T) {
 	t.Parallel()
 	url := keatest.New(t, keatest.Options{}).URL
@@ -110,8 +110,8 @@ func TestSecretOfOneServer(t *testing.T) {
 	}
 }
 
-// TestGoneMeanwhile: it is no error if the cache still has a configuration and the
-// API server does not: a namespace is deleted with all that is in it.
+// TestGoneMeanwhile checks that a configuration that exists only in the cache causes no error. This
+// happens when its namespace is deleted.
 func TestGoneMeanwhile(t *testing.T) {
 	t.Parallel()
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: v1alpha1.ClusterProviderConfigSpec{ProviderConfigSpec: *specOf("ns")}}
@@ -125,8 +125,8 @@ func TestGoneMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSecretWentFirst: if the Secret was deleted with its namespace and no set runs, the message
-// names the only way out.
+// TestSecretWentFirst checks the remedy for a Secret that was deleted with its namespace while no
+// set was running.
 func TestSecretWentFirst(t *testing.T) {
 	t.Parallel()
 	pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}, Spec: *specOf("")}
@@ -146,7 +146,7 @@ func TestSecretWentFirst(t *testing.T) {
 	}
 }
 
-// newReconciler serves one configuration, whose Secret is not there.
+// newReconciler returns a reconciler for one configuration whose Secret does not exist.
 func newReconciler(t *testing.T, pc client.Object, faults interceptor.Funcs, more ...client.Object) *reconciler {
 	t.Helper()
 	s := runtime.NewScheme()

@@ -28,8 +28,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// TestSecretLost: while the Secret of a configuration that was Ready cannot be used, the configuration says so,
-// and reservations can be removed. When the Secret is back, it is Ready again, and nobody has heard of it.
+// TestSecretLost checks that a Ready configuration reports an unusable Secret and still allows
+// reservations to be deleted. When the Secret returns, the configuration becomes Ready without
+// notifying its users.
 func TestSecretLost(t *testing.T) {
 	t.Parallel()
 	const deleted = "cannot get Secret ns/login: not found: create the Secret, or correct the reference; until then nothing new is reserved, and all else goes on as before"
@@ -40,12 +41,13 @@ func TestSecretLost(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		tenant bool // a ProviderConfig
-		unused bool // It is known to have no user.
-		// deleted is what is deleted after the Secret.
+		unused bool // known to have no users
+		// deleted lists the objects to delete after the Secret.
 		deleted []client.Object
-		// answer is what the API server answers to who reads the Secret, if that is not deleted.
+		// answer, if set, is the API server's error for reading the Secret, which is then not
+		// deleted.
 		answer error
-		// message of Ready; "" if it is True.
+		// message is the expected message of the Ready condition, or "" if Ready is True.
 		message string
 		after   time.Duration
 		err     string

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TestStripSecret: nothing of a Secret is cached but its name and version.
+// TestStripSecret checks that only a Secret's identity and resource version are cached.
 func TestStripSecret(t *testing.T) {
 	t.Parallel()
 	secret := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{

@@ -31,8 +31,8 @@ func shardOf(t *testing.T, selector string) connection.Shard {
 	return s
 }
 
-// TestShardEvents: a configuration that leaves a shard is closed at once, and one that comes to it is
-// opened when the other process has had the time to close it.
+// TestShardEvents checks that a configuration is closed immediately when it leaves the shard, and
+// opened only after handOver when it joins.
 func TestShardEvents(t *testing.T) {
 	labelled := func(shard string, generation int64) *v1alpha1.ClusterProviderConfig {
 		return &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: generation, Labels: map[string]string{"shard": shard}}}
@@ -66,8 +66,8 @@ func TestShardEvents(t *testing.T) {
 	}
 }
 
-// TestOtherShard: a configuration of another shard gets no finalizer and no status, deleted or not,
-// and its set is closed.
+// TestOtherShard checks that a configuration in another shard gets no finalizer and no status, and
+// that its set is closed.
 func TestOtherShard(t *testing.T) {
 	t.Parallel()
 	written := errors.New("it was written")

@@ -33,7 +33,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// reservation is a KeaReservation that waits for a lease, unless it is changed.
+// reservation returns a KeaReservation that is waiting for a lease, with the given changes applied.
 func reservation(changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
 	r := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "vm01", Finalizers: []string{"finalizer.managedresource.crossplane.io"}}}
 	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}
@@ -105,13 +105,13 @@ func newUsageTracker() (*lifecycle.UsageTracker, func(context.Context, cache.Inf
 	return u, count
 }
 
-// unwatched knows of no users yet.
+// unwatched returns a UsageTracker that has not counted yet.
 func unwatched() *lifecycle.UsageTracker {
 	u, _ := newUsageTracker()
 	return u
 }
 
-// watched has a number of users.
+// watched returns a UsageTracker that has counted n users.
 func watched(n int) *lifecycle.UsageTracker {
 	u, count := newUsageTracker()
 	all := make([]client.Object, n)
@@ -119,22 +119,22 @@ func watched(n int) *lifecycle.UsageTracker {
 		all[i] = reservation(func(r *v1alpha1.KeaReservation) { r.Name = strconv.Itoa(i) })
 	}
 	if err := count(context.Background(), testenv.Informers(all...)); err != nil {
-		panic(err) // The informers return none.
+		panic(err) // The fake informers never fail.
 	}
 	return u
 }
 
-// watchedAlone has counted KeaReservations, and KeaSubnets not yet.
+// watchedAlone returns a UsageTracker that has counted KeaReservations, but not yet KeaSubnets.
 func watchedAlone() *lifecycle.UsageTracker {
 	u, count := newUsageTracker()
 	lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaSubnet]{CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind})
 	if err := count(context.Background(), testenv.Informers()); err != nil {
-		panic(err) // The informers return none.
+		panic(err) // The fake informers never fail.
 	}
 	return u
 }
 
-// answers is what the API server answers to a list of KeaReservations.
+// answers makes the matching KeaReservation list requests return err.
 func answers(when func(client.ListOptions) bool, err error) interceptor.Funcs {
 	return interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
 		o := client.ListOptions{}
@@ -148,7 +148,8 @@ func answers(when func(client.ListOptions) bool, err error) interceptor.Funcs {
 
 func always(client.ListOptions) bool { return true }
 
-// TestRelease: a deleted configuration goes when the API server has no user of it, whatever is cached.
+// TestRelease checks that a deleted configuration is released when the API server has no user of
+// it, regardless of the cache.
 func TestRelease(t *testing.T) {
 	t.Parallel()
 	keaReservations := schema.GroupResource{Group: v1alpha1.Group, Resource: "keareservations"}
@@ -165,7 +166,7 @@ func TestRelease(t *testing.T) {
 		usage  *lifecycle.UsageTracker
 		faults interceptor.Funcs
 		there  []client.Object
-		// stays is the message; "" means that it goes.
+		// stays is the expected Terminating message, or "" if the configuration is released.
 		stays string
 		after time.Duration
 		err   string
@@ -228,8 +229,8 @@ func TestRelease(t *testing.T) {
 	}
 }
 
-// TestInUseMessage: the message names the kinds of the users, and the command lists all of them. It would fail for a kind that is not
-// served.
+// TestInUseMessage checks that the message and its kubectl command name only the kinds that have
+// users. The command would fail for a kind that is not served.
 func TestInUseMessage(t *testing.T) {
 	t.Parallel()
 	const tail = " --all-namespaces --field-selector=spec.providerConfigRef.kind=ClusterProviderConfig,spec.providerConfigRef.name=a"
@@ -253,8 +254,9 @@ func TestInUseMessage(t *testing.T) {
 	}
 }
 
-// TestUndo: how the deletion of a ProviderConfig is undone, unless its namespace goes, too: nothing can be created
-// there, and KeaReservations could not be removed without it.
+// TestUndo checks that the message explains how to restore a deleted ProviderConfig, unless its
+// namespace is terminating. There the object could not be recreated, and the KeaReservations need
+// it for their own deletion.
 func TestUndo(t *testing.T) {
 	t.Parallel()
 	const undo = `kubectl patch providerconfigs.kea.crossplane.io a --namespace=ns --type=merge --patch='{"metadata":{"finalizers":null}}'`
@@ -275,8 +277,9 @@ func TestUndo(t *testing.T) {
 // selects reports whether a list selects by fields.
 func selects(o client.ListOptions) bool { return o.FieldSelector != nil && !o.FieldSelector.Empty() }
 
-// TestReleaseBarred: a namespace that may use nothing of a configuration cannot keep it with what
-// looks like a user. What its status says that Kea has is not the namespace's to say.
+// TestReleaseBarred checks that a namespace without access to a configuration cannot block its
+// deletion with a resource that merely looks like a user. Only the status, which a tenant cannot
+// write, counts as evidence of a reservation in Kea.
 func TestReleaseBarred(t *testing.T) {
 	t.Parallel()
 	paused := func(r *v1alpha1.KeaReservation) {
@@ -316,7 +319,7 @@ func TestReleaseBarred(t *testing.T) {
 	}
 }
 
-// TestReleaseWaits: a configuration stays while a reconcile may be making a user of it.
+// TestReleaseWaits checks that a configuration is kept while a reconcile may be creating a user.
 func TestReleaseWaits(t *testing.T) {
 	t.Parallel()
 	u := watched(0)
@@ -338,7 +341,7 @@ func TestReleaseWaits(t *testing.T) {
 	}
 }
 
-// TestCount: the number of users is written if it is known and has changed, and only then.
+// TestCount checks that the number of users is written only when it is known and has changed.
 func TestCount(t *testing.T) {
 	t.Parallel()
 	writes := 0

@@ -4,10 +4,12 @@ package kea
 
 import (
 	"context"
+	stdjson "encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -15,76 +17,113 @@ import (
 
 const commandConfigGet = "config-get"
 
-// Configuration is the part of a server's configuration that decides about host reservations.
+// Configuration is the part of a server's configuration that affects reservations and subnets.
 type Configuration struct {
-	// HostDatabases are those of hosts-database and hosts-databases, in the order in which Kea uses
-	// them; nil if there is none. They can be lost at the moment; see ProbeDatabase.
+	// HostDatabases lists hosts-database and hosts-databases in the order in which Kea uses them.
+	// A listed database can still be unreachable; see ProbeDatabase.
 	HostDatabases []HostDatabase
-	// Identifiers are host-reservation-identifiers: Kea ignores host reservations by any other.
+	// Identifiers is host-reservation-identifiers. Kea ignores reservations of other types.
 	Identifiers []string
-	// AddressesUnique is whether Kea refuses a host reservation with an address that another one of
-	// the same place has (ip-reservations-unique); false if it does not say so.
+	// AddressesUnique is ip-reservations-unique: Kea refuses a second reservation of an address in
+	// the same store.
 	AddressesUnique bool
 	// Backend is whether Kea reads part of its configuration from a database (config-control).
 	Backend bool
-	// Subnets are all subnets by subnet-id, with the settings that they inherit.
+	Globals Globals
+	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]SubnetPolicy
-	// OpaqueOptions are all options of the configuration, host reservations in memory included,
-	// whose content Kea may have and does not return (see OptionData.Opaque). config-write writes
-	// them without their content. The first thousand are listed.
+	// Selectors contains the subnets that have relay addresses or an interface, their own or their
+	// shared network's, by ID.
+	Selectors map[uint32]Selector
+	// ClassPools contains the pools that have evaluate-additional-classes, by subnet ID.
+	ClassPools map[uint32][]Pool
+	// OpaqueOptions lists the first thousand options, including those of reservations in memory,
+	// whose content Kea does not return (see OptionData.Opaque). config-write would empty them.
 	OpaqueOptions []ConfiguredOption
+}
+
+// MixesHAServerNames reports whether some subnets have an ha-server-name and others do not.
+func (c *Configuration) MixesHAServerNames() bool {
+	var named, unnamed bool
+	for _, p := range c.Subnets {
+		named, unnamed = named || p.HAServerName != "", unnamed || p.HAServerName == ""
+	}
+	return named && unnamed
+}
+
+// Globals are the global settings that affect every subnet.
+type Globals struct {
+	Defaults      Defaults
+	Authoritative bool
+	// Classes contains the client classes that the configuration defines, by name.
+	Classes map[string]Class
+	// EarlyLookup is early-global-reservations-lookup: a global reservation can assign a client
+	// class before Kea selects the subnet.
+	EarlyLookup bool
+}
+
+// A Class is a client class.
+type Class struct {
+	// OnlyAdditional is only-in-additional-list: Kea evaluates the class after it has selected the
+	// subnet and the pool, so the class cannot admit a client to either.
+	OnlyAdditional bool
+	// Boots is whether the class sets a boot file or a boot server.
+	Boots bool
+}
+
+// Defines reports whether a class is defined or built in. Kea and its hooks assign the built-in
+// classes without a definition (Kea ARM, "Built-in Client Classes").
+func (g Globals) Defines(class string) bool {
+	_, defined := g.Classes[class]
+	hasPrefix := func(prefix string) bool { return strings.HasPrefix(class, prefix) }
+	return defined || slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN", "BOOTP"}, class) ||
+		slices.ContainsFunc([]string{"VENDOR_CLASS_", "HA_", "AFTER_", "EXTERNAL_", "SPAWN_"}, hasPrefix)
 }
 
 // HostDatabase is one hosts-database.
 type HostDatabase struct {
-	// Type is postgresql or mysql; newer Kea may know more.
+	// Type is postgresql or mysql in Kea 3.0.
 	Type string `json:"type"`
-	// ReadOnly is whether Kea refuses all writes to it.
+	// ReadOnly is whether Kea refuses all writes to the database.
 	ReadOnly bool `json:"readonly"`
 }
 
-// SubnetPolicy has the settings of a subnet that decide about its host reservations, and the options of its devices.
-// Those that the subnet inherits from its shared network and from the global level are included.
+// SubnetPolicy contains the settings of a subnet that affect its reservations, including those
+// that it inherits from its shared network and from the global level.
 type SubnetPolicy struct {
 	Prefix netip.Prefix
 	// HAServerName is ha-server-name in the user-context of the subnet or of its shared network.
 	HAServerName string
-	// Options are known in full.
+	// Options has no unknown (nil) lists.
 	Options SubnetOptions
-	// ReservationsGlobal is whether Kea looks for global host reservations (subnet-id 0).
+	// ReservationsGlobal is whether Kea looks up global reservations (subnet ID 0).
 	ReservationsGlobal bool
-	// ReservationsInSubnet is whether Kea looks for host reservations of the subnet. If not, it
-	// ignores them.
+	// ReservationsInSubnet is whether Kea looks up the reservations of the subnet.
 	ReservationsInSubnet bool
-	// ReservationsOutOfPool is whether Kea takes host reservations to be outside of the pools. It
-	// ignores those with an address in a pool then.
+	// ReservationsOutOfPool is whether Kea ignores reservations of addresses inside a pool.
 	ReservationsOutOfPool bool
-	// Pools are nil without ReservationsOutOfPool: they decide nothing then.
+	// Pools is set only if ReservationsOutOfPool is true.
 	Pools []Pool
 }
 
-// ConfiguredOption is an option and the place in the configuration where it stands.
+// ConfiguredOption is an option and its location in the configuration.
 type ConfiguredOption struct {
 	Option OptionData
-	// Where is for people: "global", "class c1", "shared network net", "subnet 10.64.0.0/16, pool
-	// 10.64.0.9-10.64.0.99", "subnet 10.64.0.0/16, host 02:00:00:01:00:01".
+	// Where describes the location for messages, for example "class c1" or "subnet 10.64.0.0/16,
+	// pool 10.64.0.9-10.64.0.99".
 	Where string
 }
 
-// Configuration reads the configuration (config-get). It keeps nothing but what Configuration has,
-// and no credentials. Kea serves no DHCP client while it writes the configuration, which has all
-// host reservations in memory in it: about 0.3 s with 10,000, 1.4 s with 50,000. An account may not
-// be allowed to send the command. A *MalformedError for a configuration of another shape.
+// Configuration reads the configuration (config-get) and discards everything else in the answer,
+// including credentials. The answer contains all reservations in memory, and Kea serves no DHCP
+// client while it builds the answer: about 0.3 s for 10,000 reservations and 1.4 s for 50,000.
+// Some accounts may not send the command. An answer of an unexpected shape is a *MalformedError.
 func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
 	var answer struct {
 		DHCP4 *wireConfiguration `json:"Dhcp4"`
 		DHCP6 *wireConfiguration `json:"Dhcp6"`
 	}
-	err := c.run(ctx, request{Command: commandConfigGet, limit: configAnswer, entries: json.JoinUnmarshalers(
-		upTo[*wireSubnet](maxSubnets, commandConfigGet, "subnets"),
-		upTo[*wireNetwork](maxSubnets, commandConfigGet, "shared networks"),
-		upTo[*wirePool](maxPools, commandConfigGet, "pools"),
-	)}, &answer)
+	err := c.run(ctx, request{Command: commandConfigGet, limit: configAnswer, entries: configLimits(commandConfigGet)}, &answer)
 	if err != nil {
 		return Configuration{}, err
 	}
@@ -99,15 +138,28 @@ func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
 	return cfg, nil
 }
 
-// wireConfiguration is the configuration of the daemon as config-get writes it, as far as this package needs it.
+// configLimits bounds the number of entries in an answer that contains subnets.
+func configLimits(command string) *json.Unmarshalers {
+	return json.JoinUnmarshalers(
+		upTo[*wireSubnet](maxSubnets, command, "subnets"),
+		upTo[*wireNetwork](maxSubnets, command, "shared networks"),
+		upTo[*wirePool](maxPools, command, "pools"),
+		upTo[*wireClass](maxSubnets, command, "client classes"),
+		upTo[*netip.Addr](maxPools, command, "relay addresses"),
+	)
+}
+
+// wireConfiguration contains the members of a config-get answer that this package needs.
 type wireConfiguration struct {
 	wireLevel
+	wireDefaults
 
 	HostsDatabase  HostDatabase   `json:"hosts-database"`
 	HostsDatabases []HostDatabase `json:"hosts-databases"`
 	Identifiers    []string       `json:"host-reservation-identifiers"`
 	Unique         bool           `json:"ip-reservations-unique"`
-	Classes        wireClasses    `json:"client-classes"`
+	EarlyLookup    bool           `json:"early-global-reservations-lookup"`
+	Classes        []wireClass    `json:"client-classes"`
 	Networks       []wireNetwork  `json:"shared-networks"`
 	Subnets        []wireSubnet   `json:"subnet4"`
 	Control        struct {
@@ -115,8 +167,8 @@ type wireConfiguration struct {
 	} `json:"config-control"`
 }
 
-// wireLevel has the members that can be set globally, for a shared network and for a subnet. Kea 3.0.3 writes
-// each member where it is set, and globally always.
+// wireLevel contains the members that can be set globally, for a shared network and for a subnet.
+// Kea 3.0.3 returns a member only at the levels that set it, and always at the global level.
 type wireLevel struct {
 	Global    *bool        `json:"reservations-global"`
 	InSubnet  *bool        `json:"reservations-in-subnet"`
@@ -124,6 +176,14 @@ type wireLevel struct {
 	Options   levelOptions `json:"option-data"`
 	Hosts     wireHosts    `json:"reservations"`
 	Context   haContext    `json:"user-context"`
+
+	Authoritative *bool     `json:"authoritative"`
+	Relay         wireRelay `json:"relay"`
+	Interface     string    `json:"interface"`
+}
+
+func (w *wireLevel) selector() Selector {
+	return Selector{Relays: orNil(w.Relay.Addresses), Interface: w.Interface}
 }
 
 // haContext is the part of a user-context that the high-availability hook reads. A user-context
@@ -132,8 +192,14 @@ type haContext struct {
 	ServerName any `json:"ha-server-name"`
 }
 
+func (c haContext) name() string {
+	name, _ := c.ServerName.(string)
+	return name
+}
+
 type wireNetwork struct {
 	wireLevel
+	wireDefaults
 
 	Name    string       `json:"name"`
 	Subnets []wireSubnet `json:"subnet4"`
@@ -147,23 +213,33 @@ type wireSubnet struct {
 }
 
 type wirePool struct {
-	Pool    Pool         `json:"pool"`
-	Options levelOptions `json:"option-data"`
+	Pool              Pool               `json:"pool"`
+	AdditionalClasses stdjson.RawMessage `json:"evaluate-additional-classes"`
+	Options           levelOptions       `json:"option-data"`
 }
 
 type wireClass struct {
-	Name    string       `json:"name"`
-	Options levelOptions `json:"option-data"`
+	Name           string       `json:"name"`
+	Options        levelOptions `json:"option-data"`
+	OnlyAdditional bool         `json:"only-in-additional-list"`
+	BootFileName   string       `json:"boot-file-name"`
+	NextServer     string       `json:"next-server"`
 }
 
-// wireHost is a host reservation, as far as its options need a name.
+func (c *wireClass) class() Class {
+	// Kea returns 0.0.0.0 for a class without next-server.
+	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
+	return Class{OnlyAdditional: c.OnlyAdditional, Boots: c.BootFileName != "" || hasServer || c.Options.boots}
+}
+
+// wireHost contains the options of a reservation, and the identifier to name them by.
 type wireHost struct {
 	identifiers
 
 	Options levelOptions `json:"option-data"`
 }
 
-// wireHosts are the hosts in memory with opaque options. There may be 50,000 others.
+// wireHosts keeps only the reservations that have opaque options; there may be 50,000 others.
 type wireHosts []wireHost
 
 // UnmarshalJSONFrom reads a list of hosts.
@@ -178,28 +254,18 @@ func (h *wireHosts) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	})
 }
 
-// wireClasses are the client classes with opaque options.
-type wireClasses []wireClass
-
-// UnmarshalJSONFrom reads a list of client classes.
-func (c *wireClasses) UnmarshalJSONFrom(d *jsontext.Decoder) error {
-	return eachEntry(d, func() error {
-		var class wireClass
-		err := json.UnmarshalDecode(d, &class)
-		if len(class.Options.opaque) > 0 && len(*c) < maxOpaque {
-			*c = append(*c, class)
-		}
-		return err
-	})
-}
-
-// defaultIdentifiers are those of Kea (ARM, "Host Reservations in DHCPv4").
+// defaultIdentifiers is Kea's default (Kea ARM, "Host Reservations in DHCPv4").
 var defaultIdentifiers = []string{memberHWAddress, memberDUID, memberCircuitID, memberClientID}
 
-// configuration returns the values that this package keeps, with Kea's defaults for those that are left out.
+// configuration converts the answer, using Kea's defaults for missing members.
 func (w *wireConfiguration) configuration() (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
 	out.Backend = len(w.Control.Databases) > 0
+	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
+	out.Globals = Globals{
+		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
+		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
+	}
 	if w.HostsDatabase != (HostDatabase{}) {
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)
 	}
@@ -211,23 +277,25 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 	global.HAServerName = "" // The hook does not read the global user-context.
 	for i := range w.Networks {
 		n := &w.Networks[i]
-		if err := out.addSubnets(n.Subnets, n.over(global, lists), lists); err != nil {
+		if err := out.addSubnets(n.Subnets, n.over(global, lists), n.selector(), lists); err != nil {
 			return Configuration{}, err
 		}
 		out.addOpaque("shared network "+n.Name, n.Options)
 	}
-	if err := out.addSubnets(w.Subnets, global, lists); err != nil {
+	if err := out.addSubnets(w.Subnets, global, Selector{}, lists); err != nil {
 		return Configuration{}, err
 	}
-	for _, c := range w.Classes {
+	for i := range w.Classes {
+		c := &w.Classes[i]
+		out.Globals.Classes[c.Name] = c.class()
 		out.addOpaque("class "+c.Name, c.Options)
 	}
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
 }
 
-// addSubnets adds subnets that inherit a policy.
-func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy, lists addressLists) error {
+// addSubnets adds subnets that inherit a policy and the selector of their shared network.
+func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy, network Selector, lists addressLists) error {
 	for i := range subnets {
 		w := &subnets[i]
 		if err := w.normalize(); err != nil {
@@ -245,15 +313,21 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 			if policy.ReservationsOutOfPool {
 				policy.Pools = append(policy.Pools, p.Pool)
 			}
+			if len(p.AdditionalClasses) > len("[]") {
+				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
+			}
 			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)
 		}
 		c.Subnets[w.ID] = policy
+		if selector := w.selector().Or(network); !selector.IsZero() {
+			c.Selectors[w.ID] = selector
+		}
 		c.addLevel(name, &w.wireLevel)
 	}
 	return nil
 }
 
-// over returns the policy with the values that are set here instead of those that are inherited.
+// over returns the inherited policy, overridden by the values that this level sets.
 func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 	for to, from := range map[*bool]*bool{
 		&p.ReservationsGlobal: w.Global, &p.ReservationsInSubnet: w.InSubnet, &p.ReservationsOutOfPool: w.OutOfPool,
@@ -262,7 +336,7 @@ func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 			*to = *from
 		}
 	}
-	if name, _ := w.Context.ServerName.(string); name != "" {
+	if name := w.Context.name(); name != "" {
 		p.HAServerName = name
 	}
 	p.Options = w.Options.forAll(lists).Or(p.Options)

@@ -174,11 +174,15 @@ func (c *Client) SubnetOptions(ctx context.Context, subnetID uint32) (SubnetOpti
 const (
 	codeRouters    = 3
 	codeDNSServers = 6
+	codeBootServer = 66
+	codeBootFile   = 67
 )
 
 // levelOptions are the options of a level of the configuration, as far as this package needs them.
 type levelOptions struct {
 	routers, dnsServers *OptionData
+	// boots is whether an option names a boot server or a boot file.
+	boots bool
 	// opaque has up to maxOpaque options.
 	opaque []OptionData
 }
@@ -202,6 +206,7 @@ func (l *levelOptions) add(o OptionData) {
 	if o.Opaque() && len(l.opaque) < maxOpaque {
 		l.opaque = append(l.opaque, o)
 	}
+	l.boots = l.boots || o.Space == DefaultSpace && (o.Code == codeBootServer || o.Code == codeBootFile)
 	switch {
 	case o.Space != DefaultSpace || !o.isForAll():
 	case o.Code == codeRouters && l.routers == nil:

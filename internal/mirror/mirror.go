@@ -43,6 +43,8 @@ type server struct {
 	lastSnapshot time.Time
 	// maxSize is how many bytes the largest snapshot took.
 	maxSize int
+	// reservedOutside contains the subnets that have a reservation outside their ClassPools.
+	reservedOutside map[uint32]bool
 }
 
 // Settings say where a server keeps reservations and how it uses them. They change together with its content, in
@@ -62,6 +64,8 @@ type Settings struct {
 	// known.
 	Policies    map[uint32]kea.SubnetPolicy
 	Identifiers []string
+	// Configuration is nil if it could not be read. It must not be modified.
+	Configuration *kea.Configuration
 }
 
 // storeAt returns the store that a server has at a place.

@@ -253,6 +253,8 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		next.stores[place] = m.commitStore(snapshot, place, last.stores[place], next)
 	}
 	comparePolicies(&c, last, next)
+	next.findReservedOutside()
+	compareConfigurations(&c, last, next)
 	m.servers[snapshot.server] = next
 	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
 		had, has := newHosts(0), newHosts(0)
@@ -281,6 +283,7 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	for _, place := range settings.places() {
 		s.stores[place] = m.commitStore(snapshot, place, nil, s)
 	}
+	s.findReservedOutside()
 	return s
 }
 

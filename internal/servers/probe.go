@@ -137,6 +137,7 @@ func (s *Server) settings(ctx context.Context, snapshot *mirror.Snapshot) (mirro
 		SubnetsKnown:   !s.Lacks(kea.HookSubnetCmds), LeasesKnown: !s.Lacks(kea.HookLeaseCmds),
 	}
 	if s.inspection.configuration != nil {
+		out.Configuration = s.inspection.configuration
 		out.Policies, out.Identifiers = s.inspection.configuration.Subnets, s.inspection.configuration.Identifiers
 	}
 	switch {

@@ -41,6 +41,7 @@ func commands() map[string]command {
 		"subnet4-update":             {kea.HookSubnetCmds, (*Server).subnetUpdate},
 		"subnet4-del":                {kea.HookSubnetCmds, (*Server).subnetDel},
 		"network4-add":               {kea.HookSubnetCmds, (*Server).networkAdd},
+		"network4-get":               {kea.HookSubnetCmds, (*Server).networkGet},
 		"network4-del":               {kea.HookSubnetCmds, (*Server).networkDel},
 		"network4-subnet-add":        {kea.HookSubnetCmds, (*Server).networkSubnetAdd},
 		"network4-subnet-del":        {kea.HookSubnetCmds, (*Server).networkSubnetDel},

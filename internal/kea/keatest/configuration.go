@@ -18,6 +18,7 @@ func (s *Server) configGet(json.RawMessage) answer {
 	unset := Level{ReservationsGlobal: new(false), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false)}
 	dhcp4 := o.levelObject(unset)
 	maps.Copy(dhcp4, o.levelObject(o.Global))
+	maps.Copy(dhcp4, globalDefaults())
 	identifiers := o.Identifiers
 	if identifiers == nil {
 		identifiers = []string{kindHWAddress, kindDUID, kindCircuitID, kindClientID}
@@ -79,9 +80,23 @@ func (o *Options) classObjects() []object {
 func (s *Server) networkObjects() []object {
 	out := make([]object, 0, len(s.networks))
 	for _, name := range slices.Sorted(maps.Keys(s.networks)) {
-		network := s.options.levelObject(s.options.SharedNetworks[name])
-		network[memberName], network[memberSubnets] = name, s.subnetObjects(name)
-		out = append(out, network)
+		out = append(out, s.networkObject(name))
+	}
+	return out
+}
+
+func (s *Server) networkObject(name string) object {
+	network := s.options.levelObject(s.options.SharedNetworks[name])
+	maps.Copy(network, globalDefaults())
+	network[memberName], network[memberSubnets] = name, s.subnetObjects(name)
+	return network
+}
+
+// globalDefaults returns the global values that Kea copies into subnets and shared networks.
+func globalDefaults() object {
+	out := object{kea.MemberValidLifetime: uint32(defaultLifetime.Seconds())}
+	for name, value := range (kea.SubnetConfig{Extra: copied}).Defaults() {
+		out[name] = json.RawMessage(value)
 	}
 	return out
 }

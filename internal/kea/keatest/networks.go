@@ -50,6 +50,21 @@ func (s *Server) networkAdd(raw json.RawMessage) answer {
 	return success(fmt.Sprintf("A new IPv4 shared network '%s' added", name), object{memberNetworks: []object{{memberName: name}}})
 }
 
+// networkGet returns a shared network with its members.
+func (s *Server) networkGet(raw json.RawMessage) answer {
+	var args struct {
+		Name string `json:"name"`
+	}
+	if err := json.Unmarshal(raw, &args); err != nil {
+		return failure("bad arguments: %v", err)
+	}
+	if !s.networks[args.Name] {
+		return empty(fmt.Sprintf("No '%s' shared network found", args.Name), nil)
+	}
+	text := fmt.Sprintf("Info about IPv4 shared network '%s' returned", args.Name)
+	return success(text, object{memberNetworks: []object{s.networkObject(args.Name)}})
+}
+
 // networkDel deletes a shared network, and keeps its subnets.
 func (s *Server) networkDel(raw json.RawMessage) answer {
 	var args struct {

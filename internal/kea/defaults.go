@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"cmp"
+	stdjson "encoding/json"
+	"strconv"
+)
+
+// Members of a subnet that contain the lease lifetime and its bounds.
+const (
+	MemberValidLifetime    = "valid-lifetime"
+	MemberMinValidLifetime = "min-valid-lifetime"
+	MemberMaxValidLifetime = "max-valid-lifetime"
+)
+
+// Defaults are the settings that Kea copies into a subnet that does not set them, by member name.
+// The values are JSON text.
+//
+// Kea looks up most inherited settings when a client asks. These it copies once, when the subnet
+// is added or updated, and from then on it returns them as the subnet's own. The subnet commands
+// copy them from the global level only, even for a member of a shared network.
+type Defaults map[string]string
+
+// copiedMembers are the copied settings (INHERIT_TO_SUBNET4 in Kea's simple_parser4.cc) that
+// SubnetConfig keeps in Extra. The others are the lifetimes.
+var copiedMembers = []string{
+	"adaptive-lease-time-threshold", "allocator", "cache-max-age", "cache-threshold",
+	"calculate-tee-times", "offer-lifetime", "store-extended-info", "t1-percent", "t2-percent",
+}
+
+func (s *SubnetConfig) lifetimes() map[string]**uint32 {
+	return map[string]**uint32{
+		MemberValidLifetime: &s.ValidLifetime, MemberMinValidLifetime: &s.MinValidLifetime,
+		MemberMaxValidLifetime: &s.MaxValidLifetime, "renew-timer": &s.RenewTimer, "rebind-timer": &s.RebindTimer,
+	}
+}
+
+// Defaults returns the subnet's values of the settings that Kea copies. A lifetime without bounds
+// is its own minimum and maximum, as in the subnets that Kea returns.
+func (s SubnetConfig) Defaults() Defaults {
+	s.MinValidLifetime = cmp.Or(s.MinValidLifetime, s.ValidLifetime)
+	s.MaxValidLifetime = cmp.Or(s.MaxValidLifetime, s.ValidLifetime)
+	out := Defaults{}
+	for name, seconds := range s.lifetimes() {
+		if *seconds != nil {
+			out[name] = strconv.FormatUint(uint64(**seconds), 10)
+		}
+	}
+	for _, name := range copiedMembers {
+		if raw, set := s.Extra[name]; set {
+			out[name] = string(raw)
+		}
+	}
+	return out
+}
+
+// WithDefaults returns a copy of the subnet in which the settings that Kea copies have the given
+// values. Settings that are missing from the values are unset.
+func (s SubnetConfig) WithDefaults(values Defaults) SubnetConfig {
+	s = s.Clone()
+	for name, seconds := range s.lifetimes() {
+		*seconds = nil
+		if n, err := strconv.ParseUint(values[name], 10, 32); err == nil {
+			*seconds = new(uint32(n))
+		}
+	}
+	for _, name := range copiedMembers {
+		delete(s.Extra, name)
+		if value, set := values[name]; set {
+			if s.Extra == nil {
+				s.Extra = map[string]stdjson.RawMessage{}
+			}
+			s.Extra[name] = stdjson.RawMessage(value)
+		}
+	}
+	return s
+}
+
+// wireDefaults reads the copied settings of the global level or of a shared network.
+type wireDefaults struct {
+	ValidLifetime     *uint32            `json:"valid-lifetime"`
+	MinValidLifetime  *uint32            `json:"min-valid-lifetime"`
+	MaxValidLifetime  *uint32            `json:"max-valid-lifetime"`
+	RenewTimer        *uint32            `json:"renew-timer"`
+	RebindTimer       *uint32            `json:"rebind-timer"`
+	Adaptive          stdjson.RawMessage `json:"adaptive-lease-time-threshold"`
+	Allocator         stdjson.RawMessage `json:"allocator"`
+	CacheMaxAge       stdjson.RawMessage `json:"cache-max-age"`
+	CacheThreshold    stdjson.RawMessage `json:"cache-threshold"`
+	CalculateTeeTimes stdjson.RawMessage `json:"calculate-tee-times"`
+	OfferLifetime     stdjson.RawMessage `json:"offer-lifetime"`
+	StoreExtendedInfo stdjson.RawMessage `json:"store-extended-info"`
+	T1Percent         stdjson.RawMessage `json:"t1-percent"`
+	T2Percent         stdjson.RawMessage `json:"t2-percent"`
+}
+
+func (w *wireDefaults) defaults() Defaults {
+	s := SubnetConfig{
+		ValidLifetime: w.ValidLifetime, MinValidLifetime: w.MinValidLifetime, MaxValidLifetime: w.MaxValidLifetime,
+		RenewTimer: w.RenewTimer, RebindTimer: w.RebindTimer, Extra: map[string]stdjson.RawMessage{},
+	}
+	// In the order of copiedMembers.
+	for i, raw := range []stdjson.RawMessage{
+		w.Adaptive, w.Allocator, w.CacheMaxAge, w.CacheThreshold,
+		w.CalculateTeeTimes, w.OfferLifetime, w.StoreExtendedInfo, w.T1Percent, w.T2Percent,
+	} {
+		if len(raw) > 0 {
+			s.Extra[copiedMembers[i]] = raw
+		}
+	}
+	return s.Defaults()
+}

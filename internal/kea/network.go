@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+)
+
+// A SharedNetwork contains the settings of a shared network that affect its member subnets.
+type SharedNetwork struct {
+	Name string
+	// Authoritative is nil if the network inherits the global value.
+	Authoritative *bool
+	// Selector applies to the members that have no relay addresses or interface of their own.
+	Selector Selector
+	// HAServerName applies to the members that have no ha-server-name of their own.
+	HAServerName string
+	// Defaults are the values that Kea copies into the members when it reads its configuration
+	// file. They include the global values that the network does not override.
+	Defaults Defaults
+	Members  []NetworkMember
+}
+
+// A NetworkMember is a subnet of a shared network.
+type NetworkMember struct {
+	ID        uint32
+	Prefix    netip.Prefix
+	Interface string
+}
+
+// A Selector contains the settings, other than the prefix, by which Kea selects a subnet for a
+// client (Kea ARM, "How the DHCPv4 Server Selects a Subnet for the Client"). Both take precedence
+// over the prefixes of all subnets.
+type Selector struct {
+	Relays    []netip.Addr
+	Interface string
+}
+
+// IsZero reports whether the subnet is selected by its prefix alone.
+func (s Selector) IsZero() bool { return len(s.Relays) == 0 && s.Interface == "" }
+
+// Or returns the selector, with the settings that it lacks taken from the selector of its network.
+func (s Selector) Or(network Selector) Selector {
+	if len(s.Relays) == 0 {
+		s.Relays = network.Relays
+	}
+	if s.Interface == "" {
+		s.Interface = network.Interface
+	}
+	return s
+}
+
+// SharedNetwork reads a shared network (network4-get). It returns ErrNotFound if the server has no
+// network of that name.
+func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork, error) {
+	const command = "network4-get"
+	var answer struct {
+		Networks []wireNetwork `json:"shared-networks"`
+	}
+	r := request{Command: command, Arguments: map[string]string{memberName: name}, limit: subnetsAnswer, entries: configLimits(command)}
+	if err := c.run(ctx, r, &answer); err != nil {
+		return SharedNetwork{}, err
+	}
+	if len(answer.Networks) != 1 {
+		return SharedNetwork{}, shapeError(command, errors.New("expected exactly one shared network"))
+	}
+	w := &answer.Networks[0]
+	out := SharedNetwork{
+		Name: name, Authoritative: w.Authoritative, Selector: w.selector(),
+		HAServerName: w.Context.name(), Defaults: w.defaults(),
+	}
+	for i := range w.Subnets {
+		member := &w.Subnets[i]
+		if err := member.normalize(); err != nil {
+			return SharedNetwork{}, shapeError(command, err)
+		}
+		out.Members = append(out.Members, NetworkMember{ID: member.ID, Prefix: member.Prefix, Interface: member.Interface})
+	}
+	return out, nil
+}

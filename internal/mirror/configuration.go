@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// ReservedOutsideClassPools reports whether, at the last snapshot, a subnet had pools with
+// additional classes and a reservation outside those pools.
+func (m *Mirror) ReservedOutsideClassPools(name string, subnetID uint32) bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	return ok && s.reservedOutside[subnetID]
+}
+
+func (s *server) findReservedOutside() {
+	c := s.settings.Configuration
+	if c == nil || len(c.ClassPools) == 0 {
+		return
+	}
+	s.reservedOutside = map[uint32]bool{}
+	for _, st := range s.stores {
+		for k, e := range st.byKey {
+			pools := c.ClassPools[k.SubnetID]
+			contains := func(p kea.Pool) bool { return p.Contains(e.IPAddress) }
+			if len(pools) > 0 && e.IPAddress.IsValid() && !slices.ContainsFunc(pools, contains) {
+				s.reservedOutside[k.SubnetID] = true
+			}
+		}
+	}
+}
+
+// compareConfigurations adds the subnets whose inherited values or warnings may have changed
+// although their own configuration has not.
+func compareConfigurations(c *Changes, before, now *server) {
+	a, b := before.settings.Configuration, now.settings.Configuration
+	all := a != b && (a == nil || b == nil || !reflect.DeepEqual(a.Globals, b.Globals) || a.MixesHAServerNames() != b.MixesHAServerNames())
+	if a == b && maps.Equal(before.reservedOutside, now.reservedOutside) {
+		return
+	}
+	for _, sub := range now.subnets {
+		if all || before.reservedOutside[sub.ID] != now.reservedOutside[sub.ID] {
+			c.add(ConfigTopic(sub.Prefix), "")
+		}
+	}
+}

@@ -4,25 +4,25 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Takeover is what may be taken over of the reservations that Kea has already.
+// Takeover is the adoption policy for reservations and subnets that already exist in Kea.
 type Takeover string
 
-// What may be taken over.
+// Adoption policies.
 const (
 	TakeoverNever    Takeover = "Never"
 	TakeoverUnmarked Takeover = "Unmarked"
 	TakeoverAny      Takeover = "Any"
 )
 
-// An Access allows some namespaces some subnets.
+// An Access entry grants a set of namespaces the use of a set of subnets.
 type Access struct {
-	// Namespaces are the namespaces that this is for, by their labels. All if it is
-	// left out.
+	// Namespaces selects the namespaces that this entry applies to, by their labels. If
+	// omitted, the entry applies to all namespaces.
 	// +optional
 	Namespaces *NamespaceSelector `json:"namespaces,omitempty"`
 
-	// Subnets are IPv4 prefixes, for example 10.64.0.0/16. Subnets of Kea that are
-	// inside one of them are allowed. All if it is left out.
+	// Subnets lists IPv4 prefixes, for example 10.64.0.0/16. The namespaces may use every
+	// Kea subnet inside one of these prefixes. If omitted, they may use all subnets.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -32,50 +32,79 @@ type Access struct {
 	// +kubebuilder:validation:items:XValidation:rule="!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked()) == self",message="a subnet has host bits set: write the network address, for example 10.64.0.0/16 and not 10.64.0.5/16"
 	Subnets []string `json:"subnets,omitzero"`
 
-	// Adopt says which reservations that Kea has already may be taken over.
-	// Never: none. Unmarked: those that belong to no resource. Any: with the
-	// annotation kea.crossplane.io/adopt also those of other resources.
+	// Adopt controls which existing reservations and subnets the namespaces may take over.
+	// Never allows none. Unmarked allows those that belong to no resource. Any also allows
+	// those of other resources, if the annotation kea.crossplane.io/adopt is set.
 	// +optional
 	// +kubebuilder:validation:Enum=Never;Unmarked;Any
 	// +kubebuilder:default=Unmarked
 	Adopt Takeover `json:"adopt,omitempty"`
 
-	// ManageSubnets lets the namespaces make, change and delete these subnets
-	// themselves, with KeaSubnets.
+	// ManageSubnets allows the namespaces to create, change and delete the subnets with
+	// KeaSubnets. Without it, they may only reserve addresses.
 	// +optional
 	ManageSubnets bool `json:"manageSubnets,omitempty"`
+
+	// Relays lists relay agent addresses that these KeaSubnets may use even if the address
+	// belongs to a subnet outside this entry. A KeaSubnet that uses such a relay receives
+	// its clients.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=15
+	// +kubebuilder:validation:items:XValidation:rule="isIP(self) && ip(self).family() == 4",message="a relay must be an IPv4 address: write for example 10.0.0.1"
+	Relays []string `json:"relays,omitempty"`
+
+	// Interfaces lists network interfaces of the Kea servers that these KeaSubnets may
+	// use. A KeaSubnet that uses an interface receives all clients attached to it.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=128
+	Interfaces []string `json:"interfaces,omitempty"`
+
+	// SharedNetworks lists shared networks that these KeaSubnets may join even if the
+	// network contains subnets outside this entry. Clients of a shared network can get an
+	// address from any of its subnets.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=128
+	SharedNetworks []string `json:"sharedNetworks,omitempty"`
 }
 
-// A NamespaceSelector selects namespaces by their labels, as a label selector of
-// Kubernetes does: all that it names must be so. An empty one selects all.
+// A NamespaceSelector is a Kubernetes label selector for namespaces. A namespace must meet
+// all requirements. An empty selector matches all namespaces.
 type NamespaceSelector struct {
 	// MatchLabels are labels that a namespace must have.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
 
-	// MatchExpressions are what else must be so of a namespace's labels.
+	// MatchExpressions are further requirements on the labels of a namespace.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	MatchExpressions []NamespaceExpression `json:"matchExpressions,omitempty"`
 }
 
-// A NamespaceExpression is about one label of a namespace.
+// A NamespaceExpression is a requirement on one label of a namespace.
 //
 // +kubebuilder:validation:XValidation:rule="self.operator in ['In', 'NotIn'] ? has(self.values) && size(self.values) > 0 : !has(self.values) || size(self.values) == 0",message="operator In or NotIn needs values, and Exists or DoesNotExist takes none: write for example {key: team, operator: In, values: [web]}"
 type NamespaceExpression struct {
-	// Key of the label.
+	// Key is the label key.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=317
 	Key string `json:"key"`
 
-	// Operator says what must be so: In and NotIn of the label's value, Exists and
-	// DoesNotExist of the label.
+	// Operator is the test to apply. In and NotIn compare the label's value with values.
+	// Exists and DoesNotExist test whether the label is present.
 	// +kubebuilder:validation:Enum=In;NotIn;Exists;DoesNotExist
 	Operator metav1.LabelSelectorOperator `json:"operator"`
 
-	// Values for In and NotIn.
+	// Values lists the label values for the operators In and NotIn.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64

@@ -37,6 +37,25 @@ const (
 	// ReasonOptionProblem means that clients do not receive a DHCP option as it is written.
 	// Correct the option that the message names.
 	ReasonOptionProblem xpv2.ConditionReason = "OptionProblem"
+	// ReasonBootClassesOnPool means that a boot class is evaluated only for a pool, so
+	// clients with a reservation outside the pool get no boot file from it. List the class
+	// in spec.forProvider.evaluateAdditionalClasses.
+	ReasonBootClassesOnPool xpv2.ConditionReason = "BootClassesOnPool"
+	// ReasonHAServerName means that ha-server-name is unknown, has no effect, or is set on
+	// only some subnets of a server. In a single pair, remove haServerName from all
+	// subnets. On a server with several relationships, set it on every subnet.
+	ReasonHAServerName xpv2.ConditionReason = "HAServerName"
+	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
+	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
+	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"
+	// ReasonSharedNetworkConflict means that authoritative or interface differs between
+	// the subnet and its shared network, so Kea could not start with this configuration.
+	// Set the field to the shared network's value.
+	ReasonSharedNetworkConflict xpv2.ConditionReason = "SharedNetworkConflict"
+	// ReasonOutsideAccess means that an existing relay, interface or shared network of the
+	// subnet can attract another tenant's clients. Remove the setting, or list it in
+	// spec.access of the ClusterProviderConfig.
+	ReasonOutsideAccess xpv2.ConditionReason = "OutsideAccess"
 )
 
 // Condition types of a KeaSubnet, beside Ready, Synced and Replicated.

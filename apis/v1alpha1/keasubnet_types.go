@@ -366,6 +366,12 @@ type KeaSubnetObservation struct {
 	// +listType=atomic
 	InheritedFields []string `json:"inheritedFields,omitempty"`
 
+	// OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie
+	// inside it. The provider accepts these overlaps when it restores the subnet.
+	// +optional
+	// +listType=atomic
+	OverlappingSubnets []string `json:"overlappingSubnets,omitempty"`
+
 	// Servers are the subnet's states on each Kea server.
 	// +optional
 	// +listType=map

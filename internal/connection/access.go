@@ -12,19 +12,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// GrantOf returns the rights of a namespace with these labels under spec.access of a ClusterProviderConfig, by the entries
-// that count; nil if each does. An empty access allows everything.
+// GrantOf returns the rights that spec.access gives a namespace with the given labels. If counts is
+// not nil, only the entries that it accepts apply. An empty list allows everything.
 func GrantOf(access []v1alpha1.Access, namespace map[string]string, counts func(v1alpha1.Access) bool) ownership.Grant {
 	g := ownership.Grant{Limited: len(access) > 0}
 	for i := range access {
+		rule := ruleOf(&access[i])
 		if (counts == nil || counts(access[i])) && selects(access[i].Namespaces, namespace) {
-			g.Rules = append(g.Rules, ruleOf(&access[i]))
+			g.Rules = append(g.Rules, rule)
+		} else if counts != nil {
+			g.Others = append(g.Others, rule.Prefixes...)
 		}
 	}
 	return g
 }
 
-// selects reports whether a selector selects a namespace. An invalid one, which the API server refuses, selects none.
+// selects reports whether a selector matches a namespace. An invalid selector matches nothing.
 func selects(s *v1alpha1.NamespaceSelector, namespace map[string]string) bool {
 	if s == nil {
 		return true
@@ -40,6 +43,12 @@ func selects(s *v1alpha1.NamespaceSelector, namespace map[string]string) bool {
 // ruleOf returns the rule of an entry. An invalid prefix allows nothing.
 func ruleOf(a *v1alpha1.Access) ownership.Rule {
 	r := ownership.Rule{Takeover: ownership.TakeUnmarked}
+	r.Reach.Interfaces, r.Reach.SharedNetworks = a.Interfaces, a.SharedNetworks
+	for _, text := range a.Relays {
+		if relay, err := netip.ParseAddr(text); err == nil {
+			r.Reach.Relays = append(r.Reach.Relays, relay)
+		}
+	}
 	switch a.Adopt {
 	case v1alpha1.TakeoverNever:
 		r.Takeover = ownership.TakeNothing

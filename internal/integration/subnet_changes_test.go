@@ -123,7 +123,7 @@ func TestSubnetObstacles(t *testing.T) {
 			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 70}) },
 		},
 		{
-			"ids", v1alpha1.KeaSubnetParameters{Subnet: "10.71.0.0/24"}, v1alpha1.ReasonSubnetIDsDiffer, "server kea1 has it under subnet-id 5, and server kea2 under 7",
+			"ids", v1alpha1.KeaSubnetParameters{Subnet: "10.71.0.0/24"}, v1alpha1.ReasonSubnetIDsDiffer, "ID 5 on server kea1 and ID 7 on server kea2",
 			func(*v1alpha1.KeaSubnet) { fx.command("subnet4-del", object{"id": 5}) },
 		},
 		{

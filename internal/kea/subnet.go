@@ -178,6 +178,20 @@ const (
 	codeBootFile   = 67
 )
 
+// Routers returns the addresses in the routers options of a list, or nil if it has no such option.
+func Routers(options []OptionData) []netip.Addr {
+	var out []netip.Addr
+	for _, o := range options {
+		if o.Space == DefaultSpace && o.Code == codeRouters {
+			out = append([]netip.Addr{}, out...)
+			for _, a := range o.addresses() {
+				out = append(out, netip.AddrFrom4(a))
+			}
+		}
+	}
+	return out
+}
+
 // levelOptions are the options of a level of the configuration, as far as this package needs them.
 type levelOptions struct {
 	routers, dnsServers *OptionData

@@ -9,48 +9,77 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Takeover says which of the reservations that Kea has already may be taken over. A greater one allows more.
+// Takeover is the adoption policy for existing objects in Kea. A greater value allows more.
 type Takeover int
 
 // Values of Takeover.
 const (
-	// TakeNothing leaves each reservation alone that does not have the resource's own mark.
+	// TakeNothing adopts no object.
 	TakeNothing Takeover = iota
-	// TakeUnmarked adopts reservations without a mark.
+	// TakeUnmarked adopts objects that have no ownership marker.
 	TakeUnmarked
-	// TakeAny takes over those that are marked as another's, too, if the resource asks for that.
+	// TakeAny also takes over the objects of other resources, if the resource asks for it.
 	TakeAny
 )
 
 // Rule allows the subnets inside some prefixes.
 type Rule struct {
-	// Prefixes that the subnets are inside of; nil for every subnet.
+	// Prefixes contain the allowed subnets. Nil allows every subnet.
 	Prefixes []netip.Prefix
 	Takeover Takeover
+	Reach    Reach
 }
 
-// Grant has the rights of a resource on the servers. The zero value allows everything.
+// Reach lists settings that a subnet may use even if they attract the clients of other subnets.
+type Reach struct {
+	Relays         []netip.Addr
+	Interfaces     []string
+	SharedNetworks []string
+}
+
+// Grant contains the rights of a resource on the servers. The zero value allows everything.
 type Grant struct {
-	// Limited means that a subnet without a rule may not be used.
+	// Limited means that only the subnets that a rule covers may be used.
 	Limited bool
 	Rules   []Rule
-	// FormerClusters are the UIDs that this cluster had before: a reservation that is marked with one of
+	// Others contains the prefixes of the spec.access entries that do not apply to the resource.
+	Others []netip.Prefix
+	// FormerClusters contains earlier UIDs of this cluster. An object that is marked with one of
 	// them belongs to the resource of the same name.
 	FormerClusters []string
-	// Inherits are resources of this cluster, as "namespace/name", that are gone or about to go, and whose
-	// reservation the resource gets. There may be another one on each server.
+	// Inherits lists deleted resources of this cluster, as "namespace/name", whose object passes to
+	// this resource. Each server can have another predecessor.
 	Inherits []string
 }
 
-// IsOwn reports whether a mark is that of a resource, by the cluster's UID of now or of before, or of one
-// that it inherits from.
+// AllowsEverySubnet reports whether no subnet is outside the grant.
+func (g Grant) AllowsEverySubnet() bool {
+	_, allowed := g.Allows(netip.Prefix{})
+	return allowed
+}
+
+// ReachOf combines the Reach of all rules that cover a subnet.
+func (g Grant) ReachOf(subnet netip.Prefix) Reach {
+	var out Reach
+	for _, r := range g.Rules {
+		if r.covers(subnet) {
+			out.Relays = append(out.Relays, r.Reach.Relays...)
+			out.Interfaces = append(out.Interfaces, r.Reach.Interfaces...)
+			out.SharedNetworks = append(out.SharedNetworks, r.Reach.SharedNetworks...)
+		}
+	}
+	return out
+}
+
+// IsOwn reports whether an ownership marker names the resource, under the cluster's current or an
+// earlier UID, or names a resource that it inherits from.
 func (g Grant) IsOwn(marked, me Owner) bool {
 	return marked == me || marked.Resource == me.Resource && slices.Contains(g.FormerClusters, marked.Cluster) ||
 		marked.Cluster == me.Cluster && slices.Contains(g.Inherits, marked.Resource)
 }
 
-// Allows returns the Takeover of a subnet, and whether the subnet may be used at all. Of several
-// rules that allow it the one that allows most counts.
+// Allows returns the adoption policy for a subnet, and whether the subnet may be used at all. If
+// several rules cover the subnet, the most permissive one applies.
 func (g Grant) Allows(subnet netip.Prefix) (Takeover, bool) {
 	if !g.Limited {
 		return TakeAny, true
@@ -64,8 +93,8 @@ func (g Grant) Allows(subnet netip.Prefix) (Takeover, bool) {
 	return best, allowed
 }
 
-// AllowsOn is Allows for a subnet as servers have it, with one of some prefixes each. A subnet-id may be that of another
-// prefix on each of them: all must be allowed, and the one that allows least counts.
+// AllowsOn is Allows for a subnet that may be named by ID. The ID can have another prefix on each
+// server: all prefixes must be allowed, and the least permissive policy applies.
 func (g Grant) AllowsOn(subnet kea.SubnetRef, prefixes []netip.Prefix) (Takeover, bool) {
 	if subnet.Prefix.IsValid() || !g.Limited || len(prefixes) == 0 {
 		return g.Allows(subnet.Prefix) // A rule for every subnet allows one that no server has.
@@ -81,16 +110,16 @@ func (g Grant) AllowsOn(subnet kea.SubnetRef, prefixes []netip.Prefix) (Takeover
 	return least, true
 }
 
-// covers reports whether a subnet is inside one of the prefixes. One whose prefix is not known, the
-// zero Prefix, is only where the rule allows every subnet.
+// covers reports whether a subnet is inside one of the prefixes. An unknown (zero) prefix is
+// covered only by a rule that allows every subnet.
 func (r Rule) covers(subnet netip.Prefix) bool {
 	return r.Prefixes == nil || slices.ContainsFunc(r.Prefixes, func(p netip.Prefix) bool {
 		return subnet.IsValid() && p.Bits() <= subnet.Bits() && p.Contains(subnet.Addr())
 	})
 }
 
-// Denies reports whether a subnet may not be used, whatever the servers have. It is false, too, where that depends on which
-// prefix a subnet-id has: see NeedsPrefix.
+// Denies reports whether a subnet is forbidden regardless of the content of Kea. It returns false
+// if the answer depends on the prefix of a subnet ID; see NeedsPrefix.
 func (g Grant) Denies(subnet kea.SubnetRef) bool {
 	if !subnet.Prefix.IsValid() {
 		return g.Limited && len(g.Rules) == 0
@@ -99,7 +128,7 @@ func (g Grant) Denies(subnet kea.SubnetRef) bool {
 	return !allowed
 }
 
-// NeedsPrefix reports whether it depends on the prefix of a subnet-id whether the subnet may be used.
+// NeedsPrefix reports whether a subnet ID must be resolved to a prefix before access is known.
 func (g Grant) NeedsPrefix(subnet kea.SubnetRef) bool {
 	_, allowed := g.Allows(netip.Prefix{})
 	return !subnet.Prefix.IsValid() && !g.Denies(subnet) && !allowed

@@ -4,34 +4,37 @@ package subnet
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// A finding is an obstacle.
+// A finding is an obstacle that prevents every write.
 type finding struct {
 	state   State
 	message string
 }
 
-// situation is what the checks look at.
+// situation is the input of the checks.
 type situation struct {
 	desired Desired
 	owner   ownership.Owner
 	views   []View
-	// available are the servers that can be asked.
+	// available contains the servers that can be reached.
 	available []*View
-	// id is the subnet-id that the subnet has or is to get, and network its shared network.
+	// id and network are the subnet's current or future ID and shared network.
 	id      uint32
 	network string
+	// wants contains the desired configuration for each server.
+	wants map[string]kea.SubnetConfig
 }
 
-// checks find what is in the way, in the order in which a user should hear of it.
+// checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
-	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse, checkLeft, checkNetwork,
+	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse, checkLeft,
+	checkNetwork, checkReach, checkConflict, checkHAName,
 }
 
 func (s *situation) check() *finding {
@@ -43,13 +46,22 @@ func (s *situation) check() *finding {
 	return nil
 }
 
-// checkAllowed finds that the resource may not make the subnet. The message does not depend on what Kea has.
-func checkAllowed(s *situation) *finding {
-	if _, allowed := s.desired.Grant.Allows(s.desired.Prefix); allowed {
-		return nil
+// before returns the configuration and the shared network that the subnet had before this plan: on
+// the given server, or else on another server, or else according to the resource's status. Checks
+// refuse only what a plan would add to it, so that a working subnet can always be restored.
+func (s *situation) before(v *View) (config kea.SubnetConfig, network string, existed bool) {
+	if v = s.source(v); v.Config != nil {
+		return *v.Config, v.network(s.desired), true
 	}
-	namespace, _, _ := strings.Cut(s.desired.Resource, "/")
-	return &finding{NotAllowed, fmt.Sprintf("namespace %s may not manage %s of this provider configuration", namespace, s.desired.Prefix)}
+	return s.desired.LastConfig, s.desired.Last.SharedNetwork, s.desired.Last.ID != 0
+}
+
+// source returns the server whose configuration of the subnet is the basis for the given server.
+func (s *situation) source(v *View) *View {
+	if i := slices.IndexFunc(s.available, func(o *View) bool { return o.Config != nil }); v.Config == nil && i >= 0 {
+		return s.available[i]
+	}
+	return v
 }
 
 func checkHook(s *situation) *finding {
@@ -61,7 +73,8 @@ func checkHook(s *situation) *finding {
 	return nil
 }
 
-// checkIDs finds different ids of the subnet. Leases have the id, so that those of one server mean nothing to the other.
+// checkIDs finds a subnet whose ID differs between servers, or from the spec. Leases refer to the
+// ID, so servers with different IDs refuse each other's leases.
 func checkIDs(s *situation) *finding {
 	first := ""
 	for _, v := range s.views {
@@ -69,9 +82,9 @@ func checkIDs(s *situation) *finding {
 		switch {
 		case !ok:
 		case has.ID != s.id:
-			return &finding{IDsDiffer, fmt.Sprintf("server %s has it under subnet-id %d, and server %s under %d: give it the same id in the configuration of both", first, s.id, v.Server, has.ID)}
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: give it the same ID in both configurations", s.id, first, has.ID, v.Server)}
 		case s.desired.ID != 0 && has.ID != s.desired.ID:
-			return &finding{IDsDiffer, fmt.Sprintf("server %s has it under subnet-id %d: set spec.forProvider.subnetId to that, or leave it out", v.Server, has.ID)}
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s: set spec.forProvider.subnetId to that ID, or omit it", has.ID, v.Server)}
 		case first == "":
 			first = v.Server
 		}
@@ -79,18 +92,42 @@ func checkIDs(s *situation) *finding {
 	return nil
 }
 
-// checkOverlaps finds other subnets with some of the addresses. Kea takes both, and serves the clients of both by the one with
-// the lower id.
+// checkOverlaps refuses a new overlap with another subnet. Kea accepts both subnets, and serves
+// their common addresses from the one with the lower ID. Nested subnets that Kea already has, or
+// had before it lost this subnet, are the administrator's choice.
 func checkOverlaps(s *situation) *finding {
+	accepted := s.overlaps()
 	for _, v := range s.views {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
-			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) {
+			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
 				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, other.Prefix, other.ID, s.desired.Prefix)}
 			}
 		}
 	}
 	return nil
+}
+
+// overlaps returns the sorted prefixes that are nested with the subnet on the servers that have it,
+// or, if no server has it, those in the resource's status. A second subnet with the same prefix is
+// not nested: reservations could not tell the two apart.
+func (s *situation) overlaps() []netip.Prefix {
+	var out []netip.Prefix
+	exists := false
+	for _, v := range s.views {
+		own, found := Find(v.Subnets, s.desired)
+		exists = exists || found
+		for _, other := range v.Subnets {
+			if found && other.Prefix != own.Prefix && other.Prefix != s.desired.Prefix && other.Prefix.Overlaps(own.Prefix) {
+				out = append(out, other.Prefix)
+			}
+		}
+	}
+	if !exists {
+		return s.desired.LastOverlaps
+	}
+	slices.SortFunc(out, netip.Prefix.Compare)
+	return slices.Compact(out)
 }
 
 func checkIDInUse(s *situation) *finding {
@@ -105,21 +142,13 @@ func checkIDInUse(s *situation) *finding {
 	return nil
 }
 
-// checkLeft finds what a former subnet has left under the id: its devices would get their old addresses in the new network. What
-// is left under the resource's own id is its own.
+// checkLeft finds reservations and leases that a deleted subnet left under the ID. Their clients
+// would get their old addresses in the new network. Leftovers under the ID that the resource
+// already had are its own.
 func checkLeft(s *situation) *finding {
 	for _, v := range s.available {
 		if v.Config == nil && v.Left != "" && s.desired.Last.ID != s.id {
-			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, of a subnet that is gone: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
-		}
-	}
-	return nil
-}
-
-func checkNetwork(s *situation) *finding {
-	for _, v := range s.available {
-		if v.Joins(s.network, s.desired) && !slices.Contains(v.Networks, s.network) {
-			return &finding{NetworkNotFound, fmt.Sprintf("server %s has no shared network %s", v.Server, s.network)}
+			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, left by a deleted subnet: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
 		}
 	}
 	return nil

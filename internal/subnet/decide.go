@@ -4,6 +4,7 @@ package subnet
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -19,6 +20,11 @@ type Plan struct {
 	// server that has it; nil if none has it.
 	ID       uint32
 	Observed *kea.SubnetConfig
+	// Inherited names the settings of Observed that come from its shared network or the global
+	// level, and Overlaps lists the subnets that are nested with it.
+	Inherited []string
+	Overlaps  []netip.Prefix
+	Warnings  []Warning
 	// Serves means that every server had the subnet when it was last asked, if only in another form than is wanted.
 	Serves bool
 	// HalfServed means that one server of a pair has the subnet and the other one does not: neither serves it.
@@ -77,17 +83,18 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	template := desired.LastConfig
 	for _, v := range s.available {
 		if v.Config != nil && p.Observed == nil {
-			p.Observed, template = v.Config, *v.Config
+			p.Observed, template, p.Inherited = v.Config, *v.Config, s.inherited(v)
 		}
 	}
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {
 		s.network = "" // It was lost with the subnet, whose devices must not wait for it.
 	}
 	p.SharedNetwork = s.network
-	haServer := haServerOf(template, desired)
+	haServer := haServerOf(views, template, desired)
 	p.HalfServed = isHalfServed(s.available, haServer)
 	peers := loadBalancingPeers(s.available, haServer)
-	wants, lost := map[string]kea.SubnetConfig{}, []string(nil)
+	s.wants = map[string]kea.SubnetConfig{}
+	restored, lost := map[string]kea.SubnetConfig{}, []string(nil)
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
@@ -97,7 +104,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		if parts := divided(want.Pools, peers); v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
 		}
-		wants[v.Server] = want
+		want, restored[v.Server] = s.inherit(v, s.alignHAName(v, want))
+		s.wants[v.Server] = want
 		if step, needed := stepOf(v, want, desired, p.SharedNetwork); needed && v.Unavailable == nil {
 			p.Steps = append(p.Steps, step)
 			for _, o := range opaque(want, desired) {
@@ -110,9 +118,10 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	for i := range views {
 		on := standing(&views[i], p.Steps)
-		on.Want = wants[on.Name]
+		on.Want = restored[on.Name]
 		p.Servers = append(p.Servers, on)
 	}
+	p.Overlaps, p.Warnings = s.overlaps(), s.warnings()
 	f, partner := s.check(), missingPartner(s.available, haServer)
 	switch {
 	case f != nil:
@@ -158,16 +167,6 @@ func (s *situation) awaiting(partner string) *finding {
 		}
 	}
 	return &finding{AwaitingServer, fmt.Sprintf("%s, the partner of a server, is not in spec.servers of the provider configuration: add it; %s", partner, why)}
-}
-
-// haServerOf returns the server of a relationship that is to serve the subnet; "" if none is named.
-func haServerOf(observed kea.SubnetConfig, desired Desired) string {
-	from := observed.UserContext
-	if slices.Contains(desired.Manages, FieldHAServer) {
-		from = desired.Want.UserContext
-	}
-	name, _ := from[FieldHAServer].(string)
-	return name
 }
 
 // stepOf returns the step that makes the subnet as wanted on a server, and whether one is needed. A server that lacks the subnet

@@ -151,12 +151,12 @@ func TestDecide(t *testing.T) {
 		},
 		"IDsDiffer": {
 			reason:  "Leases have the id: those of one server mean nothing to the other.",
-			desired: newDesired(), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5, and server kea2 under 7",
+			desired: newDesired(), want: subnet.IDsDiffer, message: "ID 5 on server kea1 and ID 7 on server kea2",
 			views: []subnet.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
 		},
 		"OtherIDAsked": {
 			reason:  "The id of a subnet cannot be changed.",
-			desired: newDesired(func(desired *subnet.Desired) { desired.ID = 9 }), want: subnet.IDsDiffer, message: "server kea1 has it under subnet-id 5",
+			desired: newDesired(func(desired *subnet.Desired) { desired.ID = 9 }), want: subnet.IDsDiffer, message: "ID 5 on server kea1",
 			views: []subnet.View{on("kea1", has(5, nil))},
 		},
 		"IDInUse": {
@@ -205,7 +205,7 @@ func TestDecide(t *testing.T) {
 		"NetworkNotFound": {
 			reason:  "A shared network is looked for before the first write.",
 			desired: newDesired(func(desired *subnet.Desired) { desired.SharedNetwork = &network }), want: subnet.NetworkNotFound, message: "server kea2 has no shared network floor-1",
-			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Networks = []string{network}; return v }(), on("kea2", nil)},
+			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Networks = map[string]kea.SharedNetwork{network: {}}; return v }(), on("kea2", nil)},
 		},
 		"OpaqueOption": {
 			reason:  "A write would erase an option whose content Kea does not return.",
@@ -249,7 +249,7 @@ func TestDecideSharedNetwork(t *testing.T) {
 		v.Subnets[0].SharedNetwork = network
 		return v
 	}
-	with, without := subnet.View{Server: "kea2", Networks: []string{"floor-1"}}, subnet.View{Server: "kea2"}
+	with, without := subnet.View{Server: "kea2", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}, subnet.View{Server: "kea2"}
 	cases := map[string]struct {
 		reason, last string
 		views        []subnet.View

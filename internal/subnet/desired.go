@@ -20,6 +20,9 @@ type Desired struct {
 	// LastConfig is what is known of its configuration then. A subnet that no server has any more is made of that: a field that
 	// Want does not manage is nowhere else. The zero value if nothing is known.
 	LastConfig kea.SubnetConfig
+	// LastInherited and LastOverlaps are Plan.Inherited and Plan.Overlaps at that time.
+	LastInherited []string
+	LastOverlaps  []netip.Prefix
 
 	// Want has the wanted values of the fields that Manages names. All others stay as Kea has them. Options are managed one by
 	// one, each as a whole, whether Manages names them or not.

@@ -48,7 +48,7 @@ var states = map[State]Info{
 	Pending:        {Reason: "Unavailable"},
 	AwaitingServer: {Reason: "AwaitingServer", Retried: true},
 	HookMissing:    {Reason: "HookMissing"},
-	NotAllowed:     {Reason: "NotAllowed", Remedy: "who manages the provider configuration can allow it in spec.access"},
+	NotAllowed:     {Reason: "NotAllowed", Remedy: "ask the administrator of the provider configuration to allow it in spec.access"},
 	OwnedByAnother: {Reason: "OwnedByAnother", Remedy: "set kea.crossplane.io/adopt: \"true\" here to take it over, and delete the other resource, or choose another prefix"},
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},

@@ -9,43 +9,51 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A View is what is known of one server, as far as it concerns one desired subnet.
+// A View contains what is known about one server, as far as it affects one desired subnet.
 type View struct {
 	Server string
-	// Unavailable is why the server cannot be asked now; nil if it can. What it had when it was last read is known then.
+	// Unavailable is the reason why the server cannot be reached. The other fields then describe
+	// the server as it was last read.
 	Unavailable error
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
-	// HA are the high-availability relationships of the server.
-	HA []kea.HAStatus
-	// Subnets of the server, and Networks, its shared networks, which are known where the subnet Joins one.
-	Subnets  []kea.Subnet
-	Networks []string
-	// Config is the server's configuration of the desired subnet; nil if the server does not have it.
+	// HA lists the server's high-availability relationships.
+	HA      []kea.HAStatus
+	Subnets []kea.Subnet
+	// Networks contains the subnet's current and desired shared network, if the server has them.
+	Networks map[string]kea.SharedNetwork
+	// Config is the server's configuration of the subnet, or nil if the server lacks the subnet.
 	Config *kea.SubnetConfig
-	// Left names what the server has under the subnet-id that the subnet is to get; "" if there is nothing.
+	// Configuration is the server's configuration at the last snapshot, or nil if it is unknown.
+	Configuration *kea.Configuration
+	// Sample is one other subnet that was read just now. It covers the time since the snapshot.
+	Sample Sample
+	// ReservedOutsideClassPools means that a reservation lies outside the pools that have
+	// additional classes.
+	ReservedOutsideClassPools bool
+	// Left describes the reservations and leases under the ID that the subnet will get, or is "".
 	Left string
 }
 
-// Joins reports whether the desired subnet is to be put into a shared network on the server. One
-// that the server has is moved only if its shared network is managed.
-func (v *View) Joins(network string, desired Desired) bool {
-	own, _ := Find(v.Subnets, desired)
-	return network != "" && (v.Config == nil || desired.SharedNetwork != nil && own.SharedNetwork != network)
+// A Sample is the ha-server-name of a subnet. The zero value is no sample.
+type Sample struct {
+	ID           uint32
+	HAServerName string
 }
 
-// relation returns the relationship that serves a subnet: the one with the server that is named, or the first. Not ok if the
-// server is alone.
+// relation returns the relationship that serves a subnet with the given ha-server-name. Kea
+// ignores the name if the server has only one relationship.
 func (v *View) relation(haServer string) (kea.HAStatus, bool) {
 	for _, r := range v.HA {
-		if haServer == "" || r.ServerName == haServer || r.PeerName == haServer {
+		if len(v.HA) == 1 || haServer == "" || r.ServerName == haServer || r.PeerName == haServer {
 			return r, true
 		}
 	}
 	return kea.HAStatus{}, false
 }
 
-// loadBalancingPeers returns the names of the two servers that share the load of a subnet, in order; nil if one serves it.
+// loadBalancingPeers returns the sorted names of the two servers that balance the load of a subnet,
+// or nil if there is no such pair.
 func loadBalancingPeers(views []*View, haServer string) []string {
 	const loadBalancing = "load-balancing"
 	for _, v := range views {
@@ -56,8 +64,8 @@ func loadBalancingPeers(views []*View, haServer string) []string {
 	return nil
 }
 
-// inOrder returns the views in the order in which the servers get a subnet: a server that serves comes after those that must
-// know its leases.
+// inOrder sorts the servers for adding a subnet. A server that answers clients comes after the
+// servers that must accept its leases.
 func inOrder(views []*View, haServer string) []*View {
 	rank := func(v *View) int {
 		r, _ := v.relation(haServer)
@@ -68,17 +76,17 @@ func inOrder(views []*View, haServer string) []*View {
 	return out
 }
 
-// InOrder returns the views in the order in which the servers get the desired subnet.
+// InOrder returns the views in the order in which the subnet is added to the servers.
 func InOrder(views []View, desired Desired) []*View {
-	return inOrder(pointers(views), haServerOf(configOf(views), desired))
+	return inOrder(pointers(views), haServerOf(views, configOf(views), desired))
 }
 
-// ShareLoad reports whether two servers share the load of the desired subnet.
+// ShareLoad reports whether a load-balancing pair serves the desired subnet.
 func ShareLoad(views []View, desired Desired) bool {
-	return len(loadBalancingPeers(pointers(views), haServerOf(configOf(views), desired))) > 0
+	return len(loadBalancingPeers(pointers(views), haServerOf(views, configOf(views), desired))) > 0
 }
 
-// configOf returns the subnet as a server has it; the zero value if none does.
+// configOf returns the subnet's configuration on the first server that has it, or the zero value.
 func configOf(views []View) kea.SubnetConfig {
 	for _, v := range views {
 		if v.Config != nil {
@@ -96,7 +104,8 @@ func pointers(views []View) []*View {
 	return out
 }
 
-// missingPartner returns the partner of a server which works with that and cannot be asked; "" if there is none.
+// missingPartner returns the name of a partner that an available server depends on but that the
+// provider cannot reach, or "".
 func missingPartner(available []*View, haServer string) string {
 	for _, v := range available {
 		r, ok := v.relation(haServer)
@@ -113,7 +122,8 @@ func missingPartner(available []*View, haServer string) string {
 	return ""
 }
 
-// isHalfServed reports whether a server has the subnet, and works with a partner that does not: neither serves it.
+// isHalfServed reports whether only one server of a working pair has the subnet. The partner
+// refuses its leases, so no client is served.
 func isHalfServed(available []*View, haServer string) bool {
 	return slices.ContainsFunc(available, func(v *View) bool {
 		r, ok := v.relation(haServer)
@@ -123,7 +133,7 @@ func isHalfServed(available []*View, haServer string) bool {
 	})
 }
 
-// worksWithPartner reports whether a server asks its partner before it gives an address to a client.
+// worksWithPartner reports whether a server sends each lease to its partner before it answers.
 func worksWithPartner(r kea.HAStatus) bool {
 	return !slices.Contains([]string{"partner-down", "terminated", "passive-backup"}, r.State)
 }

@@ -4,6 +4,7 @@ package keasubnet
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -39,7 +40,12 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (manage
 	if err != nil {
 		return nil, err
 	}
-	desired.Grant = scope.Grant
+	desired.Grant, desired.LastInherited = scope.Grant, mg.Status.AtProvider.InheritedFields
+	for _, text := range mg.Status.AtProvider.OverlappingSubnets {
+		if prefix, err := netip.ParsePrefix(text); err == nil {
+			desired.LastOverlaps = append(desired.LastOverlaps, prefix)
+		}
+	}
 	desired.IsGone = func(name string) bool {
 		rivals := c.subnets.With(mirror.PrefixTopic(desired.Prefix))
 		return !slices.ContainsFunc(rivals, func(s *v1alpha1.KeaSubnet) bool { return lifecycle.Name(s) == name })

@@ -15,6 +15,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
+// maxOverlaps bounds status.atProvider.overlappingSubnets.
+const maxOverlaps = 256
+
 // setStatus puts a plan into the status of a KeaSubnet.
 func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 	if p.State != subnet.NotAllowed {
@@ -28,6 +31,7 @@ func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 		conditions[i] = conditions[i].WithObservedGeneration(mg.GetGeneration())
 	}
 	mg.SetConditions(conditions...)
+	setWarnings(mg, p)
 }
 
 // atProvider returns the subnet as Kea has it. One that is another resource's, or that Kea has lost, leaves what was there.
@@ -37,6 +41,10 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 		out = observationOf(*p.Observed)
 		if subnet.IsClosed(*p.Observed) {
 			out.ClientClasses = last.ClientClasses // If it is lost now, it must not come back closed.
+		}
+		out.InheritedFields = p.Inherited
+		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
+			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
 		}
 		out.SharedNetworkName = last.SharedNetworkName
 		if p.State == subnet.Served {
@@ -55,6 +63,8 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 func ready(p subnet.Plan) xpv2.Condition {
 	info := subnet.InfoOf(p.State)
 	switch {
+	case ineffective(p) != "":
+		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), ineffective(p))
 	case p.State == subnet.Served:
 		return xpv2.Available()
 	case p.State == subnet.Pending && p.HalfServed:

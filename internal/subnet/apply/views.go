@@ -16,8 +16,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// views returns the views of all servers for a desired subnet. With fresh, the servers are asked which
-// subnets they have. An error if none can be asked: the subnet is looked at again when one can.
+// views returns the view of each server. If fresh is true, it lists the subnets in Kea instead of
+// using the mirror. If no server can be reached, it returns an error, and the resource is enqueued
+// when a server returns.
 func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error) {
 	all := e.set.All()
 	views := make([]subnet.View, len(all))
@@ -29,7 +30,7 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error)
 	network := subnet.SharedNetwork(views, e.desired)
 	for i, r := range results {
 		if r.Err == nil {
-			results[i].Err = e.addNetworks(ctx, r.Server, &views[i], network)
+			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, fresh)
 		}
 	}
 	if err := servers.Outcome(results, e.topic()); err != nil {
@@ -41,6 +42,7 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error)
 		if servers.IsUnavailable(results[i].Err) {
 			v.Unavailable = results[i].Err
 		}
+		v.ReservedOutsideClassPools = e.set.Mirror.ReservedOutsideClassPools(v.Server, id)
 		if v.Config == nil {
 			v.Left = describe(e.set.Mirror.Content(v.Server, id, time.Now()), e.owner, e.desired)
 		}
@@ -51,8 +53,9 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]subnet.View, error)
 // look fills the view of a server.
 func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, fresh bool) error {
 	v.Server, v.HA, v.HookMissing, v.Subnets = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds), e.set.Mirror.Subnets(s.Name)
+	v.Configuration = e.set.Mirror.Settings(s.Name).Configuration
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
-		return err //nolint:wrapcheck // It names the server.
+		return err
 	}
 	if fresh {
 		listed, err := s.Client().Subnets(ctx)
@@ -76,19 +79,62 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, 
 	return nil
 }
 
-// addNetworks adds the shared networks of a server to its view, if the subnet is to join one there.
-func (e *executor) addNetworks(ctx context.Context, s *servers.Server, v *subnet.View, network string) (err error) {
-	if v.HookMissing || !v.Joins(network, e.desired) {
+// addContext adds the subnet's current and desired shared network to a view, and a sample of the
+// other subnets if the server's configuration in the mirror is missing or may be out of date.
+func (e *executor) addContext(ctx context.Context, s *servers.Server, v *subnet.View, network string, fresh bool) error {
+	if v.HookMissing {
 		return nil
 	}
-	if v.Networks, err = s.Client().SharedNetworks(ctx); err != nil {
-		return fmt.Errorf("cannot list the shared networks of server %s: %w", s.Name, err)
+	own, _ := subnet.Find(v.Subnets, e.desired)
+	v.Networks = map[string]kea.SharedNetwork{}
+	networks := []string{own.SharedNetwork, network}
+	if v.Config == nil {
+		networks = append(networks, e.desired.Last.SharedNetwork)
+	}
+	other := slices.IndexFunc(v.Subnets, func(sub kea.Subnet) bool { return sub.ID != own.ID })
+	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
+	if sampled {
+		networks = append(networks, v.Subnets[other].SharedNetwork)
+	}
+	for _, name := range networks {
+		if _, read := v.Networks[name]; read || name == "" || name == kea.TemporaryNetwork {
+			continue
+		}
+		switch n, err := sharedNetwork(ctx, e.set, s, name); {
+		case err == nil:
+			v.Networks[name] = n
+		case !errors.Is(err, kea.ErrNotFound):
+			return err
+		}
+	}
+	if !sampled {
+		return nil
+	}
+	sub := v.Subnets[other]
+	switch c, err := s.Client().SubnetConfig(ctx, sub.ID); {
+	case err == nil:
+		v.Sample = subnet.Sample{ID: sub.ID, HAServerName: v.HAName(c, sub.SharedNetwork)}
+	case !errors.Is(err, kea.ErrNotFound):
+		return fmt.Errorf("cannot read %s from server %s: %w", sub.Prefix, s.Name, err)
 	}
 	return nil
 }
 
-// describe names what a former subnet has left that would harm a new one under its id; "" if there is nothing. Reservations of
-// this cluster's resources inside of the prefix wait for the subnet, and so do leases.
+// sharedNetwork reads a shared network, and fills in the global value of authoritative if the
+// network does not set its own.
+func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, name string) (kea.SharedNetwork, error) {
+	n, err := s.Client().SharedNetwork(ctx, name)
+	if err != nil {
+		return n, fmt.Errorf("cannot read shared network %q from server %s: %w", name, s.Name, err)
+	}
+	if c := set.Mirror.Settings(s.Name).Configuration; c != nil && n.Authoritative == nil {
+		n.Authoritative = &c.Globals.Authoritative
+	}
+	return n, nil
+}
+
+// describe counts the reservations and leases that would harm a new subnet under their ID, or
+// returns "". Leases inside the prefix are harmless, and so are this cluster's reservations there.
 func describe(c mirror.Content, me ownership.Owner, desired subnet.Desired) string {
 	hosts, leases := 0, 0
 	for _, h := range c.Hosts {
@@ -104,7 +150,7 @@ func describe(c mirror.Content, me ownership.Owner, desired subnet.Desired) stri
 	return count(hosts, leases)
 }
 
-// count names numbers of reservations and leases; "" for none.
+// count describes numbers of reservations and leases, or returns "" if both are zero.
 func count(hosts, leases int) string {
 	switch {
 	case hosts == 0 && leases == 0:

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package subnet
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A Warning describes a setting that Kea has accepted but that is unlikely to work as intended.
+type Warning struct {
+	// Reason is a reason of the Warning condition (apis/v1alpha1).
+	Reason  string
+	Message string
+	// Ineffective means that the subnet does not work as specified, so the resource is not Ready.
+	Ineffective bool
+}
+
+const (
+	reasonBootClasses    = "BootClassesOnPool"
+	reasonHAServerName   = "HAServerName"
+	reasonNestedSubnet   = "NestedSubnet"
+	reasonNetwork        = "SharedNetworkConflict"
+	reasonOptionProblem  = "OptionProblem"
+	reasonOutsideAccess  = "OutsideAccess"
+	reasonRouterAddress  = "RouterAddress"
+	reasonUndefinedClass = "UndefinedClass"
+)
+
+// warnings returns the warnings about the subnet as the servers have it, without duplicates and
+// with the ineffective ones first.
+func (s *situation) warnings() []Warning {
+	var severe, others []Warning
+	for _, v := range s.available {
+		if v.Config == nil {
+			continue
+		}
+		for _, w := range slices.Concat(
+			s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.routerWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
+		) {
+			switch {
+			case slices.Contains(severe, w) || slices.Contains(others, w):
+			case w.Ineffective:
+				severe = append(severe, w)
+			default:
+				others = append(others, w)
+			}
+		}
+	}
+	return append(severe, others...)
+}
+
+// classWarnings reports client classes that no client can be a member of.
+func (s *situation) classWarnings(v *View) []Warning {
+	if v.Configuration == nil || IsClosed(*v.Config) {
+		return nil
+	}
+	globals := v.Configuration.Globals
+	var out []Warning
+	// check reports the unusable classes of a list, and whether the list has no usable class.
+	check := func(classes []string, admits bool, effect string) bool {
+		before := len(out)
+		for _, class := range classes {
+			problem := "is not defined"
+			if admits && globals.Classes[class].OnlyAdditional {
+				problem = "has only-in-additional-list"
+			} else if globals.Defines(class) {
+				continue
+			}
+			out = append(out, Warning{Reason: reasonUndefinedClass, Message: fmt.Sprintf(
+				"client class %q %s on server %s, so %s: correct the name, or the class in Kea", class, problem, v.Server, effect)})
+		}
+		return len(classes) > 0 && len(out)-before == len(classes)
+	}
+	if check(v.Config.ClientClasses, true, "it admits no client to the subnet") {
+		// A reservation can assign an undefined class in time only in these two cases.
+		out[0].Ineffective = !globals.EarlyLookup && v.network(s.desired) == ""
+	}
+	const noSettings = "clients get no settings from it"
+	check(v.Config.AdditionalClasses, false, noSettings)
+	for _, p := range v.Config.Pools {
+		check(p.ClientClasses, true, fmt.Sprintf("it admits to pool %s only clients whose reservation names it", p.Range))
+		check(p.AdditionalClasses, false, noSettings)
+	}
+	return out
+}
+
+// networkWarnings reports existing settings that checkConflict and checkReach would refuse.
+func (s *situation) networkWarnings(v *View) []Warning {
+	var out []Warning
+	network := v.network(s.desired)
+	if conflict := v.conflict(*v.Config, network); conflict != "" {
+		out = append(out, Warning{Reason: reasonNetwork, Message: fmt.Sprintf("on server %s, %s", v.Server, conflict)})
+	}
+	for _, problem := range s.overreach(v, *v.Config, network) {
+		out = append(out, Warning{Reason: reasonOutsideAccess, Message: problem + ": remove the setting, or ask the administrator to list it"})
+	}
+	return out
+}
+
+// routerWarnings reports routers that clients cannot reach, or whose address Kea may lease.
+func (s *situation) routerWarnings(v *View) []Warning {
+	routers := kea.Routers(v.Config.OptionData)
+	if routers == nil && v.Configuration != nil && !slices.ContainsFunc(v.Config.Pools, hasRouters) {
+		routers = s.inheritedRouters(v)
+	}
+	for _, p := range v.Config.Pools {
+		routers = append(routers, kea.Routers(p.OptionData)...)
+	}
+	var out []Warning
+	for _, router := range routers {
+		message := ""
+		if i := slices.IndexFunc(v.Config.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(router) }); i >= 0 {
+			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool", router, v.Config.Pools[i].Range)
+		} else if !v.Config.Prefix.Contains(router) {
+			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet", router, v.Config.Prefix.Masked())
+		}
+		if message != "" {
+			out = append(out, Warning{Reason: reasonRouterAddress, Message: message})
+		}
+	}
+	return out
+}
+
+func hasRouters(p kea.PoolConfig) bool { return kea.Routers(p.OptionData) != nil }
+
+// inheritedRouters returns the routers of the shared network or the global level.
+func (s *situation) inheritedRouters(v *View) (out []netip.Addr) {
+	for _, router := range v.Configuration.Subnets[v.Config.ID].Options.Routers {
+		out = append(out, netip.AddrFrom4(router))
+	}
+	return out
+}
+
+// bootWarnings reports boot classes that reserved clients miss: Kea evaluates the additional
+// classes of a pool only for addresses inside that pool.
+func (s *situation) bootWarnings(v *View) []Warning {
+	if !v.ReservedOutsideClassPools || v.Configuration == nil {
+		return nil
+	}
+	for _, p := range v.Config.Pools {
+		for _, name := range p.AdditionalClasses {
+			class := v.Configuration.Globals.Classes[name]
+			// Kea evaluates an ordinary class for every client anyway.
+			if class.Boots && class.OnlyAdditional && !slices.Contains(v.Config.AdditionalClasses, name) {
+				return []Warning{{Reason: reasonBootClasses, Message: fmt.Sprintf(
+					"boot class %q is evaluated only for a pool, so clients with a reservation outside that pool get no boot file from it: "+
+						"list the class in spec.forProvider.evaluateAdditionalClasses", name)}}
+			}
+		}
+	}
+	return nil
+}
+
+// nestingWarnings reports an enclosing subnet that receives this subnet's clients. Kea selects the
+// matching subnet with the lowest ID, not the one with the longest prefix.
+func (s *situation) nestingWarnings(v *View) []Warning {
+	own := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface}
+	if !own.IsZero() || v.network(s.desired) != "" {
+		return nil
+	}
+	for _, other := range v.Subnets {
+		if other.ID < v.Config.ID && other.Prefix.Bits() <= v.Config.Prefix.Bits() && other.Prefix.Overlaps(v.Config.Prefix) {
+			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(
+				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
+					"set spec.forProvider.relay, or remove one of the subnets", v.Server, other.Prefix)}}
+		}
+	}
+	return nil
+}

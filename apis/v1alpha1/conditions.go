@@ -45,6 +45,10 @@ const (
 	// only some subnets of a server. In a single pair, remove haServerName from all
 	// subnets. On a server with several relationships, set it on every subnet.
 	ReasonHAServerName xpv2.ConditionReason = "HAServerName"
+	// ReasonPoolAddresses means that a pool contains the network or broadcast address, or
+	// that both servers of a load-balancing pair lease from the same pool. Change the pool
+	// as the message describes.
+	ReasonPoolAddresses xpv2.ConditionReason = "PoolAddresses"
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
 	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
 	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"

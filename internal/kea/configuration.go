@@ -57,6 +57,8 @@ type Globals struct {
 	Authoritative bool
 	// Classes contains the client classes that the configuration defines, by name.
 	Classes map[string]Class
+	// OptionDefinitions contains the entries of option-def. It is never nil.
+	OptionDefinitions []OptionDefinition
 	// EarlyLookup is early-global-reservations-lookup: a global reservation can assign a client
 	// class before Kea selects the subnet.
 	EarlyLookup bool
@@ -145,6 +147,7 @@ func configLimits(command string) *json.Unmarshalers {
 		upTo[*wireNetwork](maxSubnets, command, "shared networks"),
 		upTo[*wirePool](maxPools, command, "pools"),
 		upTo[*wireClass](maxSubnets, command, "client classes"),
+		upTo[*OptionDefinition](maxSubnets, command, "option definitions"),
 		upTo[*netip.Addr](maxPools, command, "relay addresses"),
 	)
 }
@@ -154,14 +157,15 @@ type wireConfiguration struct {
 	wireLevel
 	wireDefaults
 
-	HostsDatabase  HostDatabase   `json:"hosts-database"`
-	HostsDatabases []HostDatabase `json:"hosts-databases"`
-	Identifiers    []string       `json:"host-reservation-identifiers"`
-	Unique         bool           `json:"ip-reservations-unique"`
-	EarlyLookup    bool           `json:"early-global-reservations-lookup"`
-	Classes        []wireClass    `json:"client-classes"`
-	Networks       []wireNetwork  `json:"shared-networks"`
-	Subnets        []wireSubnet   `json:"subnet4"`
+	HostsDatabase  HostDatabase       `json:"hosts-database"`
+	HostsDatabases []HostDatabase     `json:"hosts-databases"`
+	Identifiers    []string           `json:"host-reservation-identifiers"`
+	Unique         bool               `json:"ip-reservations-unique"`
+	Definitions    []OptionDefinition `json:"option-def"`
+	EarlyLookup    bool               `json:"early-global-reservations-lookup"`
+	Classes        []wireClass        `json:"client-classes"`
+	Networks       []wireNetwork      `json:"shared-networks"`
+	Subnets        []wireSubnet       `json:"subnet4"`
 	Control        struct {
 		Databases []struct{} `json:"config-databases"`
 	} `json:"config-control"`
@@ -265,6 +269,7 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 	out.Globals = Globals{
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
 		Classes: map[string]Class{}, EarlyLookup: w.EarlyLookup,
+		OptionDefinitions: append([]OptionDefinition{}, w.Definitions...),
 	}
 	if w.HostsDatabase != (HostDatabase{}) {
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)

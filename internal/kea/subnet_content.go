@@ -24,20 +24,3 @@ func (c *Client) LeasesIn(ctx context.Context, subnetID uint32) ([]Lease, error)
 	}
 	return list.parsed, errors.Join(list.unreadable...)
 }
-
-// SharedNetworks returns the names of all shared networks (network4-list).
-func (c *Client) SharedNetworks(ctx context.Context) ([]string, error) {
-	var answer struct {
-		Networks []struct {
-			Name string `json:"name"`
-		} `json:"shared-networks"`
-	}
-	if err := c.run(ctx, request{Command: "network4-list", limit: subnetsAnswer}, &answer); err != nil && !errors.Is(err, ErrNotFound) {
-		return nil, err
-	}
-	out := make([]string, 0, len(answer.Networks))
-	for _, n := range answer.Networks {
-		out = append(out, n.Name)
-	}
-	return out, nil
-}

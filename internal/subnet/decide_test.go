@@ -205,7 +205,11 @@ func TestDecide(t *testing.T) {
 		"NetworkNotFound": {
 			reason:  "A shared network is looked for before the first write.",
 			desired: newDesired(func(desired *subnet.Desired) { desired.SharedNetwork = &network }), want: subnet.NetworkNotFound, message: "server kea2 has no shared network floor-1",
-			views: []subnet.View{func() subnet.View { v := on("kea1", nil); v.Networks = map[string]kea.SharedNetwork{network: {}}; return v }(), on("kea2", nil)},
+			views: []subnet.View{func() subnet.View {
+				v := on("kea1", nil)
+				v.Networks = map[string]kea.SharedNetwork{network: {}}
+				return v
+			}(), on("kea2", nil)},
 		},
 		"OpaqueOption": {
 			reason:  "A write would erase an option whose content Kea does not return.",

@@ -49,7 +49,7 @@ var states = map[State]Info{
 	AwaitingServer: {Reason: "AwaitingServer", Retried: true},
 	HookMissing:    {Reason: "HookMissing"},
 	NotAllowed:     {Reason: "NotAllowed", Remedy: "ask the administrator of the provider configuration to allow it in spec.access"},
-	OwnedByAnother: {Reason: "OwnedByAnother", Remedy: "set kea.crossplane.io/adopt: \"true\" here to take it over, and delete the other resource, or choose another prefix"},
+	OwnedByAnother: {Reason: "OwnedByAnother"},
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -26,6 +27,7 @@ const (
 	reasonNetwork        = "SharedNetworkConflict"
 	reasonOptionProblem  = "OptionProblem"
 	reasonOutsideAccess  = "OutsideAccess"
+	reasonPoolAddresses  = "PoolAddresses"
 	reasonRouterAddress  = "RouterAddress"
 	reasonUndefinedClass = "UndefinedClass"
 )
@@ -39,7 +41,8 @@ func (s *situation) warnings() []Warning {
 			continue
 		}
 		for _, w := range slices.Concat(
-			s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.routerWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
+			s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
 		) {
 			switch {
 			case slices.Contains(severe, w) || slices.Contains(others, w):
@@ -131,6 +134,31 @@ func hasRouters(p kea.PoolConfig) bool { return kea.Routers(p.OptionData) != nil
 func (s *situation) inheritedRouters(v *View) (out []netip.Addr) {
 	for _, router := range v.Configuration.Subnets[v.Config.ID].Options.Routers {
 		out = append(out, netip.AddrFrom4(router))
+	}
+	return out
+}
+
+// poolWarnings reports pools from which Kea can lease an unusable address, or one address twice.
+func (s *situation) poolWarnings(v *View) []Warning {
+	var out []Warning
+	warn := func(format string, args ...any) {
+		out = append(out, Warning{Reason: reasonPoolAddresses, Message: fmt.Sprintf(format, args...)})
+	}
+	prefix := v.Config.Prefix.Masked()
+	peers := loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))
+	for _, p := range v.Config.Pools {
+		// RFC 3021: a /31 has neither a network address nor a broadcast address.
+		if prefix.Bits() < 31 && (p.Range.Contains(prefix.Addr()) || p.Range.Contains(kea.LastAddress(prefix))) {
+			warn("pool %s contains the network or broadcast address, which clients cannot use: exclude the address from the pool", p.Range)
+		}
+		// A class that the administrator defines may test for an HA_ class, so it gets no warning.
+		unscoped := func(class string) bool {
+			return slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || strings.HasPrefix(class, "VENDOR_CLASS_")
+		}
+		if len(peers) > 0 && (len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped)) {
+			warn("both load-balancing servers lease from pool %s and can give one address to two clients: "+
+				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
+		}
 	}
 	return out
 }

@@ -70,45 +70,57 @@ spec:
                   manageSubnets, too. Every namespace may use and make every subnet, and adopt is
                   Any, if it is left out or empty.
                 items:
-                  description: An Access allows some namespaces some subnets.
+                  description: An Access entry grants a set of namespaces the use
+                    of a set of subnets.
                   properties:
                     adopt:
                       default: Unmarked
                       description: |-
-                        Adopt says which reservations that Kea has already may be taken over.
-                        Never: none. Unmarked: those that belong to no resource. Any: with the
-                        annotation kea.crossplane.io/adopt also those of other resources.
+                        Adopt controls which existing reservations and subnets the namespaces may take over.
+                        Never allows none. Unmarked allows those that belong to no resource. Any also allows
+                        those of other resources, if the annotation kea.crossplane.io/adopt is set.
                       enum:
                       - Never
                       - Unmarked
                       - Any
                       type: string
+                    interfaces:
+                      description: |-
+                        Interfaces lists network interfaces of the Kea servers that these KeaSubnets may
+                        use. A KeaSubnet that uses an interface receives all clients attached to it.
+                      items:
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
                     manageSubnets:
                       description: |-
-                        ManageSubnets lets the namespaces make, change and delete these subnets
-                        themselves, with KeaSubnets.
+                        ManageSubnets allows the namespaces to create, change and delete the subnets with
+                        KeaSubnets. Without it, they may only reserve addresses.
                       type: boolean
                     namespaces:
                       description: |-
-                        Namespaces are the namespaces that this is for, by their labels. All if it is
-                        left out.
+                        Namespaces selects the namespaces that this entry applies to, by their labels. If
+                        omitted, the entry applies to all namespaces.
                       properties:
                         matchExpressions:
-                          description: MatchExpressions are what else must be so of
-                            a namespace's labels.
+                          description: MatchExpressions are further requirements on
+                            the labels of a namespace.
                           items:
-                            description: A NamespaceExpression is about one label
-                              of a namespace.
+                            description: A NamespaceExpression is a requirement on
+                              one label of a namespace.
                             properties:
                               key:
-                                description: Key of the label.
+                                description: Key is the label key.
                                 maxLength: 317
                                 minLength: 1
                                 type: string
                               operator:
                                 description: |-
-                                  Operator says what must be so: In and NotIn of the label's value, Exists and
-                                  DoesNotExist of the label.
+                                  Operator is the test to apply. In and NotIn compare the label's value with values.
+                                  Exists and DoesNotExist test whether the label is present.
                                 enum:
                                 - In
                                 - NotIn
@@ -116,7 +128,8 @@ spec:
                                 - DoesNotExist
                                 type: string
                               values:
-                                description: Values for In and NotIn.
+                                description: Values lists the label values for the
+                                  operators In and NotIn.
                                 items:
                                   type: string
                                 maxItems: 64
@@ -144,10 +157,37 @@ spec:
                           maxProperties: 32
                           type: object
                       type: object
+                    relays:
+                      description: |-
+                        Relays lists relay agent addresses that these KeaSubnets may use even if the address
+                        belongs to a subnet outside this entry. A KeaSubnet that uses such a relay receives
+                        its clients.
+                      items:
+                        maxLength: 15
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'a relay must be an IPv4 address: write for example
+                            10.0.0.1'
+                          rule: isIP(self) && ip(self).family() == 4
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    sharedNetworks:
+                      description: |-
+                        SharedNetworks lists shared networks that these KeaSubnets may join even if the
+                        network contains subnets outside this entry. Clients of a shared network can get an
+                        address from any of its subnets.
+                      items:
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
                     subnets:
                       description: |-
-                        Subnets are IPv4 prefixes, for example 10.64.0.0/16. Subnets of Kea that are
-                        inside one of them are allowed. All if it is left out.
+                        Subnets lists IPv4 prefixes, for example 10.64.0.0/16. The namespaces may use every
+                        Kea subnet inside one of these prefixes. If omitted, they may use all subnets.
                       items:
                         maxLength: 18
                         type: string

@@ -622,6 +622,14 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  overlappingSubnets:
+                    description: |-
+                      OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie
+                      inside it. The provider accepts these overlaps when it restores the subnet.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   pools:
                     description: 'Pools as Kea has them: one that is divided between
                       two servers is there twice.'

@@ -40,7 +40,7 @@ func TestLostWithTheProvider(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: []string{"floor-1"}}}, desired, me)
+	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}}, desired, me)
 	if p.State != subnet.Pending || len(p.Steps) != 1 {
 		t.Fatalf("the subnet is %s with %d steps, want one", p.State, len(p.Steps))
 	}

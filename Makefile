@@ -1,21 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 
-# Everything a machine needs beside Go and a C compiler (for the race detector) is fetched or built
-# by the targets themselves, once, and cached outside the tree.
+# The targets need Go and a C compiler (for the race detector). They download or build everything
+# else once, and cache it outside the repository.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# With the flags that the provider is built with, Go compiles what they share once. go tool would ignore -trimpath.
+# Tools use the provider's build flags, so that Go compiles shared packages once. go tool would ignore -trimpath.
 TOOL := CGO_ENABLED=0 GOFLAGS=-trimpath go run
 TOOLS := $(TOOL) -modfile=hack/tools/go.mod
 LINTER := $(TOOL) -modfile=$(CURDIR)/hack/golangci-lint/go.mod github.com/golangci/golangci-lint/v2/cmd/golangci-lint --config $(CURDIR)/.golangci.yml
 VULNCHECK := go tool -modfile=$(CURDIR)/hack/vulncheck/go.mod govulncheck
 XPKG := CGO_ENABLED=0 go -C hack/xpkg run -trimpath .
-# Without a number and a time, which would differ each time. make release leaves out the tool's own digest, too.
+# For reproducible builds, the SBOM has no serial number or timestamp. make release also removes the tool's digest.
 SBOM := $(TOOL) -modfile=hack/cyclonedx-gomod/go.mod github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod bin -json -std -noserial -notimestamp
-# Crossplane finds signatures in the older format only. The shell puts the key in, so that make does not print it.
+# Crossplane finds only signatures in the older format. The shell expands the key, so that make does not print it.
 SIGN := $(TOOL) -modfile=hack/cosign/go.mod github.com/sigstore/cosign/v3/cmd/cosign sign --yes --new-bundle-format=false --use-signing-config=false --key "$$COSIGN_KEY"
 MODULES := . hack/xpkg hack/cluster-module test/functions test/e2e
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
@@ -27,11 +27,11 @@ ARCHS ?= amd64 arm64
 RELEASE := v0.1.0
 PLACEHOLDER := registry.example.com/vitistack
 
-# $(call joined,FOLDERS) FILE...: prints manifests as one, which says that it is made of files in FOLDERS.
+# $(call joined,FOLDERS) FILE...: concatenates manifests under a header that names FOLDERS.
 joined = awk 'NR == 1 {print; print "\#"; print "\# Made by `make generate` of files in $(1)."; next} FNR == 1 {print "---"; next} {print}'
 
-# What one `kubectl apply -f` installs: permissions before the provider that needs them, and what it
-# runs in before it runs. $(call install,REGISTRY,VERSION) prints it.
+# The parts of install.yaml. The permissions and the runtime configuration come before the Provider that
+# needs them. $(call install,REGISTRY,VERSION) prints the file.
 INSTALL := cluster/rbac/clusterrole.yaml cluster/rbac/clusterrolebinding.yaml \
            cluster/crossplane/deploymentruntimeconfig.yaml cluster/crossplane/provider.yaml
 install = $(call joined,cluster/rbac and cluster/crossplane) $(INSTALL) | sed 's|REGISTRY/provider-kea:VERSION|$(1)/provider-kea:$(2)|'
@@ -52,12 +52,11 @@ clean: ## Stop the local servers and remove _output.
 
 ##@ Run locally
 
-# On a new machine all of this is built from scratch: side by side, because a build that links or
-# downloads leaves a core to the others.
+# Builds run in parallel, because linking and downloading leave a core idle.
 together = @$(MAKE) --no-print-directory -j4
 
 .PHONY: demo
-demo: ## Reserve addresses for two machines on a local control plane and Kea; runs until Ctrl-C.
+demo: ## Pin two leased addresses on a local control plane and Kea; runs until Ctrl-C.
 	$(together) build kubernetes kea
 	hack/demo $(OUTPUT)/provider
 
@@ -95,20 +94,18 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 
 ##@ Test
 
-# Packages with goroutines of their own are tested with the race detector, which makes a test several times
-# slower. -short leaves out the tests of internal/reservation/apply that are tried without it. All others are
-# compiled with the flags of the provider and of the programs that tests start, so that Go's build cache serves
-# all of them.
-# The packages that take longest come first.
+# Packages that start goroutines are tested with the race detector, which is several times slower. -short
+# skips the tests of internal/reservation/apply that test-others runs without the race detector. The other
+# packages use the provider's build flags to share Go's build cache. The slowest packages come first.
 CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle ./internal/controller/... ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
 SLOW := ./internal/integration ./internal/kea
 
-# Not from go's cache: it does not know of the programs that the tests start. make lint vets.
+# Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.
 TEST := test -count=1 -vet=off -timeout 30m
 
 .PHONY: test
 test: servers ## Run all tests against real servers.
-	@CGO_ENABLED=1 go build -race -o /dev/null ./cmd/provider # Three of what follows would compile it at the same time.
+	@CGO_ENABLED=1 go build -race -o /dev/null ./cmd/provider # Otherwise, three test packages would compile it at the same time.
 	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
 
 .PHONY: test-concurrent
@@ -131,8 +128,8 @@ e2e: e2e-programs
 	hack/cluster exec $(MAKE) e2e
 endif
 
-# e2e-programs gets what the end-to-end test consists of: nothing can be fetched from within
-# hack/cluster's network.
+# e2e-programs builds everything that the end-to-end test needs, because hack/cluster's network has no
+# internet access.
 .PHONY: e2e-programs
 e2e-programs: kea
 	@$(MAKE) -s xpkg
@@ -165,7 +162,7 @@ prometheus:
 ##@ Build and release
 
 .PHONY: generate
-generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tables in docs/.
+generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tables in docs/reference.
 	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen object:headerFile=hack/boilerplate.go.txt paths=./apis/... paths=./internal/vitistack/...
 	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen crd:crdVersions=v1 paths=./apis/... output:crd:artifacts:config=package/crds
 	cat package/crds/*.yaml >cluster/standalone/crds.yaml
@@ -180,7 +177,7 @@ build: ## Build the provider as _output/provider.
 
 .PHONY: xpkg
 xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERSION from git).
-	@# Of the same commit and VERSION, with the same Go, the same package, whatever folder or machine.
+	@# The same commit, VERSION and Go version produce the same package in any directory and on any machine.
 	for arch in $(ARCHS); do \
 	  GOOS=linux GOARCH=$$arch CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false \
 	    -ldflags '-s -w -X main.version=$(VERSION)' -o $(OUTPUT)/xpkg/provider-linux-$$arch ./cmd/provider; \
@@ -193,7 +190,7 @@ push: registry xpkg ## Push the package and Helm chart to REGISTRY=... with the 
 	$(XPKG) push-chart ../.. '$(VERSION)' '$(REGISTRY)/charts/provider-kea' | tee -a $(OUTPUT)/pushed
 	$(if $(COSIGN_KEY),$(SIGN) $$(cat $(OUTPUT)/pushed))
 	@$(call install,$(REGISTRY),$(VERSION)) >$(OUTPUT)/install.yaml
-	@echo 'to install it: kubectl apply -f $(OUTPUT)/install.yaml'
+	@echo 'To install the provider, run: kubectl apply -f $(OUTPUT)/install.yaml'
 
 .PHONY: release
 release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/release; install.yaml refers to REGISTRY=...
@@ -203,18 +200,18 @@ release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/r
 	$(SBOM) -version '$(VERSION)' $(OUTPUT)/xpkg/provider-linux-$(firstword $(ARCHS)) | \
 	  sed '/^    "tools": /,/^    ]/d' >$(OUTPUT)/release/provider-kea.cdx.json
 	@$(call install,$(or $(REGISTRY),$(PLACEHOLDER)),$(VERSION)) >$(OUTPUT)/release/install.yaml
-	@# The steps that users have to take, with links that work outside of docs/.
+	@# The release notes are the upgrade steps, with absolute links.
 	awk '/^## / {on = $$2 == "Upgrading"} on' docs/install.md | \
-	  sed -E 's|\]\(#|](install.md#|g; s|\]\(([a-z-]+\.md)|](https://github.com/vitistack/provider-kea/blob/$(VERSION)/docs/\1|g' >$(OUTPUT)/release/NOTES.md
+	  sed -E 's|\]\(#|](install.md#|g; s|\]\(([a-z/-]+\.md)|](https://github.com/vitistack/provider-kea/blob/$(VERSION)/docs/\1|g' >$(OUTPUT)/release/NOTES.md
 	cd $(OUTPUT)/release && sums=$$(sha256sum * 2>/dev/null || shasum -a 256 *) && echo "$$sums" | tee SHA256SUMS
 
 .PHONY: version
 version:
-	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { echo 'make release: say which, as in VERSION=v1.2.3' >&2; exit 1; }
+	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { echo 'make release: set a version, such as VERSION=v1.2.3' >&2; exit 1; }
 
 .PHONY: registry
 registry:
-	@[ -n "$(REGISTRY)" ] || { echo 'make push: say where to, as in REGISTRY=$(PLACEHOLDER)' >&2; exit 1; }
+	@[ -n "$(REGISTRY)" ] || { echo 'make push: set a registry, such as REGISTRY=$(PLACEHOLDER)' >&2; exit 1; }
 
 ##@ Static analysis
 
@@ -228,13 +225,13 @@ go-security-scan: ## Run only the gosec security checks of make lint (alias: gos
 	for module in $(MODULES); do echo $$module; (cd $$module && $(LINTER) run --enable-only gosec); done
 gosec: go-security-scan
 
-# govulncheck ends in the same way whether it found something or could not look.
+# govulncheck fails both when it finds a vulnerability and when it cannot reach the database.
 .PHONY: vulncheck
 vulncheck: ## Check for known vulnerabilities with govulncheck; VULNDB=... selects a copy of the database.
 	@log=$$(mktemp); trap 'rm -f "$$log"' EXIT; \
 	$(VULNCHECK) $(if $(VULNDB),-db '$(VULNDB)') ./... 2>&1 | tee "$$log" || { \
 	  ! grep -q 'fetching vulnerabilities' "$$log" || \
-	    echo "make vulncheck: nothing was checked, as Go's vulnerability database cannot be reached. Run it where vuln.go.dev can be, or with VULNDB=file:///... for a copy" >&2; \
+	    echo "make vulncheck: nothing was checked, because vuln.go.dev is unreachable. Allow access to it, or set VULNDB=file:///... to use a local copy" >&2; \
 	  exit 1; \
 	}
 
@@ -254,7 +251,7 @@ SIZE ?= 1k
 RUNS ?= 1
 
 .PHONY: bench
-bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update docs/design/benchmarks.md; OPERATOR=file compares with kea-operator.
+bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update that column of docs/design/benchmarks.md; OPERATOR=file compares with kea-operator.
 	go test -run '^$$' -bench Fleet -benchtime 1x -timeout 24h ./test/bench -size='$(SIZE)' -runs='$(RUNS)' -write $(if $(PROFILES),-profiles='$(abspath $(PROFILES))') $(if $(OPERATOR),-operator='$(abspath $(OPERATOR))')
 
 SEED ?= 0

@@ -1,5 +1,5 @@
-# Who may use these servers for what: docs/tenants.md. Teams use the subnets of their own, and the
-# platform's own namespaces all of them.
+# Limits each team to its own subnets, and lets the platform's namespaces use all subnets. See
+# docs/tenants.md.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:
@@ -13,12 +13,12 @@ spec:
       matchLabels:
         team: web
     subnets: [10.64.0.0/16]
-    manageSubnets: true # The team makes its networks itself.
+    manageSubnets: true # The team may also create KeaSubnets.
   - namespaces:
       matchLabels:
         team: db
     subnets: [10.65.0.0/16, 10.66.8.0/24]
-    adopt: Never # Only reservations that the team makes itself.
+    adopt: Never # The team may not adopt existing reservations.
   - namespaces:
       matchExpressions:
       - {key: kubernetes.io/metadata.name, operator: In, values: [platform, crossplane-system]}

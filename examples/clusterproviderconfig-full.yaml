@@ -1,39 +1,39 @@
-# Every setting. Settings with a default are shown with it, unless the comment says
-# otherwise.
+# Shows the settings of a ClusterProviderConfig. Values are the defaults unless a comment gives
+# another default. See docs/reference/fields.md.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:
   name: full
 spec:
-  # The control sockets, not the HA listeners, of all servers that are to have the
-  # reservations: the members of one HA group, backups included.
+  # The control sockets of all servers in one HA group, including backup servers. Do not use the HA
+  # listeners.
   servers:
   - name: kea1
     url: https://kea1.example.com:8000
   - name: kea2
     url: https://kea2.example.com:8000
-    credentials: # default: those below
+    credentials: # default: spec.credentials
       source: Secret
       secretRef:
         namespace: crossplane-system
         name: kea2-credentials
-    tls: # default: all of that below
+    tls: # replaces all of spec.tls for this server
       caSecretRef:
         namespace: crossplane-system
         name: kea-ca
   hosts:
-    storage: Auto # or Memory, or Database: where each server keeps reservations
-    shared: false # true: one hosts-database behind all servers
-    persist: Never # or ConfigWrite: Kea writes its configuration file after changes of subnets, and of reservations in memory
-  # Basic authentication. It is sent in addition to the client certificate below if
-  # both are set: remove what your servers do not ask for.
+    storage: Auto # where each server stores reservations: Auto, Memory or Database
+    shared: false # true if all servers use the same hosts database
+    persist: Never # ConfigWrite saves subnets and in-memory reservations to Kea's configuration file
+  # Basic authentication. If you also set a client certificate, the provider sends both. Remove
+  # whichever your servers do not require.
   credentials:
-    source: Secret # default None
+    source: Secret # default: None
     secretRef:
       namespace: crossplane-system
       name: kea-credentials
   tls:
-    caSecretRef: # default: the certificate authorities of the system
+    caSecretRef: # default: the system's certificate authorities
       namespace: crossplane-system
       name: kea-ca
       key: ca.crt
@@ -41,12 +41,12 @@ spec:
       namespace: crossplane-system
       name: kea-client
     serverName: "" # empty: the host of each server's url
-    insecureSkipVerify: false # true accepts any certificate: for tests only
-  timeout: 10s # of one command
+    insecureSkipVerify: false # true accepts any certificate; use it only in tests
+  timeout: 10s # for each command
   snapshotInterval: 30s # how often all reservations and leases are read
-  subnetTemplate: # of the KeaSubnets that are made for VitiStack's NetworkNamespaces
+  subnetTemplate: # values for the KeaSubnets of VitiStack's NetworkNamespaces
     validLifetime: 4000s
-    pool: # addresses are counted in each network: here 10.64.3.4 to 10.64.3.254 in 10.64.3.0/24
+    pool: # offsets in each network, for example 10.64.3.4 to 10.64.3.254 in 10.64.3.0/24
       first: 4
       last: -2
     router: 1
@@ -54,13 +54,13 @@ spec:
     optionData: # default: none
     - name: domain-name-servers
       data: 10.0.0.2
-  access: # who may use this for what; default: every namespace and every subnet, adopt Any
+  access: # default: every namespace may use, create and take over everything
   - namespaces: # a label selector; default: all
       matchLabels:
         team: web
-    subnets: [10.64.0.0/16] # Kea's subnets inside one of these; default: all
-    adopt: Unmarked # or Never, Any: what may be taken over of what Kea has already
-    manageSubnets: false # or true: the namespaces may make these subnets with KeaSubnets
+    subnets: [10.64.0.0/16] # allows the subnets inside these prefixes; default: all
+    adopt: Unmarked # which existing objects may be adopted: Never, Unmarked or Any
+    manageSubnets: false # true allows KeaSubnets in these prefixes
 ---
 apiVersion: v1
 kind: Secret

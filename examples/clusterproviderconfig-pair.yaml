@@ -1,6 +1,6 @@
-# A hot-standby pair with reservations in memory. Kea's HA hook replicates leases, not
-# reservations: name both servers, and backup servers too, and each gets all of them.
-# The URLs are those of the control sockets. The HA listeners refuse reservations.
+# A hot-standby pair with reservations in memory. Kea's HA hook does not replicate reservations, so
+# list every server, including backup servers. Use the URLs of the control sockets, because the HA
+# listeners refuse reservation commands.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:
@@ -11,7 +11,7 @@ spec:
     url: https://kea1.example.com:8000
   - name: kea2
     url: https://kea2.example.com:8000
-  credentials: # of both, as one server may have its own: see clusterproviderconfig-full.yaml
+  credentials: # for both servers; clusterproviderconfig-full.yaml shows per-server credentials
     source: Secret
     secretRef:
       namespace: crossplane-system
@@ -27,7 +27,7 @@ stringData:
   username: REPLACE-WITH-THE-USER-OF-BOTH-CONTROL-SOCKETS
   password: REPLACE-WITH-ITS-PASSWORD
 ---
-# On both servers: Ready as soon as those that answer have it, Replicated when all do.
+# This reservation is Ready when all reachable servers have it, and Replicated when both servers do.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
 metadata:
@@ -38,6 +38,6 @@ spec:
     kind: ClusterProviderConfig
     name: pair
   forProvider:
-    subnet: 10.123.0.0/24 # each server looks up its own subnet-id
+    subnet: 10.123.0.0/24 # the provider looks up the subnet ID on each server
     hwAddress: "00:02:12:34:56:90"
     ipAddress: 10.123.0.90

@@ -1,5 +1,5 @@
-# Two servers with one hosts-database behind both: each reservation is written once. The
-# subnets must have the same subnet-ids on both servers.
+# Two servers that share one hosts database, so the provider writes each reservation once. Each
+# subnet must have the same ID on both servers.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:

@@ -1,6 +1,6 @@
-# The minimum: the URL of Kea's control socket, and a user that may send commands to
-# it. README.md has the socket's part of Kea's configuration. KeaReservations without a
-# providerConfigRef use the configuration named "default".
+# A minimal configuration: the URL of Kea's control socket, and credentials for it. To set up the
+# socket, see docs/install.md#prepare-kea. Resources without a providerConfigRef use the
+# ClusterProviderConfig named "default".
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:

@@ -1,8 +1,7 @@
-# A log of every change that the provider makes in Kea, with what it was and why:
-# the provider hands each to a sidecar over a socket, and the sidecar prints it.
+# Enables change logs. The provider sends each change in Kea to a sidecar over a Unix socket, and
+# the sidecar prints it.
 #
-# This is the DeploymentRuntimeConfig that the provider is installed with, and the
-# lines marked with "change log".
+# This is the default DeploymentRuntimeConfig, plus the lines marked "change log".
 apiVersion: pkg.crossplane.io/v1beta1
 kind: DeploymentRuntimeConfig
 metadata:
@@ -10,15 +9,15 @@ metadata:
 spec:
   serviceAccountTemplate:
     metadata:
-      name: provider-kea # the one that the ClusterRoleBinding names
+      name: provider-kea # must match the ClusterRoleBinding
   deploymentTemplate:
     spec:
-      selector: {} # Crossplane's; the API asks for it
+      selector: {} # required by the API; Crossplane fills it in
       template:
         spec:
           securityContext:
             runAsNonRoot: true
-            runAsUser: 65532 # change log: one user, who may both open and use the socket
+            runAsUser: 65532 # change log: both containers run as this user, to share the socket
             seccompProfile: {type: RuntimeDefault}
           volumes: # change log
           - name: changelogs
@@ -46,9 +45,9 @@ spec:
               allowPrivilegeEscalation: false
               readOnlyRootFilesystem: true
               capabilities: {drop: [ALL]}
-          # change log: this container. registry.example.com stands for the registry
-          # that you get Crossplane's images from. It listens on changelogs.sock in
-          # /var/run/changelogs: see `kubectl -n crossplane-system logs -c changelogs`.
+          # change log: the sidecar. Replace registry.example.com with your registry for
+          # Crossplane's images. The sidecar listens on /var/run/changelogs/changelogs.sock. To read
+          # the change log, run kubectl logs with -c changelogs.
           - name: changelogs
             image: registry.example.com/crossplane/changelogs-sidecar:v0.0.1
             volumeMounts:

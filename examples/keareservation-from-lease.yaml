@@ -1,6 +1,6 @@
-# Reserves the address that the device gets from the pool. While the device has no
-# lease, Ready is False with the reason AwaitingLease. Once it has one, the address
-# is reserved and set in spec.forProvider.ipAddress.
+# Pins the address that the device leases from the pool. Until the device has a lease, Ready is
+# False with the reason AwaitingLease. The provider then reserves the address and writes it to
+# spec.forProvider.ipAddress.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
 metadata:

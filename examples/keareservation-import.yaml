@@ -1,14 +1,13 @@
-# A reservation that is in Kea already. Under Observe it is read and never written:
-# status.atProvider shows every field as Kea returns it. A read-only account is
-# enough. If you set fields in forProvider, Ready says how Kea differs from them.
-# Remove managementPolicies to manage the reservation from here.
+# Reads an existing reservation without changing it. A read-only Kea account is enough.
+# status.atProvider shows the reservation, and the Ready condition lists any differences from
+# forProvider. To adopt the reservation, remove managementPolicies.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
 metadata:
   namespace: default
   name: printer
   annotations:
-    crossplane.io/external-name: "00:02:12:34:56:7a" # the hardware address, lower case with colons
+    crossplane.io/external-name: "00:02:12:34:56:7a" # the MAC address, in lower case with colons
 spec:
   managementPolicies: ["Observe"]
   forProvider:

@@ -1,5 +1,5 @@
-# A given address, and options for this device. Fields and options that are left
-# out stay as Kea has them; an option that is named is managed as a whole.
+# Reserves a fixed address, with options and boot settings. Fields and options that you omit keep
+# their values in Kea. The provider manages all attributes of each option that you list.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
 metadata:

@@ -1,5 +1,5 @@
-# A network and a machine in it. The machine's reservation is made as soon as Kea has the
-# subnet, on every server. docs/subnets.md has the other fields.
+# A subnet and a reservation in it. The provider creates the reservation as soon as the subnet
+# exists on every server. See docs/subnets.md.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet
 metadata:
@@ -7,7 +7,7 @@ metadata:
   name: web
 spec:
   forProvider:
-    subnet: 10.64.3.0/24 # the only field that is needed
+    subnet: 10.64.3.0/24 # the only required field
     pools:
     - first: 10.64.3.100
       last: 10.64.3.200

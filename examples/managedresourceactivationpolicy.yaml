@@ -1,8 +1,9 @@
-# Crossplane makes a CustomResourceDefinition of a managed resource only when a
-# policy activates it. Crossplane comes with a policy that activates everything:
-# this one is for installations without it (Helm: provider.defaultActivations={}).
-# Crossplane 2.4 starts the provider then. With an older one it runs before, and takes
-# up its work with each kind when that is there.
+# Crossplane creates the CRD of a managed resource only if a policy activates it. The default policy
+# activates everything, so you need this policy only if you have disabled the default (Helm:
+# provider.defaultActivations={}).
+#
+# Crossplane 2.4 starts the provider after the activation. Older versions start it earlier, and the
+# provider then waits for each CRD.
 apiVersion: apiextensions.crossplane.io/v1alpha1
 kind: ManagedResourceActivationPolicy
 metadata:

@@ -1,5 +1,5 @@
-# A ProviderConfig serves the KeaReservations and KeaSubnets of its own namespace, and reads
-# Secrets of that namespace only: references to them need no namespace.
+# A ProviderConfig serves only the KeaReservations and KeaSubnets in its own namespace. It can read
+# only Secrets in that namespace, so its Secret references need no namespace.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ProviderConfig
 metadata:
@@ -24,7 +24,7 @@ stringData:
   username: REPLACE-WITH-THE-USER-OF-KEAS-CONTROL-SOCKET
   password: REPLACE-WITH-ITS-PASSWORD
 ---
-# A KeaReservation must name it: the default of providerConfigRef is the
+# A KeaReservation must refer to the ProviderConfig explicitly. Otherwise, it uses the
 # ClusterProviderConfig "default".
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation

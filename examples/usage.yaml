@@ -1,7 +1,7 @@
-# Protection against deletion by mistake: a request to delete what is protected is
-# refused, with the reason, until the usage is deleted.
+# Usages protect against accidental deletion. Crossplane rejects requests to delete a protected
+# resource until you delete its Usage.
 #
-# One reservation, in whose namespace the Usage is.
+# This Usage protects one KeaReservation in the same namespace.
 apiVersion: protection.crossplane.io/v1beta1
 kind: Usage
 metadata:
@@ -13,10 +13,10 @@ spec:
     kind: KeaReservation
     resourceRef:
       name: vm01
-  reason: vm01's address is in the rules of the firewall.
+  reason: The firewall rules contain vm01's address.
 ---
-# The configuration that reservations and subnets without a providerConfigRef use. Deleted, it
-# would stay until the last of them is gone, but no new one could use it.
+# Protects the default configuration. A deleted configuration stays Terminating while it is in use,
+# and new resources cannot use it.
 apiVersion: protection.crossplane.io/v1beta1
 kind: ClusterUsage
 metadata:
@@ -29,9 +29,8 @@ spec:
       name: default
   reason: KeaReservations use it.
 ---
-# The provider, as long as that configuration is there: without the provider, no
-# reservation could be deleted any more. This usage is deleted with the
-# configuration, which is what uses the provider.
+# Protects the Provider while the default configuration exists, because resources cannot be deleted
+# without a running provider. This ClusterUsage is deleted together with the configuration.
 apiVersion: protection.crossplane.io/v1beta1
 kind: ClusterUsage
 metadata:

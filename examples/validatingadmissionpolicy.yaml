@@ -1,7 +1,10 @@
-# Has the API server refuse a KeaReservation whose namespace may not use its subnet, and a KeaSubnet whose
-# namespace may not make it, by spec.access of the ClusterProviderConfig "teams", before the provider
-# reports it as NotAllowed. One binding for each ClusterProviderConfig with access: the policy looks at
-# those alone that refer to it. A subnetId is left to the provider, which knows its prefix.
+# Makes the API server reject KeaReservations and KeaSubnets that spec.access of the
+# ClusterProviderConfig "teams" does not allow. Without this policy, they are accepted and report
+# NotAllowed.
+#
+# Create one binding for each ClusterProviderConfig that has spec.access. A binding checks only the
+# resources that refer to its ClusterProviderConfig. The policy skips subnetId, because only the
+# provider knows the prefix of an ID.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -18,7 +21,7 @@ spec:
       operations: [CREATE, UPDATE]
       resources: [keareservations, keasubnets]
   matchConditions:
-  # What is being deleted needs its finalizer removed, whatever is allowed now.
+  # Always allow updates to terminating resources, so that their finalizers can be removed.
   - name: not-deleting
     expression: "!has(object.metadata.deletionTimestamp)"
   - name: by-prefix
@@ -55,5 +58,5 @@ spec:
   validationActions: [Deny]
   paramRef:
     name: teams
-    # Without the ClusterProviderConfig there is nothing to protect.
+    # If the ClusterProviderConfig does not exist, there is nothing to protect.
     parameterNotFoundAction: Allow

@@ -1,4 +1,4 @@
-# A Host is made of one KeaReservation, in the Host's own namespace, that uses the
+# Composes a Host from one KeaReservation in the Host's namespace. The KeaReservation uses the
 # ClusterProviderConfig "default".
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
@@ -18,8 +18,8 @@ spec:
       kind: Resources
       resources:
       - name: reservation
-        # Neither metadata.name nor crossplane.io/external-name is set: Crossplane
-        # makes up the one, and the other is the hardware address in any case.
+        # Crossplane generates metadata.name, and the provider sets the external name to the MAC
+        # address.
         base:
           apiVersion: kea.crossplane.io/v1alpha1
           kind: KeaReservation
@@ -33,16 +33,15 @@ spec:
         - type: FromCompositeFieldPath
           fromFieldPath: metadata.name
           toFieldPath: spec.forProvider.hostname
-        # A Host without an address says nothing about ipAddress, so the field is
-        # not Crossplane's: the provider fills in the address that it has found,
-        # and there it stays. A Host that is given an address later takes the field
-        # over.
+        # If the Host has no address, Crossplane does not own ipAddress, and the address that the
+        # provider fills in is kept. If the Host gets an address later, Crossplane takes over the
+        # field.
         - type: FromCompositeFieldPath
           fromFieldPath: spec.address
           toFieldPath: spec.forProvider.ipAddress
           policy:
             fromFieldPath: Optional
-        # What Kea holds, not what was asked for: there is none until it is reserved.
+        # Report the address that Kea has reserved. It is empty until the reservation exists.
         - type: ToCompositeFieldPath
           fromFieldPath: status.atProvider.ipAddress
           toFieldPath: status.address

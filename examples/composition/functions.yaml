@@ -1,5 +1,5 @@
-# The two functions of the pipeline. registry.example.com stands for the registry
-# that you get Crossplane's packages from, and the tags for releases of your choice.
+# The pipeline's two functions. Replace registry.example.com with your registry for Crossplane's
+# packages, and choose the versions that you want.
 apiVersion: pkg.crossplane.io/v1
 kind: Function
 metadata:

@@ -22,7 +22,7 @@ const root = "../.."
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	out := map[string]string{}
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/design/*.md", "cluster/*.md", "charts/*/README.md", "examples/*/*.md", ".github/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "cluster/*.md", "charts/*/README.md", "examples/*/*.md", ".github/*.md"} {
 		files, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			t.Fatal(err)
@@ -42,13 +42,13 @@ func pages(t *testing.T) map[string]string {
 var (
 	fence   = regexp.MustCompile("(?s)```.*?```")
 	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	runbook = regexp.MustCompile(`(docs/[\w-]+\.md)#([\w-]+)`)
+	docPath = regexp.MustCompile(`(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
 	heading = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	inline  = regexp.MustCompile("`([^`\n]+)`")
 	notSlug = regexp.MustCompile(`[^a-z0-9 _-]`)
 )
 
-// anchors returns the anchors of a page's headings, as GitHub makes them.
+// anchors returns the anchors of a page's headings, as GitHub generates them.
 func anchors(text string) []string {
 	var out []string
 	for _, h := range heading.FindAllStringSubmatch(fence.ReplaceAllString(text, ""), -1) {
@@ -57,8 +57,8 @@ func anchors(text string) []string {
 	return out
 }
 
-// TestLinks: each link within the repository leads to a file, and to a heading in it. So do the runbooks of
-// alerts.
+// TestLinks checks that the file and the heading of every relative link exist. It also checks the
+// references to docs/ in code, alerts and manifests.
 func TestLinks(t *testing.T) {
 	all := pages(t)
 	for page, text := range all {
@@ -72,20 +72,16 @@ func TestLinks(t *testing.T) {
 				target = filepath.Join(filepath.Dir(page), file)
 			}
 			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
-				t.Errorf("%s: the link %s leads nowhere", page, l[1])
+				t.Errorf("%s: the link %s is broken", page, l[1])
 			}
 			if anchor != "" && !slices.Contains(anchors(all[target]), anchor) {
 				t.Errorf("%s: %s has no heading %s", page, target, anchor)
 			}
 		}
 	}
-	rules, err := os.ReadFile(filepath.Join(root, "monitoring", "rules.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, l := range runbook.FindAllStringSubmatch(string(rules), -1) {
-		if !slices.Contains(anchors(all[l[1]]), l[2]) {
-			t.Errorf("monitoring/rules.yaml: %s has no heading %s", l[1], l[2])
+	for _, l := range docPath.FindAllStringSubmatch(codeText(t), -1) {
+		if text, ok := all[l[1]]; !ok || l[2] != "" && !slices.Contains(anchors(text), l[2]) {
+			t.Errorf("the code or a manifest refers to %s, which does not exist", l[0])
 		}
 	}
 }
@@ -111,7 +107,7 @@ func hasField(t reflect.Type, path []string) bool {
 	return false
 }
 
-// kinds are those whose fields the pages name.
+// kinds are the types whose fields the pages mention.
 var kinds = []any{
 	v1alpha1.KeaReservation{}, v1alpha1.KeaSubnet{}, v1alpha1.ClusterProviderConfig{}, v1alpha1.ProviderConfig{}, vitistack.NetworkConfiguration{}, vitistack.NetworkNamespace{},
 }
@@ -124,14 +120,14 @@ var (
 	sourceName = regexp.MustCompile(`^(provider_kea_\w+|[A-Z][a-z]+([A-Z][a-z]+)+)$`)
 )
 
-// others are the names that the pages have of Crossplane, Kubernetes and Helm.
+// others are names that belong to Crossplane, Kubernetes and Helm.
 var others = []string{
 	"--enable-signature-verification", "--force-conflicts", "--take-ownership",
 	"CannotConnectToProvider", "CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
 	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff",
 }
 
-// TestNames: the fields, flags, files, metrics and reasons that the pages name in code font exist.
+// TestNames checks that the fields, flags, files, metrics and reasons in code font exist.
 func TestNames(t *testing.T) {
 	s, err := readSource(root)
 	if err != nil {
@@ -143,7 +139,7 @@ func TestNames(t *testing.T) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}
 	}
-	code := codeText(t)
+	sourceText := codeText(t)
 	for page, text := range pages(t) {
 		for _, found := range inline.FindAllStringSubmatch(fence.ReplaceAllString(text, ""), -1) {
 			name := found[1]
@@ -158,7 +154,7 @@ func TestNames(t *testing.T) {
 				_, err := os.Stat(filepath.Join(root, name))
 				exists = err == nil
 			case sourceName.MatchString(name):
-				exists = slices.Contains(others, name) || strings.Contains(code, name)
+				exists = slices.Contains(others, name) || strings.Contains(sourceText, name)
 			}
 			if !exists {
 				t.Errorf("%s: there is no %s", page, name)
@@ -171,9 +167,9 @@ func TestNames(t *testing.T) {
 func codeText(t *testing.T) string {
 	t.Helper()
 	var out strings.Builder
-	for _, dir := range []string{"apis", "cmd", "internal", "examples", "cluster"} {
+	for _, dir := range []string{"apis", "cmd", "internal", "examples", "cluster", "charts", "monitoring"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, ".yaml") || strings.HasSuffix(path, "_test.go") {
+			if err != nil || !slices.Contains([]string{".go", ".yaml", ".json"}, filepath.Ext(path)) || strings.HasSuffix(path, "_test.go") {
 				return err
 			}
 			text, err := os.ReadFile(path)

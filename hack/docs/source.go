@@ -3,196 +3,196 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"log"
+	"io/fs"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// sources are the folders whose types and constants the documentation has.
-var sources = []string{
-	"apis/v1alpha1", "cmd/provider", "internal/controller/keareservation", "internal/controller/networkconfiguration", "internal/controller/networknamespace", "internal/controller/providerconfig", "internal/lifecycle", "internal/vitistack",
-}
-
-// A source has the types and the groups of constants of the code, with their comments.
+// A source contains everything that the tables are generated from.
 type source struct {
-	types     map[string]*ast.StructType
+	// schemas are the schemas of the CRDs, by kind.
+	schemas map[string]schema
+	// commands are the struct types of the provider's main package, by name.
+	commands map[string]*ast.StructType
+	// constants are the groups of constants in all packages.
 	constants []*ast.GenDecl
+	// calls are the function calls in all packages, some of which define metrics.
+	calls []*ast.CallExpr
 }
 
 func readSource(root string) (*source, error) {
-	s := &source{types: map[string]*ast.StructType{}}
-	for _, dir := range sources {
-		files, err := filepath.Glob(filepath.Join(root, dir, "*.go"))
+	schemas, err := readSchemas(filepath.Join(root, "package", "crds"))
+	if err != nil {
+		return nil, err
+	}
+	s := &source{schemas: schemas, commands: map[string]*ast.StructType{}}
+	for _, dir := range []string{"apis", "cmd", "internal"} {
+		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			f, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments|parser.SkipObjectResolution)
+			if err == nil {
+				s.add(f)
+			}
+			return err
+		})
 		if err != nil {
 			return nil, err
-		}
-		for _, file := range files {
-			if strings.HasSuffix(file, "_test.go") {
-				continue
-			}
-			f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments|parser.SkipObjectResolution)
-			if err != nil {
-				return nil, err
-			}
-			s.add(f)
 		}
 	}
 	return s, nil
 }
 
 func (s *source) add(f *ast.File) {
-	for _, d := range f.Decls {
-		decl, ok := d.(*ast.GenDecl)
-		if !ok {
-			continue
+	for node := range ast.Preorder(f) {
+		switch node := node.(type) {
+		case *ast.GenDecl:
+			if node.Tok == token.CONST {
+				s.constants = append(s.constants, node)
+			}
+		case *ast.TypeSpec:
+			if fields, ok := node.Type.(*ast.StructType); ok && f.Name.Name == "main" {
+				s.commands[node.Name.Name] = fields
+			}
+		case *ast.CallExpr:
+			s.calls = append(s.calls, node)
 		}
-		if decl.Tok == token.CONST {
-			s.constants = append(s.constants, decl)
-		}
-		for _, spec := range decl.Specs {
-			if t, ok := spec.(*ast.TypeSpec); ok {
-				if fields, ok := t.Type.(*ast.StructType); ok {
-					s.types[t.Name.Name] = fields
+	}
+}
+
+// stringOf evaluates a string literal, the name of a string constant, or a concatenation of these. It
+// returns "" for any other expression.
+func (s *source) stringOf(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		value, _ := strconv.Unquote(e.Value)
+		return value
+	case *ast.BinaryExpr:
+		return s.stringOf(e.X) + s.stringOf(e.Y)
+	case *ast.Ident:
+		for _, group := range s.constants {
+			for _, c := range constantsOf(group) {
+				if i := slices.IndexFunc(c.Names, func(n *ast.Ident) bool { return n.Name == e.Name }); i >= 0 {
+					return s.stringOf(c.Values[i])
 				}
 			}
 		}
 	}
+	return ""
 }
 
-// text returns a comment in one line, without markers such as +optional.
-func text(c *ast.CommentGroup) string {
-	var lines []string
-	for line := range strings.Lines(c.Text()) {
-		if !strings.HasPrefix(line, "+") {
-			lines = append(lines, line)
+// constantsOf returns the constants of a group that have an explicit value.
+func constantsOf(group *ast.GenDecl) []*ast.ValueSpec {
+	var out []*ast.ValueSpec
+	for _, spec := range group.Specs {
+		if c, ok := spec.(*ast.ValueSpec); ok && len(c.Values) == len(c.Names) {
+			out = append(out, c)
 		}
-	}
-	return strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-}
-
-// tagOf returns the tag of a field of a struct.
-func tagOf(f *ast.Field) reflect.StructTag {
-	if f.Tag == nil {
-		return ""
-	}
-	tag, _ := strconv.Unquote(f.Tag.Value)
-	return reflect.StructTag(tag)
-}
-
-var defaultMarker = regexp.MustCompile(`(?m)^// \+kubebuilder:default="?([^"\n]*)"?$`)
-
-// fields returns a row for each field that a type adds to those it embeds: its name in JSON, its default, and
-// its comment.
-func (s *source) fields(typeName string) [][]string {
-	var out [][]string
-	for _, f := range s.structFields(typeName) {
-		name, _, _ := strings.Cut(tagOf(f).Get("json"), ",")
-		if name == "" {
-			continue // It is another type's.
-		}
-		value := ""
-		for _, line := range f.Doc.List {
-			if m := defaultMarker.FindStringSubmatch(line.Text); m != nil && !strings.HasPrefix(m[1], "{") {
-				value = "`" + m[1] + "`"
-			}
-		}
-		out = append(out, []string{"`" + name + "`", value, text(f.Doc)})
 	}
 	return out
 }
 
-func (s *source) structFields(typeName string) []*ast.Field {
-	if t := s.types[typeName]; t != nil {
-		return t.Fields.List
+var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+
+// flags returns a row for each visible flag of a command: its name, variable, default and help.
+func (s *source) flags(command string) table {
+	if s.commands[command] == nil {
+		return nil
 	}
-	return nil
-}
-
-var upper = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-
-// flags returns a row for each flag of a command: its name, its default, and its help.
-func (s *source) flags(command string) [][]string {
-	var out [][]string
-	for _, f := range s.structFields(command) {
-		tag := tagOf(f)
+	var out table
+	for _, f := range s.commands[command].Fields.List {
+		if f.Tag == nil {
+			continue
+		}
+		tag := reflect.StructTag(s.stringOf(f.Tag))
 		if _, embedded := tag.Lookup("embed"); embedded {
 			if t, ok := f.Type.(*ast.Ident); ok {
 				out = append(out, s.flags(t.Name)...)
 			}
 			continue
 		}
-		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 || !f.Names[0].IsExported() {
+		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 {
 			continue
 		}
-		name := tag.Get("name")
-		if name == "" {
-			name = strings.ToLower(upper.ReplaceAllString(f.Names[0].Name, "$1-$2"))
-		}
-		value := tag.Get("default")
-		if value != "" {
-			value = "`" + value + "`"
-		}
-		out = append(out, []string{"`--" + name + "`", value, tag.Get("help")})
+		name := cmp.Or(tag.Get("name"), strings.ToLower(wordBoundary.ReplaceAllString(f.Names[0].Name, "$1-$2")))
+		out = append(out, []string{code("--" + name), code(strings.Split(tag.Get("env"), ",")...), code(tag.Get("default")), prose(tag.Get("help"))})
 	}
 	return out
 }
 
-// reasons returns a row for each constant of the group that a comment calls "Reasons of" the subject. The
-// comment of a constant says what the reason means, and after that what to do. That is in the table of
-// states instead where a message of the status says it.
-func (s *source) reasons(subject string) [][]string {
-	var out [][]string
+// reasons returns the table of the constant groups whose comment starts with "Reasons of" and the
+// subject. The first sentence of a constant's comment is the meaning, and the rest is the remedy.
+func (s *source) reasons(subject string) (table, error) {
+	out := table{{"Reason", "Meaning", "What to do"}}
 	for _, group := range s.constants {
-		if !strings.HasPrefix(text(group.Doc), "Reasons of "+subject) {
+		if !strings.HasPrefix(prose(group.Doc.Text()), "Reasons of "+subject) {
 			continue
 		}
-		for _, spec := range group.Specs {
-			constant, ok := spec.(*ast.ValueSpec)
-			if !ok {
-				continue
-			}
-			literal, ok := constant.Values[0].(*ast.BasicLit)
-			if !ok {
-				continue
-			}
-			reason, _ := strconv.Unquote(literal.Value)
-			_, comment, found := strings.Cut(text(constant.Doc), " means that ")
+		for _, c := range constantsOf(group) {
+			_, comment, found := strings.Cut(prose(c.Doc.Text()), " means that ")
 			if !found {
-				log.Fatalf("the comment of the reason %s must have the form \"… means that …. What to do\": a table in docs/ is made of it", reason)
+				return nil, fmt.Errorf(`the comment of %[1]s must have the form "%[1]s means that MEANING. REMEDY."`, c.Names[0])
 			}
 			meaning, remedy, _ := strings.Cut(comment, ". ")
-			if remedy == "" {
-				remedy = remedyOf(reason)
+			out = append(out, []string{code(s.stringOf(c.Values[0])), sentence(meaning), remedy})
+		}
+	}
+	return out, nil
+}
+
+var plainWord = regexp.MustCompile(`^[a-z]+[ ,]`)
+
+// sentence turns a clause into a sentence. A name such as spec.servers keeps its case.
+func sentence(clause string) string {
+	if plainWord.MatchString(clause) {
+		clause = strings.ToUpper(clause[:1]) + clause[1:]
+	}
+	return strings.TrimSuffix(clause, ".") + "."
+}
+
+// metrics returns the table of the metrics whose name has a prefix. It recognizes calls of the forms
+// NewDesc(name, help, labels, ...) and NewGaugeVec(GaugeOpts{Name: name, Help: help}, labels).
+func (s *source) metrics(prefix string) table {
+	var rows table
+	for _, call := range s.calls {
+		var name, help string
+		var labels []string
+		for i, arg := range call.Args {
+			literal, ok := arg.(*ast.CompositeLit)
+			if !ok {
+				if f, ok := call.Fun.(*ast.SelectorExpr); ok && f.Sel.Name == "NewDesc" && i == 1 {
+					name, help = s.stringOf(call.Args[0]), s.stringOf(arg)
+				}
+				continue
 			}
-			out = append(out, []string{"`" + reason + "`", cell(meaning), cell(remedy)})
+			for _, element := range literal.Elts {
+				pair, ok := element.(*ast.KeyValueExpr)
+				if !ok {
+					labels = append(labels, s.stringOf(element))
+					continue
+				}
+				switch fmt.Sprint(pair.Key) {
+				case "Name":
+					name = s.stringOf(pair.Value)
+				case "Help":
+					help = s.stringOf(pair.Value)
+				}
+			}
+		}
+		if strings.HasPrefix(name, prefix) {
+			rows = append(rows, []string{code(name), code(labels...), prose(help)})
 		}
 	}
-	return out
-}
-
-// remedyOf returns the remedy of the state of a reservation that has a reason; "" if the table of states has
-// none.
-func remedyOf(reason string) string {
-	for _, state := range reservation.States() {
-		if info := reservation.InfoOf(state); info.Reason == reason && info.Remedy != "" {
-			return info.Remedy
-		}
-	}
-	return ""
-}
-
-// cell returns a text as it stands in a table.
-func cell(s string) string {
-	if s == "" {
-		return ""
-	}
-	return strings.ToUpper(s[:1]) + strings.TrimSuffix(s[1:], ".")
+	slices.SortFunc(rows, slices.Compare)
+	return append(table{{"Metric", "Labels", "Description"}}, rows...)
 }

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,8 +13,6 @@ import (
 
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
-
-	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 var (
@@ -23,7 +20,7 @@ var (
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
 	profilesFlag = flag.String("profiles", "", "folder to write the provider's CPU and heap profiles of each step into")
 	operatorFlag = flag.String("operator", "", "kea-operator's program, to have it pin machines in the same run")
-	writeFlag    = flag.Bool("write", false, "write the table into docs/design/benchmarks.md")
+	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md")
 )
 
 // parseSize reads a number of machines. More than 100,000 have no addresses.
@@ -75,11 +72,11 @@ func BenchmarkFleet(b *testing.B) {
 		if !*writeFlag {
 			continue
 		}
-		if err := median(reports).write(filepath.Join(testenv.Root(), "docs", "design", "benchmarks.md")); err != nil {
+		if err := median(reports).write(pagePath()); err != nil {
 			b.Fatal(err)
 		}
 	}
-	fmt.Fprintln(os.Stdout, median(reports).section())
+	fmt.Fprintln(os.Stdout, median(reports))
 }
 
 // fleet runs every step once.

@@ -32,15 +32,15 @@ func (w *world) pinned(n int, l limits, o *operatorRun) []row {
 	rss, file, peak := memory(w.provider.pid())
 	rate := float64(n) / took.Seconds()
 	rows := []row{
-		{what: "machines pinned and Ready, a second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), aim: "60 % of what four API writes allow",
-			limit: fmt.Sprintf("%.0f %% of %.0f", 100*rate/l.fourWrites(), l.fourWrites())},
-		{what: "API writes for a machine, beside creating it", got: each(spent.writes, n), aim: "3"},
-		{what: "of these refused for a conflict", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n)), aim: "0"},
-		{what: "commands to Kea for a machine", got: each(spent.commands, n), aim: "2.2"},
-		{what: "CPU seconds of the provider", got: fmt.Sprintf("%.1f (%.1f ms for a machine)", spent.cpu[providerProgram], 1000*spent.cpu[providerProgram]/float64(n)), aim: "less than kea-operator's 8.8 ms"},
-		{what: "CPU seconds of the others", got: fmt.Sprintf("API server %.0f, etcd %.0f, Kea %.1f", spent.cpu[apiServerProgram], spent.cpu[etcdProgram], spent.cpu[keaProgram])},
-		{what: "memory of the provider, MB resident", got: fmt.Sprintf("%.0f (%.0f of it the program), at most %.0f", rss, file, peak), aim: rssAim(n)},
-		{what: "memory of the others, MB resident", got: w.otherMemory()},
+		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.fourWrites())},
+		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.fourWrites()), aim: "60%"},
+		{what: "API writes per new machine", got: each(spent.writes, n), aim: "3"},
+		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n)), aim: "0"},
+		{what: "Kea commands per new machine", got: each(spent.commands, n), aim: "2.2"},
+		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]), aim: "8.8"},
+		{what: "CPU seconds of the other programs", got: fmt.Sprintf("API server %.0f, etcd %.0f, Kea %.1f", spent.cpu[apiServerProgram], spent.cpu[etcdProgram], spent.cpu[keaProgram])},
+		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak), aim: rssAim(n)},
+		{what: "Resident memory of the other programs, MB", got: w.otherMemory()},
 	}
 	if o != nil {
 		rows = append(rows, o.against(rate)...)
@@ -72,11 +72,11 @@ func (w *world) rest() []row {
 	hours := resting.Hours()
 	rss, _, _ := memory(w.provider.pid())
 	return []row{
-		{what: "at rest: commands to Kea for a machine and hour", got: each(perHour(spent.commands, hours), w.made), aim: "0.3"},
-		{what: "at rest: time that Kea takes for them", got: fmt.Sprintf("%.2f %% (CPU of Kea: %.2f %%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()), aim: "2 %"},
-		{what: "at rest: API writes", got: counted(spent.writes), aim: "0"},
-		{what: "at rest: CPU of the provider, of one core", got: fmt.Sprintf("%.2f %%", 100*spent.cpu[providerProgram]/resting.Seconds()), aim: "1 %"},
-		{what: "at rest: memory of the provider, MB resident", got: fmt.Sprintf("%.0f", rss), aim: rssAim(w.made)},
+		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made), aim: "0.3"},
+		{what: "Idle: share of Kea's time", got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()), aim: "2 %"},
+		{what: "Idle: API writes", got: counted(spent.writes), aim: "0"},
+		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds()), aim: "1 %"},
+		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", rss), aim: rssAim(w.made)},
 	}
 }
 
@@ -139,12 +139,12 @@ func (w *world) waiting(n int) []row {
 	all := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
 	now := w.quiet()
 	return []row{
-		{what: fmt.Sprintf("from lease to pinned and Ready, %d that wait, %d leases a second, p50 / p99", n, leasesPerSecond),
-			got: fmt.Sprintf("%s / %s", seconds(percentile(took, 50)), seconds(percentile(took, 99))), aim: "1 s / 5 s"},
-		{what: fmt.Sprintf("%d that wait, all leases at once", n), got: fmt.Sprintf("%s, %.1f a second", seconds(all), float64(n)/all.Seconds())},
-		{what: "API writes for one of these until it waits", got: each(made.since(before).writes, n), aim: "3"},
-		{what: "API writes for one of these from then on", got: each(now.since(made).writes, n), aim: "3"},
-		{what: "commands to Kea for one of these from then on", got: each(now.since(made).commands, n)},
+		{what: "Time from lease to Ready, p50 / p99",
+			got: fmt.Sprintf("%s / %s (%d machines, %d leases per second)", seconds(percentile(took, 50)), seconds(percentile(took, 99)), n, leasesPerSecond), aim: "1 s / 5 s"},
+		{what: fmt.Sprintf("Time until Ready when %d machines get their leases at once", n), got: fmt.Sprintf("%s, %.1f per second", seconds(all), float64(n)/all.Seconds())},
+		{what: "API writes per waiting machine, before its lease", got: each(made.since(before).writes, n), aim: "3"},
+		{what: "API writes per waiting machine, after its lease", got: each(now.since(made).writes, n), aim: "3"},
+		{what: "Kea commands per waiting machine, after its lease", got: each(now.since(made).commands, n)},
 	}
 }
 
@@ -201,8 +201,8 @@ func (w *world) newWhileWoken() []row {
 	took := w.awaitReady(w.make(1), 1)[0].Sub(start)
 	spent := w.spentSince(before)
 	return []row{
-		{what: "one new machine while all are woken", got: fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles), aim: "2 s"},
-		{what: "API writes for each that is woken", got: each(spent.writes, w.made), aim: "0"},
+		{what: "Time to pin one machine while all resources are enqueued", got: fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles), aim: "2 s"},
+		{what: "API writes per enqueued resource", got: each(spent.writes, w.made), aim: "0"},
 	}
 }
 
@@ -223,7 +223,7 @@ func (w *world) foreignDeletion() row {
 		}
 		return err
 	})
-	return row{what: "one foreign deletion repaired", got: seconds(time.Since(start)), aim: "30 s (one interval)"}
+	return row{what: "Time to repair a reservation that was deleted in Kea", got: seconds(time.Since(start)), aim: "30 s (one interval)"}
 }
 
 // lostMemory kills Kea and starts it: its reservations are gone then, its leases are not.
@@ -247,10 +247,10 @@ func (w *world) lostMemory(l limits) []row {
 	spent := w.spentSince(before)
 	raw := float64(w.made) / l.add
 	return []row{
-		{what: fmt.Sprintf("all %d put back after Kea has lost its memory", w.made), got: seconds(took), aim: fmt.Sprintf("%.1f s (1.5 times what the commands take, and a heartbeat)", 1.5*raw+5),
+		{what: "Time to restore all reservations after a Kea restart", got: seconds(took), aim: fmt.Sprintf("%.1f s (1.5 times what the commands take, and a heartbeat)", 1.5*raw+5),
 			limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add)},
-		{what: "commands to Kea for each of these", got: each(spent.commands, w.made)},
-		{what: "API writes for each of these", got: each(spent.writes, w.made)},
+		{what: "Kea commands per restored reservation", got: each(spent.commands, w.made)},
+		{what: "API writes per restored reservation", got: each(spent.writes, w.made)},
 	}
 }
 
@@ -282,13 +282,13 @@ func (w *world) startUp() []row {
 	spent := now.since(before)
 	with := w.offers()
 	return []row{
-		{what: fmt.Sprintf("start-up with %d in place: all are observed after", w.made), got: seconds(took), aim: "60 s"},
-		{what: "start-up: reservations written to Kea", got: counted(only(now.commands, "reservation-add", "reservation-update"))},
-		{what: "start-up: API writes", got: counted(spent.writes), aim: "0"},
-		{what: "start-up: commands to Kea", got: counted(now.commands)},
-		{what: "start-up: CPU seconds of the provider", got: fmt.Sprintf("%.1f", now.cpu[providerProgram])},
-		{what: "start-up: memory of the provider, MB resident at most", got: fmt.Sprintf("%.0f", peak), aim: rssAim(w.made)},
-		{what: fmt.Sprintf("worst delay of an OFFER at rest, %d requests a second", offersPerSecond), got: with.text(), limit: "without the provider: " + alone.text(), aim: "60 ms more"},
+		{what: "Startup: time to observe all resources", got: seconds(took), aim: "60 s"},
+		{what: "Startup: reservations written to Kea", got: counted(only(now.commands, "reservation-add", "reservation-update"))},
+		{what: "Startup: API writes", got: counted(spent.writes), aim: "0"},
+		{what: "Startup: commands to Kea", got: counted(now.commands)},
+		{what: "Startup: CPU seconds of the provider", got: fmt.Sprintf("%.1f", now.cpu[providerProgram])},
+		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak), aim: rssAim(w.made)},
+		{what: "Idle: longest DHCPOFFER delay", got: with.text(), limit: "without the provider: " + alone.text(), aim: "60 ms more"},
 	}
 }
 

@@ -54,13 +54,13 @@ func (w *world) subnets(n int) []row {
 	restart := w.spentSince(before)
 	noticed, disabled, enabled := w.received(k, "status-get"), w.received(k, "dhcp-disable"), w.received(k, "dhcp-enable")
 	return []row{
-		{what: fmt.Sprintf("%d new KeaSubnets, all at once: all are Ready after", n), got: seconds(took), aim: "15 s"},
-		{what: "API writes for a KeaSubnet, beside creating it", got: each(spent.writes, n), aim: "2"},
-		{what: "commands to Kea for a KeaSubnet", got: each(spent.commands, n), aim: "4"},
-		{what: fmt.Sprintf("all %d subnets restored after a restart of Kea was noticed", n), got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds()), aim: "0.3 s"},
-		{what: "DHCP disabled meanwhile", got: fmt.Sprintf("%.2f s", enabled.Sub(disabled).Seconds()), aim: "0.2 s"},
-		{what: fmt.Sprintf("worst delay of an OFFER meanwhile, %d requests a second", offersPerSecond), got: meanwhile.text(), aim: "200 ms"},
-		{what: "API writes for each restored subnet", got: each(restart.writes, n), aim: "0"},
+		{what: "KeaSubnets: time until all are Ready", got: seconds(took), aim: "15 s"},
+		{what: "KeaSubnets: API writes per subnet", got: each(spent.writes, n), aim: "2"},
+		{what: "KeaSubnets: Kea commands per subnet", got: each(spent.commands, n), aim: "4"},
+		{what: "KeaSubnets: time to restore all after a Kea restart", got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds()), aim: "0.3 s"},
+		{what: "KeaSubnets: time with DHCP disabled during the restore", got: fmt.Sprintf("%.2f s", enabled.Sub(disabled).Seconds()), aim: "0.2 s"},
+		{what: "KeaSubnets: longest DHCPOFFER delay during the restore", got: meanwhile.text(), aim: "200 ms"},
+		{what: "KeaSubnets: API writes per restored subnet", got: each(restart.writes, n), aim: "0"},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,15 +15,16 @@ import (
 	"time"
 
 	gocmp "github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// row is one line of the table: what was measured, what it should be, and the machine's own limit
-// in the same run.
+// A row is one figure: its name, its value, its target, and the computer's baseline in the same run.
 type row struct {
 	what, got, aim, limit string
 }
 
-// report is what one run has found.
+// A report contains the figures of one run.
 type report struct {
 	machines int
 	about    string
@@ -46,8 +48,6 @@ func (r *report) step(name string, rows []row) {
 	}
 }
 
-func (r *report) heading() string { return fmt.Sprintf("## %s machines", thousands(r.machines)) }
-
 // thousands writes 1000 as 1,000.
 func thousands(n int) string {
 	if n < 1000 {
@@ -56,29 +56,35 @@ func thousands(n int) string {
 	return fmt.Sprintf("%d,%03d", n/1000, n%1000)
 }
 
-// section is the part of the document about a fleet of this size.
-func (r *report) section() string {
+// figures returns the measured rows, followed by the baselines and the environment.
+func (r *report) figures() []row {
+	return slices.Concat(r.rows, []row{
+		{what: "Baseline: machines per second that the API server allows", got: fmt.Sprintf("%.0f", r.limits.fourWrites())},
+		{what: "Baseline: reservation-add commands per second", got: fmt.Sprintf("%.0f", r.limits.add)},
+		{what: environment, got: r.about},
+	})
+}
+
+// String lists all figures, including those that the page omits.
+func (r *report) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\nMeasured in %s with %s.\n\n", r.heading(), r.took.Round(time.Second), r.about)
-	fmt.Fprintf(&b, "%s\n\n", r.limits)
-	b.WriteString("| what | measured | aim | the machine's limit | kea-operator |\n|---|---|---|---|---|\n")
-	for _, x := range r.rows {
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", x.what, x.got, x.aim, x.limit, keaOperator(r.machines, x.what))
+	fmt.Fprintf(&b, "%s machines, measured in %s:\n", thousands(r.machines), r.took.Round(time.Second))
+	for _, x := range r.figures() {
+		fmt.Fprintf(&b, "  %s: %s\n", x.what, x.got)
 	}
 	return b.String()
 }
 
 var number = regexp.MustCompile(`[\d.]+`)
 
-// median makes one report of several: each row is that of the run in the middle, with the least and
-// the most of what was measured.
+// median combines several reports. Each row contains the median value, followed by the range.
 func median(reports []*report) *report {
 	sorted := slices.SortedFunc(slices.Values(reports), func(a, b *report) int { return cmp.Compare(a.limits.fourWrites(), b.limits.fourWrites()) })
 	if len(sorted) == 1 {
 		return sorted[0]
 	}
 	out := *sorted[len(sorted)/2]
-	out.about += fmt.Sprintf("; medians of %d runs, and their range in brackets", len(sorted))
+	out.about += fmt.Sprintf("; median of %d runs", len(sorted))
 	out.rows = nil
 	for i := range sorted[0].rows {
 		var of []row
@@ -122,74 +128,118 @@ func TestMedian(t *testing.T) {
 	}
 }
 
-// write puts the section into the document, in the place of the last one of the same size.
+const (
+	// environment is the name of the row that describes the computer and the versions.
+	environment = "Environment"
+	notMeasured = "–"
+)
+
+// details matches the breakdown in parentheses after a value, which the page omits.
+var details = regexp.MustCompile(` \([^)]*\)`)
+
+func pagePath() string { return filepath.Join(testenv.Root(), "docs", "design", "benchmarks.md") }
+
+// write updates the column of the report's fleet size in the page.
 func (r *report) write(file string) error {
-	b, err := os.ReadFile(file)
+	page, err := os.ReadFile(file)
 	if err != nil {
-		return fmt.Errorf("cannot read the document: %w", err)
+		return err
 	}
-	text := replaceSection(string(b), r.heading(), r.section())
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		return fmt.Errorf("cannot write the document: %w", err)
-	}
-	return nil
+	return os.WriteFile(file, []byte(r.update(string(page))), 0o600)
 }
 
-// replaceSection replaces the section with this heading in a document, up to the next heading of the
-// same level, or adds it at the end.
-func replaceSection(document, heading, section string) string {
-	section = strings.TrimSpace(section) + "\n"
-	before, rest, found := strings.Cut(document, heading+"\n")
-	if !found {
-		return strings.TrimRight(document, "\n") + "\n\n" + section
+// update replaces one column of the page's table, or appends the column for a new size. The page
+// decides which figures the table shows. Rows that the run did not measure get a dash, so that a
+// column never mixes runs.
+func (r *report) update(page string) string {
+	values := map[string]string{}
+	for _, x := range r.figures() {
+		values[x.what] = details.ReplaceAllString(x.got, "")
 	}
-	if _, after, more := strings.Cut(rest, "\n## "); more {
-		section += "\n## " + after
-	}
-	return before + section
-}
+	values[environment], values["Figure"], values["---"] = r.about, thousands(r.machines)+" machines", "---"
 
-func TestReplaceSection(t *testing.T) {
-	cases := map[string]struct{ reason, document, want string }{
-		"Added":    {"A size that was not measured before should come last.", "# A\ntext\n", "# A\ntext\n\n## 1,000 machines\nnew\n"},
-		"Replaced": {"The last section should be replaced.", "# A\n\n## 1,000 machines\nold\n", "# A\n\n## 1,000 machines\nnew\n"},
-		"Between": {
-			"Sections of other sizes should stay.", "# A\n\n## 1,000 machines\nold\n\n## 10,000 machines\nother\n",
-			"# A\n\n## 1,000 machines\nnew\n\n## 10,000 machines\nother\n",
-		},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			got := replaceSection(tc.document, "## 1,000 machines", "## 1,000 machines\nnew\n")
-			if diff := gocmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("%s\nreplaceSection(): -want, +got:\n%s", tc.reason, diff)
+	lines := strings.Split(page, "\n")
+	column := -1
+	for i, line := range lines {
+		cells := cellsOf(line)
+		if cells == nil {
+			continue
+		}
+		if column < 0 {
+			if column = slices.Index(cells, values["Figure"]); column < 0 {
+				column = len(cells)
 			}
-		})
+		}
+		if column == len(cells) {
+			cells = append(cells, "")
+		}
+		cells[column] = cmp.Or(values[cells[0]], notMeasured)
+		lines[i] = "| " + strings.Join(cells, " | ") + " |"
 	}
+	return strings.Join(lines, "\n")
 }
 
-// keaOperator is what was measured of kea-operator 0.0.x elsewhere, with the same programs on two
-// cores, for a row of the table.
-func keaOperator(machines int, what string) string {
-	small := machines < 5000
-	for _, of := range []struct{ row, small, large string }{
-		{"machines pinned and Ready", "37", "38 (9,000)"},
-		{"API writes for a machine", "5", "5"},
-		{"commands to Kea for a machine", "6.1", "6.1"},
-		{"CPU seconds of the provider", "", "79 (9,000)"},
-		{"memory of the provider", "63", "115 (9,000)"},
-		{"at rest: commands", "48", "48"},
-		{"at rest: API writes", "0", "0"},
-		{"at rest: CPU", "", "0.6 % (9,000)"},
-		{"from lease to pinned", "never", "never"},
-		{"one foreign deletion", "300 s", "300 s"},
+// cellsOf returns the cells of a table row, or nil for any other line.
+func cellsOf(line string) []string {
+	if !strings.HasPrefix(line, "|") {
+		return nil
+	}
+	cells := strings.Split(strings.Trim(line, "|"), "|")
+	for i := range cells {
+		cells[i] = strings.TrimSpace(cells[i])
+	}
+	return cells
+}
+
+func TestUpdate(t *testing.T) {
+	const page = `Text.
+| Figure | 1,000 machines | 10,000 machines |
+| --- | --- | --- |
+| Rate | 1 | 2 |
+| Old | 3 | 4 |
+| Environment | a | b |
+`
+	for machines, want := range map[int]string{
+		1000: `Text.
+| Figure | 1,000 machines | 10,000 machines |
+| --- | --- | --- |
+| Rate | 7 [6 to 8] | 2 |
+| Old | – | 4 |
+| Environment | 2 cores (CPU) | b |
+`,
+		250: `Text.
+| Figure | 1,000 machines | 10,000 machines | 250 machines |
+| --- | --- | --- | --- |
+| Rate | 1 | 2 | 7 [6 to 8] |
+| Old | 3 | 4 | – |
+| Environment | a | b | 2 cores (CPU) |
+`,
 	} {
-		if strings.HasPrefix(what, of.row) {
-			if small {
-				return of.small
-			}
-			return of.large
+		r := &report{machines: machines, about: "2 cores (CPU)", rows: []row{{what: "Rate", got: "7 (all in 3 s) [6 to 8]"}, {what: "Unlisted", got: "9"}}}
+		if diff := gocmp.Diff(want, r.update(page)); diff != "" {
+			t.Errorf("update() for %d machines: -want, +got:\n%s", machines, diff)
 		}
 	}
-	return ""
+}
+
+// TestPageRows checks that the benchmark reports every figure in the page under the same name.
+// Otherwise, a long run would replace the figure with a dash.
+func TestPageRows(t *testing.T) {
+	var code string
+	for _, file := range []string{"steps_test.go", "subnets_test.go", "table_test.go"} {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		code += string(text)
+	}
+	page, err := os.ReadFile(pagePath())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.SplitSeq(string(page), "\n") {
+		if cells := cellsOf(line); cells != nil && !strings.Contains(code, strconv.Quote(cells[0])) {
+			t.Errorf("the benchmark has no figure %q", cells[0])
+		}
+	}
 }

@@ -238,7 +238,7 @@ func freeUDP(b *testing.B) int {
 // about describes what is measured, and on what.
 func (w *world) about() string {
 	w.b.Helper()
-	return fmt.Sprintf("%s; Kea %s, Kubernetes %s; load average before it began: %s",
+	return fmt.Sprintf("%s; Kea %s, Kubernetes %s; load average %s",
 		machine(), w.keaVersion(), w.kubernetesVersion(), loadAverage())
 }
 

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+)
+
+// A schema is the part of a CRD's OpenAPI schema that the tables show.
+type schema struct {
+	Type        string            `json:"type"`
+	Description string            `json:"description"`
+	Default     any               `json:"default"`
+	Enum        []string          `json:"enum"`
+	Required    []string          `json:"required"`
+	Properties  map[string]schema `json:"properties"`
+	Items       *schema           `json:"items"`
+}
+
+// readSchemas returns the schemas of the CRDs in a directory, by kind.
+func readSchemas(dir string) (map[string]schema, error) {
+	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+	if err != nil {
+		return nil, err
+	}
+	out := map[string]schema{}
+	for _, file := range files {
+		text, err := os.ReadFile(file) //nolint:gosec // The CRD belongs to this checkout.
+		if err != nil {
+			return nil, err
+		}
+		var crd struct {
+			Spec struct {
+				Names    struct{ Kind string }
+				Versions []struct {
+					Schema struct{ OpenAPIV3Schema schema }
+				}
+			}
+		}
+		if err := yaml.Unmarshal(text, &crd); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		for _, version := range crd.Spec.Versions {
+			out[crd.Spec.Names.Kind] = version.Schema.OpenAPIV3Schema
+		}
+	}
+	return out, nil
+}
+
+// fields returns the table of an object's fields, including nested fields. The subject is a kind and
+// a path, such as "KeaSubnet spec.forProvider".
+func (s *source) fields(subject string) table {
+	kind, path, _ := strings.Cut(subject, " ")
+	object := s.schemas[kind]
+	for name := range strings.SplitSeq(path, ".") {
+		object = object.Properties[name]
+	}
+	w := fieldWalker{rows: table{{"Field", "Type", "Required", "Default", "Description"}}, listed: map[string]schema{}}
+	w.walk("", object)
+	if strings.HasPrefix(path, "status") {
+		// Users do not set status fields, so "Required" and "Default" do not apply.
+		for i, row := range w.rows {
+			w.rows[i] = slices.Delete(row, 2, 4)
+		}
+	}
+	return w.rows
+}
+
+// A fieldWalker collects the rows of one table.
+type fieldWalker struct {
+	rows table
+	// listed contains the objects whose fields already have rows, by path.
+	listed map[string]schema
+}
+
+// walk adds a row for each field of an object: first the required fields, then the optional fields.
+func (w *fieldWalker) walk(prefix string, object schema) {
+	var required, optional []string
+	for _, name := range slices.Sorted(maps.Keys(object.Properties)) {
+		if slices.Contains(object.Required, name) {
+			required = append(required, name)
+		} else {
+			optional = append(optional, name)
+		}
+	}
+	for _, name := range required {
+		w.add(prefix+name, object.Properties[name], "yes")
+	}
+	for _, name := range optional {
+		w.add(prefix+name, object.Properties[name], "no")
+	}
+}
+
+// add adds the row of a field, followed by the rows of its nested fields. If the table already lists
+// identical nested fields, the row refers to them instead.
+func (w *fieldWalker) add(path string, field schema, required string) {
+	row := []string{code(path), field.typeName(), required, field.defaultValue(), prose(field.Description)}
+	w.rows = append(w.rows, row)
+	if path == "conditions" {
+		return // Conditions have their own page.
+	}
+	if field.Items != nil {
+		path, field = path+"[]", *field.Items
+	}
+	if len(field.Properties) == 0 {
+		return
+	}
+	for other, listed := range w.listed {
+		if reflect.DeepEqual(listed.Properties, field.Properties) {
+			row[len(row)-1] += " Has the same fields as " + code(other) + "."
+			return
+		}
+	}
+	w.listed[path] = field
+	w.walk(path+".", field)
+}
+
+func (s schema) typeName() string {
+	switch {
+	case s.Items != nil:
+		return "list of " + s.Items.typeName()
+	case len(s.Enum) > 0:
+		return code(s.Enum...)
+	default:
+		return cmp.Or(s.Type, "any")
+	}
+}
+
+// defaultValue returns a field's default. The default of an object appears in the rows of its fields.
+func (s schema) defaultValue() string {
+	if s.Default == nil || s.Type == "object" {
+		return ""
+	}
+	return code(fmt.Sprint(s.Default))
+}

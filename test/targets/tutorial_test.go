@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package targets
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+var (
+	codeBlock = regexp.MustCompile("(?ms)^```([^\n]*)\n(.*?)^```$")
+	// age matches the last column of kubectl get, which differs between runs.
+	age = regexp.MustCompile(`(?m) +(\d+[ms])+$`)
+	gap = regexp.MustCompile(` +`)
+)
+
+// stopServers cleans up after a failed step. It also prints the provider's log.
+const stopServers = `trap 'cat "$STATE_DIR/provider.log" || true; kill $(jobs -p) || true; hack/kea down; hack/kubernetes down' EXIT
+`
+
+// TestTutorial runs the commands of docs/tutorial.md in one shell, and compares the output with the
+// page. Before the last step stops the servers, it also runs the README's example.
+func TestTutorial(t *testing.T) {
+	t.Parallel()
+	steps, outputs := blocks(t, "docs/tutorial.md", "sh"), blocks(t, "docs/tutorial.md", "text")
+	last := len(steps) - 1
+
+	// Crossplane would have created the namespace, and the reader replaces the URL and the password.
+	example := "kubectl create namespace crossplane-system\n" +
+		strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo").Replace(blocks(t, "README.md", "sh example")[0]) +
+		`kea reservation-get-by-address '{"ip-address": "10.64.3.10"}' | grep '"resource": "default/web1"'` + "\n"
+
+	address, err := testenv.FreeAddress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(address)
+	dir := t.TempDir()
+	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port}
+	out := sh.succeeds(t, stopServers+strings.Join(steps[:last], "")+example+steps[last]+"trap - EXIT")
+
+	rest := normalize(out)
+	for _, want := range outputs {
+		var found bool
+		if _, rest, found = strings.Cut(rest, normalize(want)); !found {
+			t.Fatalf("the tutorial shows this output:\n%s\nbut its commands printed:\n%s", want, out)
+		}
+	}
+}
+
+// blocks returns the content of a page's code blocks that have the given info string.
+func blocks(t *testing.T, page, info string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(testenv.Root(), page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out []string
+	for _, block := range codeBlock.FindAllStringSubmatch(string(text), -1) {
+		if block[1] == info {
+			out = append(out, block[2])
+		}
+	}
+	if len(out) == 0 {
+		t.Fatalf("%s has no code block %q", page, info)
+	}
+	return out
+}
+
+// normalize removes ages and column widths from the output of kubectl.
+func normalize(output string) string {
+	return gap.ReplaceAllString(age.ReplaceAllString(output, ""), " ")
+}

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# What the Prometheus Operator's Prometheus scrapes. Apply both to the namespace where it looks for
-# PodMonitors: one of them finds no pods.
+# PodMonitors for the Prometheus Operator: one for an installation with Crossplane, and one for
+# cluster/standalone. Apply this file to a namespace in which Prometheus selects PodMonitors. The
+# PodMonitor that does not match your installation finds no pods and is harmless.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -8,7 +9,7 @@ metadata:
 spec:
   namespaceSelector: {matchNames: [crossplane-system]}
   selector:
-    matchLabels: {pkg.crossplane.io/provider: provider-kea} # Crossplane sets it
+    matchLabels: {pkg.crossplane.io/provider: provider-kea} # set by Crossplane
   podMetricsEndpoints:
   - port: metrics
 ---
@@ -17,7 +18,7 @@ kind: PodMonitor
 metadata:
   name: provider-kea-standalone
 spec:
-  namespaceSelector: {matchNames: [provider-kea]} # that of cluster/standalone and cluster/sharded
+  namespaceSelector: {matchNames: [provider-kea]} # used by cluster/standalone and cluster/sharded
   selector: {}
   podMetricsEndpoints:
   - port: metrics

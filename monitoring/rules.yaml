@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alerts about provider-kea and the Kea servers that it uses. The label config is the name of a
-# ClusterProviderConfig, or namespace/name of a tenant's ProviderConfig: route by it.
+# Alerts for provider-kea and its Kea servers. Route alerts by the config label, which contains the
+# name of a ClusterProviderConfig or the namespace/name of a ProviderConfig.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -14,27 +14,27 @@ spec:
       for: 10m
       labels: {severity: critical}
       annotations:
-        summary: No provider-kea serves a provider configuration, so that no machine gets a reservation
-        runbook: "Look at the provider's pod and its log: docs/install.md#troubleshooting. There may be no provider configuration yet, or Prometheus does not scrape the pod."
+        summary: provider-kea reports no provider configuration, so new machines may not get reservations
+        runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/install.md#troubleshooting."
 
     - alert: KeaConfigDown
       expr: max by (config) (provider_kea_config_up) == 0
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Nothing can be reserved with the provider configuration {{ $labels.config }}
-        runbook: "Its condition Ready says why, and docs/conditions.md#of-a-provider-configuration what to do."
+        summary: Provider configuration {{ $labels.config }} is down, so no reservations can be created with it
+        runbook: "Read the provider configuration's Ready condition, and look up its reason in docs/reference/conditions.md#providerconfig-conditions."
 
     - alert: KeaServerDown
       expr: max by (config, server) (provider_kea_server_up) == 0
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of the provider configuration {{ $labels.config }} is down, or cannot be used
-        runbook: "The condition Healthy of the provider configuration has the cause. Deletions wait for the server: docs/several-servers.md#while-a-server-is-down has the ways out."
+        summary: Server {{ $labels.server }} of the provider configuration {{ $labels.config }} is unreachable or unusable
+        runbook: "The provider configuration's Healthy condition shows the cause. Deletions wait until the server is back. See docs/several-servers.md#while-a-server-is-down."
 
-    # A server is read each snapshotInterval, which may be prolonged to ten times itself. Raise the
-    # limit if yours is longer than three minutes.
+    # The provider reads each server once per snapshotInterval, and can stretch that interval up to
+    # tenfold. If your snapshotInterval exceeds three minutes, raise the threshold.
     - alert: KeaServerNotRead
       expr: |-
         min by (config, server) (provider_kea_mirror_age_seconds) > 1800
@@ -42,16 +42,16 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so that changes there go unnoticed
-        runbook: "Give the provider more CPU, or divide the provider configurations among several processes: docs/operations.md#memory-and-time."
+        summary: Server {{ $labels.server }} of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
+        runbook: "Give the provider more CPU, or shard the provider configurations across several processes. See docs/operations.md#memory-and-time."
 
     - alert: KeaHADegraded
       expr: max by (config, server, state) (provider_kea_server_ha_state{state!~"hot-standby|load-balancing|passive-backup|backup"}) > 0
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of {{ $labels.config }} is {{ $labels.state }} in Kea's high availability for an hour
-        runbook: "Look at its partner, and for messages that begin with HA_ in Kea's log. If the state is terminated, restart both servers once the cause is gone."
+        summary: Server {{ $labels.server }} of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
+        runbook: "Check the partner server, and search Kea's log for messages that begin with HA_. If the state is terminated, fix the cause and then restart both servers."
 
     - alert: KeaReservationsNotReady
       expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="Ready",status="False",reason!~"AwaitingLease|Creating|Deleting"}) > 0
@@ -59,33 +59,33 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} KeaReservations of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
-        runbook: "docs/conditions.md#of-a-keareservation says what to do about each reason; `kubectl get keareservations -A` lists them."
+        runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
 
-    # A KeaSubnet that is deleted waits for the leases in it, which takes some hours.
+    # A deleted KeaSubnet waits for its leases to expire, which can take hours.
     - alert: KeaSubnetsNotReady
       expr: sum(crossplane_managed_resource_exists{gvk=~".* Kind=KeaSubnet"}) - sum(crossplane_managed_resource_ready{gvk=~".* Kind=KeaSubnet"}) > 0
       for: 1d
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} KeaSubnets are not Ready, or cannot be deleted"
-        runbook: "docs/conditions.md#of-a-keasubnet says what to do about each reason; `kubectl get keasubnets -A` lists them."
+        runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
-    # Devices take the reserved address when they next ask for a lease.
+    # A device switches to its reserved address the next time it requests a lease.
     - alert: KeaLeasesDiffer
       expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="LeaseConfirmed",status="False"}) > 0
       for: 1d
       labels: {severity: info}
       annotations:
-        summary: "{{ $value }} machines of {{ $labels.config }} have another address than the reserved one: {{ $labels.reason }}"
-        runbook: "The condition LeaseConfirmed of the KeaReservation has both addresses, and docs/conditions.md#of-a-keareservation what to do about each reason."
+        summary: "{{ $value }} machines of {{ $labels.config }} have a lease that differs from their reservation: {{ $labels.reason }}"
+        runbook: "The KeaReservation's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
 
     - alert: KeaOrphansGrow
       expr: max by (config) (provider_kea_orphans) > min by (config) (min_over_time(provider_kea_orphans[1d]))
       for: 1h
       labels: {severity: info}
       annotations:
-        summary: "{{ $value }} devices have reservations of {{ $labels.config }} without a KeaReservation, more than a day ago"
-        runbook: "`/provider orphans` lists them, and docs/operations.md#orphans says how to keep or remove them."
+        summary: "The number of devices with orphaned reservations in {{ $labels.config }} has risen to {{ $value }} within the last day"
+        runbook: "Run `/provider orphans` in the provider's pod to list the reservations whose KeaReservation no longer exists. To keep or remove them, see docs/operations.md#orphans."
 
     - alert: KeaCommandsFail
       expr: |-
@@ -95,5 +95,5 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value | humanizePercentage }} of the commands {{ $labels.command }} to server {{ $labels.server }} of {{ $labels.config }} fail"
-        runbook: "Conditions and events of the KeaReservations have Kea's answer, as has the provider's log: docs/conditions.md#it-is-not-ready-what-now."
+        summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }} of {{ $labels.config }} are failing"
+        runbook: "Find Kea's error in the provider's log, or in the conditions and events of the KeaReservations. See docs/reference/conditions.md#troubleshooting."

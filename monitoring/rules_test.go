@@ -12,14 +12,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestRules: promtool accepts the alert rules, and they fire when testdata/rules_test.yaml says so.
+// TestRules checks the alert rules with promtool, and runs the cases in testdata/rules_test.yaml.
 func TestRules(t *testing.T) {
 	manifest, err := os.ReadFile("rules.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var rule struct {
-		Spec any `json:"spec"` // It is what Prometheus itself reads.
+		Spec any `json:"spec"` // The spec has the format of a Prometheus rule file.
 	}
 	if err := yaml.Unmarshal(manifest, &rule); err != nil {
 		t.Fatal(err)

@@ -1,5 +1,5 @@
-# Without an address: the machine keeps the first one that Kea leases it, and
-# status.address tells which. With one, that one is reserved at once.
+# Without an address, the machine keeps its first leased address, which appears in status.address.
+# If you set an address, the provider reserves it immediately.
 apiVersion: platform.example.org/v1alpha1
 kind: Host
 metadata:

@@ -1,5 +1,5 @@
-# A Network is made of a KeaSubnet and a KeaReservation for each machine, all at once: the
-# reservations wait until Kea has the subnet.
+# Composes a Network from a KeaSubnet and one KeaReservation per machine. Crossplane creates them
+# together, and the reservations wait until the subnet exists in Kea.
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
 metadata:

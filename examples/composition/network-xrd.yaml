@@ -1,4 +1,4 @@
-# A subnet of its own for an application, with the application's two machines in it.
+# A Network is an application's own subnet, with two machines in it.
 apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata:
@@ -28,7 +28,7 @@ spec:
             properties:
               subnet:
                 type: string
-                description: Subnet of the network, for example 10.64.4.0/24. It can be changed to one that contains it.
+                description: Subnet of the network, for example 10.64.4.0/24. It can only be widened.
                 maxLength: 18
                 x-kubernetes-validations:
                 - rule: "isCIDR(self) && cidr(self).ip().family() == 4 && string(cidr(self).masked()) == self"
@@ -40,7 +40,7 @@ spec:
                 description: Gateway of the machines, for example 10.64.4.1.
               pool:
                 type: object
-                description: Pool of addresses for other devices. Left out, these get none.
+                description: Pool of addresses for other devices. Without a pool, other devices get no address.
                 required: [first, last]
                 properties:
                   first:
@@ -59,7 +59,7 @@ spec:
                     description: MACAddress of the machine, for example 00:02:12:34:56:7e.
                   address:
                     type: string
-                    description: Address that it gets, for example 10.64.4.10.
+                    description: Address to reserve, for example 10.64.4.10.
               database:
                 type: object
                 description: Database is the machine with the database.
@@ -70,4 +70,4 @@ spec:
                     description: MACAddress of the machine, for example 00:02:12:34:56:7f.
                   address:
                     type: string
-                    description: Address that it gets, for example 10.64.4.11.
+                    description: Address to reserve, for example 10.64.4.11.

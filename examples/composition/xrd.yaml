@@ -1,6 +1,4 @@
-# What the users of a platform ask for: a machine with a name, a hardware address
-# and a subnet, and an address if it matters which. That Kea is behind it, they
-# need not know.
+# A Host is a machine with a name, a MAC address, a subnet and an optional IP address.
 apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata:
@@ -15,7 +13,7 @@ spec:
   - name: v1alpha1
     served: true
     referenceable: true
-    # SYNCED, READY, COMPOSITION and AGE come by themselves, behind these.
+    # Crossplane appends the columns SYNCED, READY, COMPOSITION and AGE.
     additionalPrinterColumns:
     - name: MAC
       type: string
@@ -56,8 +54,8 @@ spec:
               address:
                 type: string
                 description: >-
-                  Address that the machine is to have, for example 10.123.0.54. Left out, it
-                  keeps the first one that it gets.
+                  Address to reserve, for example 10.123.0.54. If it is omitted, the machine
+                  keeps its first leased address.
                 maxLength: 15
                 x-kubernetes-validations:
                 - rule: "isIP(self) && ip(self).family() == 4"

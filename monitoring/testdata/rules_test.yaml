@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Tests of rules.yaml for promtool. Each expects all alerts that fire at a time.
+# promtool tests for rules.yaml. Each case lists all alerts that fire at a given time.
 rule_files: [rules.yaml]
 evaluation_interval: 5m
 tests:
@@ -36,7 +36,7 @@ tests:
     - exp_labels: {severity: warning}
       exp_annotations:
         summary: "1 KeaSubnets are not Ready, or cannot be deleted"
-        runbook: "docs/conditions.md#of-a-keasubnet says what to do about each reason; `kubectl get keasubnets -A` lists them."
+        runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
 - name: Without a provider there are no metrics.
   interval: 1m
@@ -116,14 +116,14 @@ tests:
     - {labels: '{alertname="KeaReservationsNotReady",reason="AddressConflict"}', value: 1}
     - {labels: '{alertname="KeaReservationsNotReady",reason="Refused"}', value: 1}
   alert_rule_test:
-  - alertname: KeaReservationsNotReady # What a user reads.
+  - alertname: KeaReservationsNotReady # Also checks the rendered annotations.
     eval_time: 1h
     exp_alerts:
     - exp_labels: {severity: warning, config: a, reason: AddressConflict}
       exp_annotations:
         summary: "2 KeaReservations of a are not Ready: AddressConflict"
-        runbook: "docs/conditions.md#of-a-keareservation says what to do about each reason; `kubectl get keareservations -A` lists them."
+        runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
     - exp_labels: {severity: warning, config: a, reason: Refused}
       exp_annotations:
         summary: "1 KeaReservations of a are not Ready: Refused"
-        runbook: "docs/conditions.md#of-a-keareservation says what to do about each reason; `kubectl get keareservations -A` lists them."
+        runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package v1alpha1 is the API of provider-kea: host reservations and subnets
-// of ISC Kea's DHCPv4 server as managed resources, and the configurations that name
+// Package v1alpha1 contains the API types of provider-kea: managed resources for the host
+// reservations and subnets of ISC Kea's DHCPv4 server, and the provider configurations that list
 // the Kea servers.
 //
 //	KeaReservation, KeaSubnet ──spec.providerConfigRef──▶ ClusterProviderConfig, ProviderConfig
-//	   spec.forProvider    what Kea should have                 spec    servers, credentials
-//	   status.atProvider   what Kea returns                     status  version, problems, warnings, users
+//	   spec.forProvider    desired state                 spec    servers, credentials
+//	   status.atProvider   state observed in Kea         status  version, problems, warnings, users
 //
-// What Kea or its database would refuse is refused by validation rules (CEL) in the
-// types. The rules of the API are tested against a real API server, those of Kea
-// were tried on Kea 3.0.3. There is no code here but accessors, and no locking: an
-// object belongs to its caller.
+// CEL validation rules reject values that Kea or its database would refuse. The rules are tested
+// against a real API server, and Kea's own limits were checked on Kea 3.0.3. The types are not safe
+// for concurrent use.
 //
 // +kubebuilder:object:generate=true
 // +groupName=kea.crossplane.io

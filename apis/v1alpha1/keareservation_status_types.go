@@ -9,12 +9,12 @@ import (
 
 // A Lease is a device's active DHCPv4 lease.
 type Lease struct {
-	// IPAddress that the device has.
+	// IPAddress is the leased IPv4 address.
 	// +optional
 	IPAddress string `json:"ipAddress,omitempty"`
 
-	// Expires is when the lease ends unless the device renews it. Omitted for
-	// infinite leases. Updated only after it has passed, not on every renewal.
+	// Expires is when the lease ends unless the device renews it. The provider updates this field
+	// only after the time has passed, not on every renewal. Omitted for infinite leases.
 	// +optional
 	Expires *metav1.Time `json:"expires,omitempty"`
 }
@@ -24,104 +24,107 @@ type ServerState string
 
 // States of a reservation on a server.
 const (
-	// ServerStateReserved means that the server has the reservation as wanted.
+	// ServerStateReserved means that the reservation on the server matches the spec.
 	ServerStateReserved ServerState = "Reserved"
-	// ServerStateOutOfDate means that the server has the reservation with other values.
+	// ServerStateOutOfDate means that the reservation on the server differs from the spec.
 	ServerStateOutOfDate ServerState = "OutOfDate"
-	// ServerStateAbsent means that the server does not have the reservation.
+	// ServerStateAbsent means that the reservation is missing on the server.
 	ServerStateAbsent ServerState = "Absent"
-	// ServerStateBlocked means that the server cannot have the reservation; the message says why.
+	// ServerStateBlocked means that the reservation cannot be written to the server. The message
+	// gives the cause.
 	ServerStateBlocked ServerState = "Blocked"
-	// ServerStateUnknown means that the server does not answer.
+	// ServerStateUnknown means that the server does not respond.
 	ServerStateUnknown ServerState = "Unknown"
 )
 
-// ServerObservation is the reservation as one Kea server has it.
+// ServerObservation is the observed state of a reservation on one Kea server.
 type ServerObservation struct {
-	// Name of the server in the provider configuration.
+	// Name is the name of the server in the provider configuration.
 	Name string `json:"name"`
 
-	// SubnetID of the subnet on this server.
+	// SubnetID is the ID of the subnet on this server.
 	// +optional
 	SubnetID *int64 `json:"subnetId,omitempty"`
 
-	// State of the reservation on this server.
+	// State is the state of the reservation on this server: Reserved (matches the spec), OutOfDate
+	// (differs from the spec), Absent (missing), Blocked (cannot be written) or Unknown (the server
+	// does not respond).
 	// +kubebuilder:validation:Enum=Reserved;OutOfDate;Absent;Blocked;Unknown
 	State ServerState `json:"state"`
 
-	// Message says why state is not Reserved, and the remedy.
+	// Message explains why the state is not Reserved and how to fix it.
 	// +optional
 	Message string `json:"message,omitempty"`
 }
 
 // OptionObservation is a DHCPv4 option of a reservation, as Kea returns it.
 type OptionObservation struct {
-	// Name of the option. Empty if Kea has no definition of it.
+	// Name is the option name. Empty if Kea has no definition for the option.
 	// +optional
 	Name string `json:"name,omitempty"`
 
-	// Code of the option.
+	// Code is the numeric option code.
 	// +optional
 	Code *int32 `json:"code,omitempty"`
 
-	// Space that the option belongs to.
+	// Space is the option space, for example dhcp4.
 	// +optional
 	Space string `json:"space,omitempty"`
 
-	// Data of the option: values if csvFormat is true, else hexadecimal digits.
-	// Kea returns nothing for an option whose definition has no data, such as
-	// vendor-encapsulated-options (43), whatever it holds.
+	// Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+	// digits. Kea never returns the data of an option whose definition has the type "empty", such
+	// as vendor-encapsulated-options (43).
 	// +optional
 	Data string `json:"data,omitempty"`
 
-	// AlwaysSend reports whether Kea sends the option to a device that does not
-	// ask for it.
+	// AlwaysSend is true if Kea sends the option even when the device does not request it.
 	// +optional
 	AlwaysSend *bool `json:"alwaysSend,omitempty"`
 
-	// NeverSend reports whether Kea keeps the option from the device.
+	// NeverSend is true if Kea never sends the option to the device.
 	// +optional
 	NeverSend *bool `json:"neverSend,omitempty"`
 
-	// ClientClasses that the option is limited to.
+	// ClientClasses restricts the option to devices in these client classes.
 	// +optional
 	// +listType=atomic
 	ClientClasses []string `json:"clientClasses,omitempty"`
 
-	// CSVFormat reports whether data holds values or hexadecimal digits.
+	// CSVFormat is true if data contains comma-separated values, and false if it contains
+	// hexadecimal digits.
 	// +optional
 	CSVFormat *bool `json:"csvFormat,omitempty"`
 }
 
-// KeaReservationObservation is what Kea last returned: every field of forProvider,
-// and the device's subnet and lease. A field that Kea has no value for is left out.
+// KeaReservationObservation is the state last observed in Kea: every field of forProvider, plus the
+// device's subnet and lease. Fields that are not set in Kea are omitted.
 type KeaReservationObservation struct {
-	// SubnetID is the subnet's id on the first server that has it.
+	// SubnetID is the ID of the subnet on the first server where the subnet exists.
 	// +optional
 	SubnetID *int64 `json:"subnetId,omitempty"`
 
-	// Subnet of the reservation, as a prefix.
+	// Subnet is the prefix of the reservation's subnet, in CIDR notation.
 	// +optional
 	Subnet string `json:"subnet,omitempty"`
 
-	// HWAddress of the device that the reservation is for.
+	// HWAddress is the hardware (MAC) address of the device.
 	// +optional
 	HWAddress string `json:"hwAddress,omitempty"`
 
-	// IPAddress that Kea has reserved for the device.
+	// IPAddress is the IPv4 address that Kea has reserved for the device.
 	// +optional
 	IPAddress string `json:"ipAddress,omitempty"`
 
-	// Hostname that the reservation gives the device.
+	// Hostname is the host name that the reservation assigns to the device.
 	// +optional
 	Hostname string `json:"hostname,omitempty"`
 
-	// ClientClasses that the reservation puts the device into.
+	// ClientClasses lists the client classes that the reservation assigns to the device.
 	// +optional
 	// +listType=atomic
 	ClientClasses []string `json:"clientClasses,omitempty"`
 
-	// OptionData are the DHCPv4 options of the reservation.
+	// OptionData lists the DHCPv4 options of the reservation.
 	// +optional
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
@@ -138,36 +141,37 @@ type KeaReservationObservation struct {
 	// +optional
 	BootFileName string `json:"bootFileName,omitempty"`
 
-	// Gateway is the first router that Kea sends to the devices of the subnet.
-	// If the optionData of the reservation or of a pool has routers, a device gets those.
+	// Gateway is the first router that Kea sends to devices in the subnet. A routers option on the
+	// reservation or on a pool overrides it and is not reflected here.
 	// +optional
 	Gateway string `json:"gateway,omitempty"`
 
-	// DNSServers are the name servers that Kea sends to the devices of the subnet.
-	// If the optionData of the reservation or of a pool has others, a device gets those.
+	// DNSServers lists the name servers that Kea sends to devices in the subnet. A
+	// domain-name-servers option on the reservation or on a pool overrides them and is not
+	// reflected here.
 	// +optional
 	// +listType=atomic
 	DNSServers []string `json:"dnsServers,omitempty"`
 
-	// Lease is the device's newest active lease inside the subnet.
+	// Lease is the device's most recent active lease in the subnet.
 	// +optional
 	Lease *Lease `json:"lease,omitempty"`
 
-	// Servers are the reservation's states on each Kea server.
+	// Servers lists the state of the reservation on each Kea server.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	Servers []ServerObservation `json:"servers,omitempty"`
 }
 
-// A KeaReservationStatus is the observed state of a KeaReservation. Its
-// observedGeneration is -1 until the provider has seen the resource, so that Flux and
-// Helm wait for that.
+// A KeaReservationStatus is the observed state of a KeaReservation. Its observedGeneration is -1
+// until the provider first reconciles the resource, so that Flux and Helm wait for the first
+// status.
 type KeaReservationStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
 
-	// AtProvider is the host reservation as Kea last returned it. It stays while
-	// Kea cannot be reached.
+	// AtProvider is the host reservation as Kea last returned it. The values are kept while Kea is
+	// unreachable.
 	// +optional
 	AtProvider KeaReservationObservation `json:"atProvider,omitempty"`
 }

@@ -7,9 +7,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// The accessors that crossplane-runtime works through. They are written by
-// hand: angryjet, which makes them elsewhere, does not know the types of
-// crossplane/apis/v2 yet.
+// This file implements the accessors that crossplane-runtime requires. They are not generated
+// because angryjet does not support the types of crossplane/apis/v2 yet.
 var (
 	_ resource.ModernManaged  = &KeaReservation{}
 	_ resource.ManagedList    = &KeaReservationList{}
@@ -158,10 +157,10 @@ func (p *ProviderConfig) GetObservedGeneration() int64 { return p.Status.Observe
 // SetObservedGeneration of this ProviderConfig.
 func (p *ProviderConfig) SetObservedGeneration(g int64) { p.Status.ObservedGeneration = g }
 
-// GetServers of this ProviderConfig, as they were last found.
+// GetServers returns the last observed state of the servers.
 func (p *ProviderConfig) GetServers() []ServerStatus { return p.Status.Servers }
 
-// SetServers of this ProviderConfig, and how many of them serve.
+// SetServers sets status.servers and status.serving.
 func (p *ProviderConfig) SetServers(s []ServerStatus, serving string) {
 	p.Status.Servers, p.Status.Serving = s, serving
 }
@@ -172,7 +171,7 @@ func (p *ProviderConfig) GetUsers() int64 { return p.Status.Users }
 // SetUsers of this ProviderConfig.
 func (p *ProviderConfig) SetUsers(n int64) { p.Status.Users = n }
 
-// GetOrphans of this ProviderConfig, as they were last counted.
+// GetOrphans returns the last count of orphaned reservations.
 func (p *ProviderConfig) GetOrphans() int64 { return p.Status.Orphans }
 
 // SetOrphans of this ProviderConfig.
@@ -186,7 +185,7 @@ func (p *ClusterProviderConfig) GetCondition(ct xpv2.ConditionType) xpv2.Conditi
 // SetConditions of this ClusterProviderConfig.
 func (p *ClusterProviderConfig) SetConditions(c ...xpv2.Condition) { p.Status.SetConditions(c...) }
 
-// GetSpec of this ClusterProviderConfig: what it has in common with a ProviderConfig.
+// GetSpec returns the part of the spec that is shared with ProviderConfig.
 func (p *ClusterProviderConfig) GetSpec() *ProviderConfigSpec { return &p.Spec.ProviderConfigSpec }
 
 // GetObservedGeneration of this ClusterProviderConfig.
@@ -195,10 +194,10 @@ func (p *ClusterProviderConfig) GetObservedGeneration() int64 { return p.Status.
 // SetObservedGeneration of this ClusterProviderConfig.
 func (p *ClusterProviderConfig) SetObservedGeneration(g int64) { p.Status.ObservedGeneration = g }
 
-// GetServers of this ClusterProviderConfig, as they were last found.
+// GetServers returns the last observed state of the servers.
 func (p *ClusterProviderConfig) GetServers() []ServerStatus { return p.Status.Servers }
 
-// SetServers of this ClusterProviderConfig, and how many of them serve.
+// SetServers sets status.servers and status.serving.
 func (p *ClusterProviderConfig) SetServers(s []ServerStatus, serving string) {
 	p.Status.Servers, p.Status.Serving = s, serving
 }
@@ -209,7 +208,7 @@ func (p *ClusterProviderConfig) GetUsers() int64 { return p.Status.Users }
 // SetUsers of this ClusterProviderConfig.
 func (p *ClusterProviderConfig) SetUsers(n int64) { p.Status.Users = n }
 
-// GetOrphans of this ClusterProviderConfig, as they were last counted.
+// GetOrphans returns the last count of orphaned reservations.
 func (p *ClusterProviderConfig) GetOrphans() int64 { return p.Status.Orphans }
 
 // SetOrphans of this ClusterProviderConfig.

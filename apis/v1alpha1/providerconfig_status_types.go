@@ -7,98 +7,96 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ServerHealth is whether a server serves.
+// ServerHealth is the availability of a Kea server.
 type ServerHealth string
 
 // States of a server.
 const (
-	// ServerUp means that the server answers and is used.
+	// ServerUp means that the server responds and the provider uses it.
 	ServerUp ServerHealth = "Up"
-	// ServerDown means that the server does not answer, or cannot be used.
+	// ServerDown means that the server does not respond or cannot be used.
 	ServerDown ServerHealth = "Down"
-	// ServerReturning means that the server answers again, and that what it holds is
-	// being read.
+	// ServerReturning means that the server responds again and the provider is reading its subnets
+	// and reservations.
 	ServerReturning ServerHealth = "Returning"
 )
 
-// HAStatus is one high-availability relationship of a server, as the server
-// itself reports it.
+// HAStatus is one high-availability (HA) relationship of a server, as reported by that server.
 type HAStatus struct {
-	// Mode is hot-standby, load-balancing or passive-backup.
+	// Mode is the HA mode: hot-standby, load-balancing or passive-backup.
 	// +optional
 	Mode string `json:"mode,omitempty"`
 
-	// ServerName is this-server-name in Kea's configuration.
+	// ServerName is the value of this-server-name in Kea's HA configuration.
 	// +optional
 	ServerName string `json:"serverName,omitempty"`
 
-	// Role of the server: primary, secondary, standby or backup.
+	// Role is the HA role of the server: primary, secondary, standby or backup.
 	// +optional
 	Role string `json:"role,omitempty"`
 
-	// State of the server, for example hot-standby or partner-down.
+	// State is the HA state of the server, for example hot-standby or partner-down.
 	// +optional
 	State string `json:"state,omitempty"`
 
-	// PeerName is the name of the other server of the relationship.
+	// PeerName is the name of the server's HA partner.
 	// +optional
 	PeerName string `json:"peerName,omitempty"`
 
-	// PeerState is the state that the server last heard of the other one.
+	// PeerState is the last known HA state of the partner.
 	// +optional
 	PeerState string `json:"peerState,omitempty"`
 }
 
-// ServerStatus is what is known of a server beside what it holds.
+// ServerStatus is the observed state of one Kea server.
 type ServerStatus struct {
-	// Name of the server.
+	// Name is the name of the server in spec.servers.
 	Name string `json:"name"`
 
-	// State of the server: Up, Down, or Returning (it answers again, and what it holds
-	// is being read). One that is Up serves.
+	// State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
+	// or Returning (it responds again and the provider is reading its subnets and reservations).
 	// +optional
 	State ServerHealth `json:"state,omitempty"`
 
-	// Since is when the server began to serve, or ceased to, as far as the provider has
-	// seen.
+	// Since is when the provider last saw the server become Up or stop being Up.
 	// +optional
 	Since *metav1.Time `json:"since,omitempty"`
 
-	// Version of Kea, for example 3.0.3.
+	// Version is the Kea version, for example 3.0.3.
 	// +optional
 	Version string `json:"version,omitempty"`
 
-	// Storage where reservations are written: Memory or Database.
+	// Storage is where the provider writes reservations on this server: Memory or Database.
 	// +optional
 	Storage HostStorage `json:"storage,omitempty"`
 
-	// HAState of the server in its first high-availability relationship, for example
-	// hot-standby. Empty without Kea's HA hook.
+	// HAState is the state of the server in its first high-availability relationship, for example
+	// hot-standby. Empty if Kea's HA hook is not loaded.
 	// +optional
 	HAState string `json:"haState,omitempty"`
 
-	// HA are the high-availability relationships that the server takes part in: one
-	// as a rule, several for the hub of a hub-and-spoke setup.
+	// HA lists the server's high-availability relationships. Most servers have one, and the hub of
+	// a hub-and-spoke setup has several.
 	// +optional
 	// +listType=atomic
 	HA []HAStatus `json:"ha,omitempty"`
 
-	// Reservations is how many host reservations the server had, of this cluster or
-	// not, when it was last read.
+	// Reservations is the number of host reservations on the server at the last read, including
+	// those that this cluster does not manage.
 	// +optional
 	Reservations *int64 `json:"reservations,omitempty"`
 
-	// LastRead is when all that the server holds was last read, for one that does
-	// not serve. One that serves is read each snapshotInterval.
+	// LastRead is when the provider last read the server in full. It is set only while the server
+	// is not Up. A server that is Up is read every snapshotInterval.
 	// +optional
 	LastRead *metav1.Time `json:"lastRead,omitempty"`
 
-	// Message says what is wrong with the server, and the remedy.
+	// Message describes the problem with the server and how to fix it.
 	// +optional
 	Message string `json:"message,omitempty"`
 
-	// Warnings say which reservations the server is configured to ignore, and what
-	// could not be checked. The server is used all the same.
+	// Warnings lists the kinds of reservation that the server is configured to ignore, and any
+	// checks that the provider could not run. The provider still uses the server.
 	// +optional
 	// +listType=atomic
 	Warnings []string `json:"warnings,omitempty"`
@@ -108,24 +106,24 @@ type ServerStatus struct {
 type ProviderConfigStatus struct {
 	xpv2.ProviderConfigStatus `json:",inline"`
 
-	// ObservedGeneration is the newest metadata.generation that the provider has applied;
-	// -1 until it has seen the configuration.
+	// ObservedGeneration is the latest metadata.generation that the provider has applied. It is -1
+	// until the provider first reconciles the configuration.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Serving is how many servers serve, of how many: for example 1/2.
+	// Serving is the number of servers that are Up out of the total, for example 1/2.
 	// +optional
 	Serving string `json:"serving,omitempty"`
 
-	// Servers as they were last found.
+	// Servers lists the last observed state of each Kea server.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	Servers []ServerStatus `json:"servers,omitempty"`
 
-	// Orphans is how many devices have reservations in Kea that are marked as those
-	// of KeaReservations of this cluster which do not exist. The provider removes
-	// none of them.
+	// Orphans is the number of devices whose reservation in Kea carries this cluster's ownership
+	// marker although the owning KeaReservation no longer exists. The provider does not remove
+	// orphaned reservations automatically.
 	// +optional
 	Orphans int64 `json:"orphans,omitempty"`
 }

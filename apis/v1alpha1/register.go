@@ -11,7 +11,7 @@ import (
 // Group is the API group of every kind in this package.
 const Group = "kea.crossplane.io"
 
-// Kinds of this package, as they stand in references and owner references.
+// Kinds of this package, as used in references and owner references.
 const (
 	KeaReservationKind        = "KeaReservation"
 	KeaSubnetKind             = "KeaSubnet"
@@ -22,7 +22,7 @@ const (
 // SchemeGroupVersion is the group and version of every kind in this package.
 var SchemeGroupVersion = schema.GroupVersion{Group: Group, Version: "v1alpha1"}
 
-// GroupVersionKinds that controllers are set up for.
+// GroupVersionKinds of the kinds that have a controller.
 var (
 	KeaReservationGroupVersionKind        = SchemeGroupVersion.WithKind(KeaReservationKind)
 	KeaSubnetGroupVersionKind             = SchemeGroupVersion.WithKind(KeaSubnetKind)
@@ -30,7 +30,7 @@ var (
 	ClusterProviderConfigGroupVersionKind = SchemeGroupVersion.WithKind(ClusterProviderConfigKind)
 )
 
-// How CRDs and permissions name the managed resources.
+// GroupResources of the managed resources, as used in CRD names and RBAC rules.
 var (
 	KeaReservationGroupResource = schema.GroupResource{Group: Group, Resource: "keareservations"}
 	KeaSubnetGroupResource      = schema.GroupResource{Group: Group, Resource: "keasubnets"}

@@ -30,27 +30,29 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// Labels of a KeaReservation that was made for a NetworkConfiguration. A name
-// that is too long for a label's value is shortened, see labelValue.
+// Labels on a KeaReservation that was created for a NetworkConfiguration. Names that are too long
+// for a label value are shortened by labelValue.
 const (
 	labelNetworkConfiguration = v1alpha1.Group + "/network-configuration"
 	labelNetworkNamespace     = v1alpha1.Group + "/network-namespace"
 )
 
-// hashLength is in hexadecimal digits: 64 bits are enough for the names of a cluster.
+// hashLength is the number of hexadecimal digits in the hash of a shortened name. 64 bits are
+// enough to keep the names in a cluster distinct.
 const hashLength = 16
 
-// moreLength is in hexadecimal digits: a device has few KeaReservations.
+// moreLength is the number of hexadecimal digits in the suffix that newName adds. It can be short
+// because a device has few KeaReservations.
 const moreLength = 8
 
 // A device is a network interface with its hardware address in canonical form.
 type device struct {
-	name string // of the interface, for messages
+	name string // the interface name, for messages
 	mac  kea.Identifier
-	err  error // why mac is empty; nil if the interface names none
+	err  error // set if the interface's hardware address is invalid
 }
 
-// devicesOf returns a device for each interface, in their order.
+// devicesOf returns one device per interface, in spec order.
 func devicesOf(nc *vitistack.NetworkConfiguration) []device {
 	out := make([]device, len(nc.Spec.NetworkInterfaces))
 	for i := range nc.Spec.NetworkInterfaces {
@@ -61,8 +63,7 @@ func devicesOf(nc *vitistack.NetworkConfiguration) []device {
 	return out
 }
 
-// macsOf returns the hardware addresses that a NetworkConfiguration names, each
-// once.
+// macsOf returns the valid hardware addresses of a NetworkConfiguration, without duplicates.
 func macsOf(nc *vitistack.NetworkConfiguration) []kea.Identifier {
 	var out []kea.Identifier
 	for i := range nc.Spec.NetworkInterfaces {
@@ -74,10 +75,10 @@ func macsOf(nc *vitistack.NetworkConfiguration) []kea.Identifier {
 	return out
 }
 
-// noneYet is the address that virtualisation reports until an interface has one.
+// noneYet is the placeholder that hypervisors report until an interface has a hardware address.
 const noneYet = "00:00:00:00:00:00"
 
-// macOf returns the hardware address of an interface; "" if it has none yet.
+// macOf returns the hardware address of an interface, or the zero value if it has none yet.
 func macOf(in *crds.NetworkConfigurationInterface) (kea.Identifier, error) {
 	if strings.TrimSpace(in.MacAddress) == "" {
 		return kea.Identifier{}, nil
@@ -89,20 +90,19 @@ func macOf(in *crds.NetworkConfigurationInterface) (kea.Identifier, error) {
 	case mac == kea.HWAddress(noneYet):
 		return kea.Identifier{}, nil
 	case mac.IsGroup():
-		return kea.Identifier{}, fmt.Errorf("cannot use %s: it is the address of a group of devices, and no device has it", mac)
+		return kea.Identifier{}, fmt.Errorf("cannot use %s: it is a multicast or broadcast address. Set macAddress to the interface's unicast MAC address, whose first byte is even", mac)
 	}
 	return mac, nil
 }
 
-// reservationName returns the name of a device's KeaReservation. It is the same in
-// every reconcile, so that one that is not in the cache yet is not created twice.
+// reservationName returns the name of a device's KeaReservation. The name is deterministic so that
+// a KeaReservation that has not reached the cache yet is not created twice.
 func reservationName(nc string, mac kea.Identifier) string {
 	suffix := "-" + strings.ReplaceAll(mac.String(), ":", "")
 	return shortened(nc, validation.DNS1123SubdomainMaxLength-len(suffix)) + suffix
 }
 
-// macIn returns the hardware address in a name that reservationName may have returned; not ok if
-// there is none.
+// macIn extracts the hardware address from a name in the format of reservationName.
 func macIn(name string) (mac kea.Identifier, ok bool) {
 	digits := name[strings.LastIndexByte(name, '-')+1:]
 	raw, err := hex.DecodeString(digits)
@@ -113,9 +113,10 @@ func macIn(name string) (mac kea.Identifier, ok bool) {
 	return mac, err == nil
 }
 
-// newName returns the name for a device's next KeaReservation: that of reservationName, unless it is taken by
-// one in another place, or by one that is being deleted or belongs to an earlier NetworkConfiguration of this
-// name, which Kubernetes deletes.
+// newName returns the name for a device's next KeaReservation. This is normally reservationName. A
+// suffix is added if that name is taken by a KeaReservation that is in another target, is being
+// deleted, or belongs to an earlier NetworkConfiguration of the same name (and so awaits garbage
+// collection).
 func newName(s *situation, mac kea.Identifier) string {
 	first := reservationName(s.nc.Name, mac)
 	taken := map[string]types.UID{}
@@ -130,24 +131,25 @@ func newName(s *situation, mac kea.Identifier) string {
 	if taken[first] == "" {
 		return first
 	}
-	// It is the same until there is one more, so that one that is not in the cache yet is not created twice.
+	// The suffix changes only when the set of taken names does, so a KeaReservation that has not
+	// reached the cache yet is not created twice.
 	sum := sha256.Sum256(fmt.Append(nil, taken))
 	return shortened(first, validation.DNS1123SubdomainMaxLength-1-moreLength) + "-" + hex.EncodeToString(sum[:])[:moreLength]
 }
 
-// labelValue returns an object's name as a label's value.
+// labelValue shortens an object name to fit in a label value.
 func labelValue(name string) string {
 	return shortened(name, validation.LabelValueMaxLength)
 }
 
-// shortened returns a name of at most limit bytes, which differs for different names.
+// shortened truncates a name to limit bytes, adding a hash so that distinct names stay distinct.
 func shortened(name string, limit int) string {
 	if len(name) <= limit {
 		return name
 	}
 	sum := sha256.Sum256([]byte(name))
 	hash := hex.EncodeToString(sum[:])[:hashLength]
-	// Neither a name nor a label's value may have a dot before a dash.
+	// A dot followed by a dash is not valid in an object name.
 	return strings.TrimRight(name[:limit-1-hashLength], "-.") + "-" + hash
 }
 
@@ -158,9 +160,9 @@ func labelsOf(nc *vitistack.NetworkConfiguration, at *target) map[string]string 
 	}
 }
 
-// applyConfiguration returns a KeaReservation for server-side apply. It sets
-// neither ipAddress nor anything else that is not this controller's, so that the
-// address that is pinned later stays.
+// applyConfiguration returns a KeaReservation for server-side apply. It contains only the fields
+// that this controller owns. In particular it omits ipAddress, so that an address that is pinned
+// later is preserved.
 func applyConfiguration(nc *vitistack.NetworkConfiguration, at *target, mac kea.Identifier, name string) *unstructured.Unstructured {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{
@@ -172,27 +174,25 @@ func applyConfiguration(nc *vitistack.NetworkConfiguration, at *target, mac kea.
 	u.SetNamespace(nc.Namespace)
 	u.SetName(name)
 	u.SetLabels(labelsOf(nc, at))
-	// Set here, crossplane-runtime need not write it in a request of its own.
+	// Setting the external name here saves crossplane-runtime a separate write.
 	u.SetAnnotations(map[string]string{meta.AnnotationKeyExternalName: mac.String()})
 	u.SetOwnerReferences([]metav1.OwnerReference{controllerRef(nc)})
 	return u
 }
 
-// controllerRef returns a KeaReservation's reference to its NetworkConfiguration.
-// It does not block the owner's deletion: a machine's deletion does not wait for
-// Kea.
+// controllerRef returns the owner reference from a KeaReservation to its NetworkConfiguration. The
+// reference does not block deletion of the owner, so deleting a machine never waits for Kea.
 func controllerRef(nc *vitistack.NetworkConfiguration) metav1.OwnerReference {
 	ref := *metav1.NewControllerRef(nc, vitistack.NetworkConfigurationGroupVersionKind)
 	ref.BlockOwnerDeletion = new(false)
 	return ref
 }
 
-// fieldOwner owns the fields that this controller applies to KeaReservations.
+// fieldOwner is this controller's field manager name.
 const fieldOwner = "provider-kea-networkconfiguration"
 
-// applyPlan applies and deletes the KeaReservations of a plan. If one fails the
-// others are still done: the devices of a NetworkConfiguration do not depend on
-// each other.
+// applyPlan applies and deletes the KeaReservations of a plan. It continues after a failure because
+// the devices of a NetworkConfiguration are independent.
 func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfiguration, p plan) (failures, error) {
 	failed := failures{}
 	var errs []error
@@ -212,10 +212,10 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 	err := r.send(ctx, applyConfiguration(nc, at, a.mac, a.name), a.isNew)
 	switch {
 	case kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
-		return nil // the NetworkConfiguration goes next
+		return nil // The NetworkConfiguration is about to be deleted too.
 	case a.isNew && kerrors.IsAlreadyExists(err):
-		// The cache does not have it yet, and enqueues the NetworkConfiguration when it does. It may be
-		// another client's, which is not to be changed.
+		// The cache is stale and will enqueue the NetworkConfiguration when it catches up. The
+		// existing KeaReservation may belong to another client, so it must not be modified.
 		return nil
 	case err != nil:
 		return fmt.Errorf("cannot apply KeaReservation %s: %w", a.name, err)
@@ -224,10 +224,10 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 	return nil
 }
 
-// send sends a KeaReservation. A new one is created, which costs the API server less than to apply it,
-// with crossplane-runtime's finalizer, which would be a write of its own. It does not become a part of
-// what is applied: that would add it to one that is about to go. A later apply has the same field
-// manager, and sets the same fields but for the finalizer.
+// send creates or applies a KeaReservation. A new one is created rather than applied, which is
+// cheaper for the API server, and already carries crossplane-runtime's finalizer, which saves a
+// write. Later applies use the same field manager and fields but omit the finalizer, because they
+// could otherwise put it back on an object that is being deleted.
 func (r *reconciler) send(ctx context.Context, u *unstructured.Unstructured, isNew bool) error {
 	if isNew {
 		u.SetFinalizers([]string{managed.FinalizerName})
@@ -239,8 +239,9 @@ func (r *reconciler) send(ctx context.Context, u *unstructured.Unstructured, isN
 	return r.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(fieldOwner), client.ForceOwnership)
 }
 
-// addExpectedAddress adds the address of the device's lease to a new KeaReservation, if it is known, and the annotation
-// that precedes a create. Otherwise both would be a write of their own before the address is reserved.
+// addExpectedAddress pins a new KeaReservation to the device's leased address, if that is known,
+// and sets the external-create-pending annotation. Otherwise each would need a separate write
+// before the address could be reserved.
 func (r *reconciler) addExpectedAddress(ctx context.Context, u *unstructured.Unstructured) error {
 	mg := &v1alpha1.KeaReservation{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, mg); err != nil {
@@ -256,14 +257,14 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, u *unstructured.Uns
 }
 
 func (r *reconciler) remove(ctx context.Context, observed *v1alpha1.KeaReservation) error {
-	// Only as it was read: another may have its name by now, or it is the one of several that has got
-	// the address since.
+	// The preconditions make the delete fail if the name now belongs to another object, or if this
+	// duplicate has acquired the address since it was read.
 	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.UID), ResourceVersion: new(observed.ResourceVersion)})
 	switch {
 	case kerrors.IsNotFound(err):
 		return nil
 	case kerrors.IsForbidden(err):
-		// Crossplane lets no provider delete its own resources.
+		// The roles that Crossplane generates do not let a provider delete its own resources.
 		return fmt.Errorf("cannot delete KeaReservation %s: %s: %w", observed.Name, gate.ApplyClusterRole, err)
 	case err != nil:
 		return fmt.Errorf("cannot delete KeaReservation %s: %w", observed.Name, err)

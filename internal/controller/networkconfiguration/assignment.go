@@ -16,23 +16,25 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A policy has the provider's settings for all NetworkConfigurations.
+// A policy contains the provider settings that apply to all NetworkConfigurations.
 type policy struct {
-	// strict refuses NetworkConfigurations without a provider.
+	// strict rejects NetworkConfigurations without spec.provider.
 	strict bool
 
-	// strictNetworks refuses NetworkNamespaces without ipAllocation.
+	// strictNetworks rejects NetworkNamespaces without spec.ipAllocation.
 	strictNetworks bool
 
-	// config is used if a NetworkNamespace names none. It has no namespace.
+	// config is the default for NetworkNamespaces that name no provider configuration. Its
+	// namespace is empty.
 	config connection.Ref
 }
 
-// A target is where the reservations of a NetworkConfiguration go.
+// A target is the subnet and provider configuration in which a NetworkConfiguration's reservations
+// belong.
 type target struct {
 	network string // name of the NetworkNamespace
-	prefix  string // as the NetworkNamespace has it
-	subnet  string // the same without host bits
+	prefix  string // as written in the NetworkNamespace's status
+	subnet  string // prefix with the host bits cleared
 	config  connection.Ref
 }
 
@@ -44,18 +46,18 @@ func (p *target) String() string {
 // An assignment records whether the provider handles a NetworkConfiguration, and where its
 // reservations belong.
 type assignment struct {
-	// ours is false for one that the provider does not touch. unserved then says why most likely no one
-	// does, if so.
+	// ours is false if the provider ignores the NetworkConfiguration. unserved is a warning for the
+	// case that probably no other provider handles it either.
 	ours     bool
 	unserved string
 
-	// place is nil while it is not known, and then either waiting or wrong says
-	// why: waiting names a state that will pass, wrong a mistake that a user has to correct.
+	// target is nil while it is unknown. In that case either waiting describes a temporary state,
+	// or wrong describes a mistake that the user must correct.
 	target  *target
 	waiting string
 	wrong   string
 
-	// guess says how the NetworkNamespace was chosen, if it was not clear.
+	// guess explains which NetworkNamespace was chosen if the choice was ambiguous.
 	guess string
 }
 
@@ -75,9 +77,9 @@ func (p policy) assignmentOf(nc *vitistack.NetworkConfiguration, networks []viti
 
 	s := assignment{ours: true, guess: guess}
 	if p.strict && providerOf(nc) == "" {
-		// As with kea-operator, that is an error for a user to correct. What was reserved before stays: strictness that is
-		// switched on must not take their addresses from machines that run.
-		s.wrong = "spec.provider is not set, and --strict-provider refuses to default to kea: set spec.provider to kea"
+		// As in kea-operator, the user must correct this. Existing reservations are kept so that
+		// enabling strict mode does not take addresses away from running machines.
+		s.wrong = "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"
 		return s
 	}
 	var at network.Target
@@ -88,41 +90,42 @@ func (p policy) assignmentOf(nc *vitistack.NetworkConfiguration, networks []viti
 	return s
 }
 
-// providerOf returns a NetworkConfiguration's own provider. Most often there is none, as
-// kubevirt-operator never sets one.
+// providerOf returns a NetworkConfiguration's spec.provider. It is usually empty because
+// kubevirt-operator never sets it.
 func providerOf(nc *vitistack.NetworkConfiguration) string {
 	return strings.TrimSpace(nc.Spec.Provider)
 }
 
-// servedByOther reports whether a NetworkConfiguration names another provider than
-// Kea.
+// servedByOther reports whether a NetworkConfiguration names a provider other than Kea.
 func servedByOther(nc *vitistack.NetworkConfiguration) bool {
 	provider := providerOf(nc)
 	return provider != "" && !strings.EqualFold(provider, vitistack.ProviderKea)
 }
 
-// servedByKea reports whether a NetworkConfiguration's addresses come from Kea, by its NetworkNamespace. Which DHCP server it
-// is the NetworkConfiguration may say, too. unserved says that the NetworkNamespace names an unknown one.
+// servedByKea reports whether Kea assigns a NetworkConfiguration's addresses, according to its
+// NetworkNamespace and its own spec.provider. unserved is a warning if the NetworkNamespace names
+// an unknown DHCP server.
 func servedByKea(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) (ours bool, unserved string) {
 	ours, unknown := network.ServedByKea(nn, providerOf(nc))
 	if unknown == "" {
 		return ours, ""
 	}
-	return false, fmt.Sprintf("no reservation is made: NetworkNamespace %s has the DHCP server %s in spec.ipAllocation.provider; "+
-		"if Kea serves it, write kea there, or into spec.provider here", nn.Name, unknown)
+	return false, fmt.Sprintf("no reservation is created: NetworkNamespace %s names the unknown DHCP server %s in spec.ipAllocation.provider. "+
+		"If Kea serves this network, set that field or this NetworkConfiguration's spec.provider to kea", nn.Name, unknown)
 }
 
-// networkNameOf returns the NetworkNamespace that a NetworkConfiguration names; "" if it names none. Names of Kubernetes
-// have neither blanks nor capital letters.
+// networkNameOf returns spec.networkNamespaceName, trimmed and in lower case because Kubernetes
+// names contain neither spaces nor capital letters.
 func networkNameOf(nc *vitistack.NetworkConfiguration) string {
 	return strings.ToLower(strings.TrimSpace(nc.Spec.NetworkNamespaceName))
 }
 
-// networkOf returns a NetworkConfiguration's NetworkNamespace, or nil if there is none, and how it was
-// chosen if that was not clear.
+// networkOf returns a NetworkConfiguration's NetworkNamespace, or nil if there is none, and a
+// message if the choice was ambiguous.
 //
-// One that names none belongs to the network that its interfaces are called after: kubevirt-operator calls
-// them vlan<id>. Else it belongs to the oldest one. Whatever these are, it stays where it has an address.
+// If spec.networkNamespaceName is empty, networkOf prefers, in this order: a network in which the
+// machine already has an address, the network whose VLAN matches an interface name
+// (kubevirt-operator names interfaces vlan<id>), and the oldest network.
 func networkOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) (*vitistack.NetworkNamespace, string) {
 	if name := networkNameOf(nc); name != "" {
 		nn, _ := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return nn.Name == name })
@@ -134,15 +137,15 @@ func networkOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkN
 	}
 	why := "the oldest"
 	if has, _ := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return hasAddressIn(nc, nn) }); has != nil && !hasAddressIn(nc, chosen) {
-		chosen, of, why = has, len(networks), "the one that it has an address of"
+		chosen, of, why = has, len(networks), "the one that contains the machine's address"
 	}
 	if of <= 1 {
 		return chosen, ""
 	}
-	return chosen, fmt.Sprintf("spec.networkNamespaceName names none of the NetworkNamespaces in namespace %s: taking %s, %s", nc.Namespace, why, chosen.Name)
+	return chosen, fmt.Sprintf("namespace %s has several NetworkNamespaces: using %s, %s. Set spec.networkNamespaceName to choose one", nc.Namespace, why, chosen.Name)
 }
 
-// oldestOf returns the oldest network of those that are meant, nil if there is none, and how many there are.
+// oldestOf returns the oldest network that satisfies meant, or nil, and the number of matches.
 func oldestOf(networks []vitistack.NetworkNamespace, meant func(*vitistack.NetworkNamespace) bool) (oldest *vitistack.NetworkNamespace, of int) {
 	for i := range networks {
 		nn := &networks[i]
@@ -157,7 +160,7 @@ func oldestOf(networks []vitistack.NetworkNamespace, meant func(*vitistack.Netwo
 	return oldest, of
 }
 
-// isCalledAfter reports whether an interface of a machine has the name of a network's VLAN.
+// isCalledAfter reports whether one of a machine's interfaces is named after a network's VLAN.
 func isCalledAfter(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) bool {
 	if nn.Status.VlanID == 0 {
 		return false
@@ -166,14 +169,14 @@ func isCalledAfter(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkName
 	return slices.ContainsFunc(nc.Spec.NetworkInterfaces, func(in crds.NetworkConfigurationInterface) bool { return in.Name == name })
 }
 
-// hasAddressIn reports whether a machine has an address of a network, by its status.
+// hasAddressIn reports whether a machine's status shows an address in a network.
 func hasAddressIn(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) bool {
 	return slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool {
 		return len(in.IPv4Addresses) > 0 && isInside(in.IPv4Addresses[0], strings.TrimSpace(nn.Status.IPv4Prefix))
 	})
 }
 
-// isInside reports whether an address is inside a prefix; false if one of them cannot be read.
+// isInside reports whether a prefix contains an address. It returns false if either is invalid.
 func isInside(address, prefix string) bool {
 	a, errA := netip.ParseAddr(address)
 	p, errP := netip.ParsePrefix(prefix)
@@ -182,7 +185,7 @@ func isInside(address, prefix string) bool {
 
 func missing(nc *vitistack.NetworkConfiguration) string {
 	if name := networkNameOf(nc); name != "" {
-		return fmt.Sprintf("waiting for NetworkNamespace %s, which spec.networkNamespaceName names", name)
+		return fmt.Sprintf("waiting for NetworkNamespace %s, which does not exist: create it or correct spec.networkNamespaceName", name)
 	}
 	return "waiting for a NetworkNamespace in namespace " + nc.Namespace
 }

@@ -36,7 +36,7 @@ func TestAssignmentOf(t *testing.T) {
 		"ProviderUnsetStrict": {
 			reason: "A strict policy refuses a NetworkConfiguration without a provider",
 			args:   args{policy: strict, nc: nc("vm", nil), networks: dhcp},
-			want:   assignment{ours: true, wrong: "spec.provider is not set, and --strict-provider refuses to default to kea: set spec.provider to kea"},
+			want:   assignment{ours: true, wrong: "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"},
 		},
 		"ProviderUnsetStrictStatic": {
 			reason: "What is another component's is not refused",
@@ -107,8 +107,8 @@ func TestAssignmentOf(t *testing.T) {
 			args: args{policy: byDefault, nc: nc("vm", nil), networks: []vitistack.NetworkNamespace{
 				nn("net", "10.0.0.0/24", 0, allocation("dhcp", "kae")),
 			}},
-			want: assignment{unserved: "no reservation is made: NetworkNamespace net has the DHCP server kae in spec.ipAllocation.provider; " +
-				"if Kea serves it, write kea there, or into spec.provider here"},
+			want: assignment{unserved: "no reservation is created: NetworkNamespace net names the unknown DHCP server kae in spec.ipAllocation.provider. " +
+				"If Kea serves this network, set that field or this NetworkConfiguration's spec.provider to kea"},
 		},
 		"OtherDHCPForKea": {
 			reason: "The NetworkConfiguration decides which DHCP server it is",
@@ -159,7 +159,7 @@ func TestAssignmentOf(t *testing.T) {
 		"NamedMissing": {
 			reason: "A name is not replaced by whatever else is there",
 			args:   args{policy: byDefault, nc: nc("vm", nil, inNetwork("other")), networks: one},
-			want:   assignment{ours: true, waiting: "waiting for NetworkNamespace other, which spec.networkNamespaceName names"},
+			want:   assignment{ours: true, waiting: "waiting for NetworkNamespace other, which does not exist: create it or correct spec.networkNamespaceName"},
 		},
 		"Named": {
 			reason: "The name decides among several",
@@ -180,7 +180,7 @@ func TestAssignmentOf(t *testing.T) {
 			}},
 			want: assignment{
 				ours: true, target: at("10.0.0.0/24"),
-				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the oldest, net",
+				guess: "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"VLAN": {
@@ -197,7 +197,7 @@ func TestAssignmentOf(t *testing.T) {
 			}},
 			want: assignment{
 				ours: true, target: at("10.0.0.0/24"),
-				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the oldest, net",
+				guess: "namespace ns has several NetworkNamespaces: using the oldest, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"UnknownVLAN": {
@@ -221,7 +221,7 @@ func TestAssignmentOf(t *testing.T) {
 			}},
 			want: assignment{
 				ours: true, target: &target{network: "net", prefix: "10.0.0.9/23", subnet: "10.0.0.0/23", config: clusterConfig("default")},
-				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the one that it has an address of, net",
+				guess: "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"OldestAndAddress": {
@@ -231,7 +231,7 @@ func TestAssignmentOf(t *testing.T) {
 			}},
 			want: assignment{
 				ours: true, target: at("10.0.0.0/24"),
-				guess: "spec.networkNamespaceName names none of the NetworkNamespaces in namespace ns: taking the one that it has an address of, net",
+				guess: "namespace ns has several NetworkNamespaces: using the one that contains the machine's address, net. Set spec.networkNamespaceName to choose one",
 			},
 		},
 		"NoPrefix": {

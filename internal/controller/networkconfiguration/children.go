@@ -20,23 +20,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// controls reports whether a NetworkConfiguration controls a KeaReservation. It
-// compares UIDs: there may have been another one of the same name. An owner is in
-// the same namespace; a reference from another one is forged.
+// controls reports whether a NetworkConfiguration controls a KeaReservation. It compares UIDs
+// because names can be reused. Owners are always in the same namespace, so a reference from another
+// namespace is forged.
 func controls(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
 	c := metav1.GetControllerOf(r)
 	return c != nil && c.UID == nc.UID && r.Namespace == nc.Namespace
 }
 
-// orphanOf reports whether a KeaReservation was made for a NetworkConfiguration of
-// this name and has no controller any more: that was deleted with
-// --cascade=orphan, or the KeaReservation was restored from a backup without owners.
+// orphanOf reports whether a KeaReservation was created for a NetworkConfiguration of this name but
+// no longer has a controller. This happens after a deletion with --cascade=orphan, or a restore
+// from a backup without owner references.
 func orphanOf(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
 	return metav1.GetControllerOf(r) == nil && r.Namespace == nc.Namespace && r.Labels[labelNetworkConfiguration] == labelValue(nc.Name)
 }
 
-// controllerOf returns the name of the NetworkConfiguration that controls a
-// KeaReservation, by its owner reference. There may be no such object.
+// controllerOf returns the name of the NetworkConfiguration in a KeaReservation's controller
+// reference. That NetworkConfiguration may not exist.
 func controllerOf(r *v1alpha1.KeaReservation) (string, bool) {
 	c := metav1.GetControllerOf(r)
 	if c == nil || c.Kind != vitistack.NetworkConfigurationKind {
@@ -46,14 +46,14 @@ func controllerOf(r *v1alpha1.KeaReservation) (string, bool) {
 	return c.Name, err == nil && gv.Group == vitistack.GroupVersion.Group
 }
 
-// isNamesake reports whether a KeaReservation was made for an earlier NetworkConfiguration of the same name,
-// such as that of a backup.
+// isNamesake reports whether a KeaReservation belongs to an earlier NetworkConfiguration of the
+// same name, for example after a restore from a backup.
 func isNamesake(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
 	name, ok := controllerOf(r)
 	return ok && name == nc.Name && r.Namespace == nc.Namespace && !controls(nc, r)
 }
 
-// upToDate reports whether a KeaReservation has the wanted subnet and metadata.
+// upToDate reports whether a KeaReservation has the desired subnet and metadata.
 func upToDate(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration, at *target, mac kea.Identifier) bool {
 	for k, v := range labelsOf(nc, at) {
 		if r.Labels[k] != v {
@@ -65,8 +65,8 @@ func upToDate(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration, at
 		meta.GetExternalName(r) == mac.String() && r.Spec.ForProvider.Subnet == at.subnet
 }
 
-// hwAddressOf returns a KeaReservation's hardware address in canonical form, or ""
-// if it is invalid.
+// hwAddressOf returns a KeaReservation's hardware address in canonical form, or the zero value if
+// it is invalid.
 func hwAddressOf(r *v1alpha1.KeaReservation) kea.Identifier {
 	mac, err := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress)
 	if err != nil {
@@ -75,23 +75,23 @@ func hwAddressOf(r *v1alpha1.KeaReservation) kea.Identifier {
 	return mac
 }
 
-// copies are the KeaReservations that a NetworkConfiguration has for one device: one as a rule. While a
-// machine moves to another network or provider configuration there is one in each place, as it has its
-// address in the old one until it has one in the new one.
+// copies are a NetworkConfiguration's KeaReservations for one device. There is normally one. While
+// a machine moves to another network or provider configuration, there is one in each target,
+// because the machine keeps its old address until it gets a new one.
 type copies struct {
-	// current is the one in the wanted target; nil if there is none. It may be an orphan that is to be
-	// adopted, and its subnet one that is to be changed to the wanted one.
+	// current is the KeaReservation in the desired target, or nil. It may still need to be adopted
+	// or to have its subnet updated.
 	current *v1alpha1.KeaReservation
 
-	// duplicates are others in the same place, which do not hold the address.
+	// duplicates are further KeaReservations in the desired target that do not hold the address.
 	duplicates []*v1alpha1.KeaReservation
 
-	// old are those in other places that are not being deleted.
+	// old are the KeaReservations in other targets that are not being deleted.
 	old []*v1alpha1.KeaReservation
 }
 
-// copiesOf returns the KeaReservations of a device. They are known by their
-// controller, hardware address and target, and not by their names.
+// copiesOf returns the KeaReservations of a device. It identifies them by controller, hardware
+// address and target, not by name.
 func copiesOf(s *situation, mac kea.Identifier, at *target) copies {
 	var out copies
 	var here []*v1alpha1.KeaReservation
@@ -119,8 +119,8 @@ func copiesOf(s *situation, mac kea.Identifier, at *target) copies {
 	return out
 }
 
-// byPrecedence sorts KeaReservations of one device: first those that hold its
-// address, then the older ones.
+// byPrecedence sorts the KeaReservations of one device: those that hold the address first, then
+// from oldest to newest.
 func byPrecedence(rs []*v1alpha1.KeaReservation) {
 	slices.SortFunc(rs, func(a, b *v1alpha1.KeaReservation) int {
 		switch {
@@ -136,8 +136,8 @@ func byPrecedence(rs []*v1alpha1.KeaReservation) {
 	})
 }
 
-// inTarget reports whether a KeaReservation is in the subnet and the Kea of a target, or can be: the API lets
-// its subnet be changed to a prefix that contains its address, or the former prefix where it has none.
+// inTarget reports whether a KeaReservation uses a target's provider configuration and either is in
+// the target's subnet or can be updated to it.
 func inTarget(r *v1alpha1.KeaReservation, at *target) bool {
 	if connection.RefOf(r) != at.config {
 		return false
@@ -145,7 +145,8 @@ func inTarget(r *v1alpha1.KeaReservation, at *target) bool {
 	return r.Spec.ForProvider.Subnet == at.subnet || fits(r, at)
 }
 
-// fits reports whether a KeaReservation's subnet can be changed to that of a target.
+// fits reports whether validation allows a KeaReservation's subnet to change to a target's subnet.
+// The new prefix must contain the pinned address or, if there is none, the old prefix.
 func fits(r *v1alpha1.KeaReservation, at *target) bool {
 	from, errFrom := netip.ParsePrefix(r.Spec.ForProvider.Subnet)
 	to, err := netip.ParsePrefix(at.subnet)
@@ -156,12 +157,12 @@ func fits(r *v1alpha1.KeaReservation, at *target) bool {
 	if err != nil {
 		return to.Bits() <= from.Bits() && to.Contains(from.Addr())
 	}
-	// In a /31 and a /32 each address is a host's.
+	// A /31 or /32 has no network or broadcast address.
 	return to.Contains(address) && (to.Bits() > 30 || address != to.Addr() && address != kea.LastAddress(to))
 }
 
-// holds reports whether Kea has a device's address reserved for a KeaReservation,
-// as far as is known: while Kea cannot be reached, its status stays.
+// holds reports whether Kea has reserved an address for a KeaReservation, according to its status.
+// The status is kept while Kea is unreachable.
 func holds(r *v1alpha1.KeaReservation) bool {
 	return isReady(r) || r.Status.AtProvider.IPAddress != "" && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
 }
@@ -171,7 +172,8 @@ func isReady(r *v1alpha1.KeaReservation) bool {
 	return r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 }
 
-// mayHaveAddress reports whether a device may have an address that a KeaReservation knows of.
+// mayHaveAddress reports whether a KeaReservation shows any address for its device: pinned,
+// reserved or leased.
 func mayHaveAddress(r *v1alpha1.KeaReservation) bool {
 	return r.Spec.ForProvider.IPAddress != "" || r.Status.AtProvider.IPAddress != "" || r.Status.AtProvider.Lease != nil
 }

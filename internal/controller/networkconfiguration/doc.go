@@ -1,39 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package networkconfiguration creates a KeaReservation for each hardware address
-// of a VitiStack NetworkConfiguration, and reports in the NetworkConfiguration's
-// status which addresses its machine has, and whether Kea has them reserved.
+// Package networkconfiguration creates a KeaReservation for each hardware address of a VitiStack
+// NetworkConfiguration. It reports the machine's IP addresses, and whether Kea has reserved them,
+// in the NetworkConfiguration's status.
 //
 //	NetworkConfiguration ─┐ events (enqueue.go)
 //	NetworkNamespace ─────┼──────▶ queue ──▶ Reconcile (reconciler.go)
 //	KeaReservation ───────┤                    │
 //	provider configuration┘                    ▼
 //	  caches ───▶ situation ───▶ plan ───────▶ guard ───▶ KeaReservations   (apply.go)
-//	  Kea's marks  situation.go  assignment.go guard.go   and
+//	  and markers  situation.go  assignment.go guard.go   and
 //	                             children.go              status, events   (status.go, recorder.go)
 //	                             duplicates.go
 //	                             plan.go
 //
-// A KeaReservation is changed as long as the API lets it, so that a network that becomes wider or narrower costs
-// no address. For another network or provider configuration there is a second one, and the first goes when that
-// has an address (plan.go). What someone else deletes is made again, with its address (remake.go).
+// The controller updates a KeaReservation in place whenever validation allows it, so resizing a
+// network does not cost a machine its address. When a machine moves to another network or provider
+// configuration, the controller creates a second KeaReservation and deletes the first once the
+// second has an address (plan.go). A KeaReservation that someone else deletes is recreated with the
+// same address (remake.go).
 //
-// A NetworkConfiguration is handled by the process that serves the provider configuration of its target
+// Each NetworkConfiguration is handled by the shard that serves its target's provider configuration
 // (shard.go).
 //
-// A machine whose reservations are made at once costs two writes here: a
-// KeaReservation, and a status that says that they are made (untilWorthReporting).
-// No reconcile begins with an older NetworkConfiguration than it wrote itself.
-// The plan and the status are made by pure functions. The guard counts removals over time. setup.go registers
-// the controller with the gate, and run.go runs it while VitiStack's CRDs and the permissions are there.
+// A new machine whose reservation succeeds promptly costs this controller two API writes: the
+// KeaReservation and the final status (see untilWorthReporting). A reconcile never starts from a
+// cached NetworkConfiguration that is older than the controller's own last write.
 //
-// Goroutines and locks:
-//   - The queue's workers call Reconcile, never twice at once for one object.
-//   - A reconciler has no state but its network.Recorder and its guard, which outlive it, and
-//     what it wrote last (cached.Writes). Each has a mutex of its own. The controller of
-//     KeaReservations calls remakes.
-//   - An enqueuer has no state; informers call it.
-//   - run has goroutines for VitiStack's cache, for the controller, and to log that the cache
-//     cannot be filled. They end with its context. The manager's cache outlives them (cached.SharedCache).
+// The plan and the status are computed by pure functions, and the guard limits the rate of
+// removals. setup.go registers the controller with the gate. run.go runs it while VitiStack's CRDs
+// and the required permissions exist.
+//
+// # Concurrency
+//
+//   - Workers never reconcile the same object concurrently.
+//   - A reconciler's only state is its network.Recorder and guard, which survive a restart of the
+//     controller, its last writes (cached.Writes) and its skipLog. Each has its own mutex. The
+//     KeaReservation controller calls remakes from its own workers.
+//   - An enqueuer is stateless and is called by informers.
+//   - run starts goroutines for the VitiStack cache, the controller and reportUnread. They exit
+//     when its context is cancelled. The manager's cache outlives them (cached.SharedCache).
+//   - Objects read from a cache are shared and must be copied before they are modified.
 //   - Objects from a cache are shared: they are copied before a change.
 package networkconfiguration

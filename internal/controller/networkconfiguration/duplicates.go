@@ -14,29 +14,29 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A rival is another NetworkConfiguration that names one of the same hardware addresses, together
-// with its assignment.
+// A rival is another NetworkConfiguration that lists one of the same hardware addresses.
 type rival struct {
 	nc         *vitistack.NetworkConfiguration
 	assignment assignment
 }
 
-// An otherChild is a KeaReservation that another NetworkConfiguration controls.
-// That one exists, in the same namespace: anyone who may create KeaReservations
-// can write what they like into ownerReferences.
+// An otherChild is a KeaReservation that another NetworkConfiguration controls. The owner has been
+// verified to exist in the same namespace, because anyone who can create KeaReservations can forge
+// ownerReferences.
 type otherChild struct {
 	*v1alpha1.KeaReservation
 
 	owner *vitistack.NetworkConfiguration
 }
 
-// otherUser says which other NetworkConfiguration has the hardware address of a device, so that the device gets no
-// KeaReservation here; "" if none has it. yield reports whether the keeper, which does not hold the address, is to
-// go in favour of that one. Kea keeps one reservation for each hardware address and subnet.
+// otherUser returns a message if another NetworkConfiguration takes precedence for a hardware
+// address, and "" otherwise. Kea stores only one reservation per hardware address and subnet.
+// keeper is this NetworkConfiguration's KeaReservation for the device, or nil. yield reports
+// whether keeper must be deleted in favour of the other NetworkConfiguration.
 //
-// Who holds the address keeps it, then who has a KeaReservation for it, then the
-// oldest: nothing is taken from a machine that runs, and for the others the outcome
-// can be explained.
+// Precedence goes first to the NetworkConfiguration that holds the address, then to one that has a
+// KeaReservation, then to the oldest. A running machine therefore never loses its address, and the
+// outcome is predictable.
 func otherUser(s *situation, mac kea.Identifier, at *target, keeper *v1alpha1.KeaReservation) (text string, yield bool) {
 	if keeper != nil && holds(keeper) {
 		return "", false
@@ -47,13 +47,13 @@ func otherUser(s *situation, mac kea.Identifier, at *target, keeper *v1alpha1.Ke
 		return first.text(mac, wanted), wanted && keeper != nil
 	}
 	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.nc) {
-		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: waiting until it is free", mac, oldest.Namespace, oldest.Name), false
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address", mac, oldest.Namespace, oldest.Name), false
 	}
 	return "", false
 }
 
-// firstOther returns another NetworkConfiguration's KeaReservation for a device in a
-// place, one that holds the address if there is one; nil if there is none.
+// firstOther returns another NetworkConfiguration's KeaReservation for a device in a target, or
+// nil. It prefers a KeaReservation that holds the address.
 func (s *situation) firstOther(at *target, mac kea.Identifier) *otherChild {
 	var first *otherChild
 	for i, r := range s.others {
@@ -64,15 +64,16 @@ func (s *situation) firstOther(at *target, mac kea.Identifier) *otherChild {
 	return first
 }
 
-// text says that the child is in the way of another one for the same device.
+// text returns the message for a device that c blocks. wanted reports whether c's owner still needs
+// the reservation.
 func (c *otherChild) text(mac kea.Identifier, wanted bool) string {
 	switch {
 	case !wanted:
-		return fmt.Sprintf("%s still has KeaReservation %s/%s of NetworkConfiguration %s: waiting until that is gone", mac, c.Namespace, c.Name, c.owner.Name)
+		return fmt.Sprintf("%s is still used by KeaReservation %s/%s of NetworkConfiguration %s: waiting for that KeaReservation to be deleted", mac, c.Namespace, c.Name, c.owner.Name)
 	case holds(c.KeaReservation):
-		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: waiting until it is free", mac, c.Namespace, c.owner.Name)
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.Namespace, c.owner.Name)
 	}
-	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a KeaReservation for it: waiting until it is free", mac, c.Namespace, c.owner.Name)
+	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a KeaReservation for it: give each machine a unique MAC address", mac, c.Namespace, c.owner.Name)
 }
 
 // wants reports whether a NetworkConfiguration is a rival for a device in a target.
@@ -80,7 +81,7 @@ func (s *situation) wants(nc *vitistack.NetworkConfiguration, at *target, mac ke
 	return slices.ContainsFunc(s.rivals, func(r rival) bool { return r.nc.UID == nc.UID && r.wants(at, mac) })
 }
 
-// oldestRival returns the oldest rival for a device in a target; nil if there is none.
+// oldestRival returns the oldest rival for a device in a target, or nil.
 func (s *situation) oldestRival(at *target, mac kea.Identifier) *vitistack.NetworkConfiguration {
 	var first *vitistack.NetworkConfiguration
 	for _, r := range s.rivals {
@@ -91,16 +92,16 @@ func (s *situation) oldestRival(at *target, mac kea.Identifier) *vitistack.Netwo
 	return first
 }
 
-// wants reports whether a rival is to have a reservation for the same device in
-// the same place.
+// wants reports whether a rival needs a reservation for the same device in the same target.
 func (r rival) wants(at *target, mac kea.Identifier) bool {
 	p := r.assignment.target
 	return r.assignment.ours && p != nil && !meta.WasDeleted(r.nc) &&
 		p.subnet == at.subnet && p.config == at.config && slices.Contains(macsOf(r.nc), mac)
 }
 
-// isContested reports whether another NetworkConfiguration wants the same device in the subnet of a
-// KeaReservation, through whatever provider configuration: two of these may be one Kea.
+// isContested reports whether another NetworkConfiguration wants the same device in a
+// KeaReservation's subnet. It ignores provider configurations, because two of them may point to the
+// same Kea server.
 func (s *situation) isContested(r *v1alpha1.KeaReservation, mac kea.Identifier) bool {
 	return slices.ContainsFunc(s.rivals, func(other rival) bool {
 		at := other.assignment.target

@@ -25,11 +25,11 @@ func TestOtherUser(t *testing.T) {
 	oldest := nc("oldest", []string{mac2, mac1}, made("ns", 0))
 	younger := nc("younger", []string{mac1}, made("other", 20))
 	const (
-		olderText    = mac1 + " belongs to NetworkConfiguration other/older, which is older: waiting until it is free"
-		oldestText   = mac1 + " belongs to NetworkConfiguration ns/oldest, which is older: waiting until it is free"
-		reservedText = mac1 + " belongs to NetworkConfiguration other/younger, which has it reserved: waiting until it is free"
-		madeText     = mac1 + " belongs to NetworkConfiguration other/younger, which has a KeaReservation for it: waiting until it is free"
-		stillText    = mac1 + " still has KeaReservation other/younger-020000000001 of NetworkConfiguration younger: waiting until that is gone"
+		olderText    = mac1 + " belongs to NetworkConfiguration other/older, which is older: give each machine a unique MAC address"
+		oldestText   = mac1 + " belongs to NetworkConfiguration ns/oldest, which is older: give each machine a unique MAC address"
+		reservedText = mac1 + " belongs to NetworkConfiguration other/younger, which has it reserved: give each machine a unique MAC address"
+		madeText     = mac1 + " belongs to NetworkConfiguration other/younger, which has a KeaReservation for it: give each machine a unique MAC address"
+		stillText    = mac1 + " is still used by KeaReservation other/younger-020000000001 of NetworkConfiguration younger: waiting for that KeaReservation to be deleted"
 	)
 
 	wants := func(nc *vitistack.NetworkConfiguration, p *target) rival {
@@ -57,7 +57,7 @@ func TestOtherUser(t *testing.T) {
 		"SameSecond": {
 			reason: "The name decides between two of the same age",
 			rivals: []rival{wants(nc("first", []string{mac1}, made("ns", 10)), here), wants(nc("second", []string{mac1}, made("ns", 10)), here)},
-			want:   mac1 + " belongs to NetworkConfiguration ns/first, which is older: waiting until it is free",
+			want:   mac1 + " belongs to NetworkConfiguration ns/first, which is older: give each machine a unique MAC address",
 		},
 		"OtherSubnet": {reason: "Another subnet has room for it", rivals: []rival{wants(older, at("10.1.0.0/24"))}},
 		"OtherKea":    {reason: "Another Kea has room for it", rivals: []rival{wants(older, otherKea)}},

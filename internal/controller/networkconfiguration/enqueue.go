@@ -25,8 +25,7 @@ import (
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// An enqueuer enqueues the NetworkConfigurations that an event concerns. It has no
-// state of its own.
+// An enqueuer maps watch events to the NetworkConfigurations that they affect. It is stateless.
 type enqueuer struct {
 	vitistack client.Reader
 	machines  machines
@@ -34,7 +33,7 @@ type enqueuer struct {
 	shard     connection.Shard
 }
 
-// A requestSet has the NetworkConfigurations that an event concerns.
+// A requestSet is a set of NetworkConfigurations to enqueue.
 type requestSet map[types.NamespacedName]bool
 
 func (c requestSet) enqueue(q queue) {
@@ -43,8 +42,8 @@ func (c requestSet) enqueue(q queue) {
 	}
 }
 
-// onNetworkConfiguration enqueues it, and those that name one of its hardware
-// addresses: they may have to wait for it, or need not wait any longer.
+// onNetworkConfiguration enqueues the NetworkConfiguration and its rivals, which may have become
+// blocked or unblocked.
 func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
 	add := func(q queue, versions ...client.Object) {
 		c := requestSet{}
@@ -58,8 +57,8 @@ func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
 	return handlerFuncs(add)
 }
 
-// onNetworkNamespace enqueues the NetworkConfigurations that use it, or might, and
-// with them those that compete with them.
+// onNetworkNamespace enqueues the NetworkConfigurations that use or might use the NetworkNamespace,
+// and their rivals.
 func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 	add := func(q queue, versions ...client.Object) {
 		c := requestSet{}
@@ -74,9 +73,9 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 	return handlerFuncs(add)
 }
 
-// onKeaReservation enqueues the NetworkConfiguration that controls it or wants its
-// name. When it is deleted, or holds its address or no longer does, or has another
-// controller, so are those that name its hardware address.
+// onKeaReservation enqueues the NetworkConfigurations found by usersOf. If the KeaReservation is
+// deleted, gains or loses its address, or changes owner, it also enqueues every
+// NetworkConfiguration with the same hardware address.
 func (w *enqueuer) onKeaReservation() handler.Funcs {
 	rivals := func(c requestSet, o client.Object) {
 		if r, ok := o.(*v1alpha1.KeaReservation); ok {
@@ -107,15 +106,16 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 	}
 }
 
-// sameAssignment reports whether two versions of a KeaReservation mean the same to those
-// that compete for its hardware address.
+// sameAssignment reports whether two versions of a KeaReservation have the same precedence over
+// rivals for its hardware address.
 func sameAssignment(a, b client.Object) bool {
 	x, okX := a.(*v1alpha1.KeaReservation)
 	y, okY := b.(*v1alpha1.KeaReservation)
 	return okX && okY && holds(x) == holds(y) && equality.Semantic.DeepEqual(x.OwnerReferences, y.OwnerReferences)
 }
 
-// usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or want its name.
+// usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
+// name.
 func (w *enqueuer) usersOf(c requestSet, o client.Object) {
 	r, ok := o.(*v1alpha1.KeaReservation)
 	if !ok {
@@ -132,8 +132,7 @@ func (w *enqueuer) usersOf(c requestSet, o client.Object) {
 	}
 }
 
-// withRivals adds a NetworkConfiguration and those that name one of its hardware
-// addresses.
+// withRivals adds a NetworkConfiguration and all others that share a hardware address with it.
 func (w *enqueuer) withRivals(c requestSet, nc *vitistack.NetworkConfiguration) {
 	c.add(nc)
 	for _, mac := range macsOf(nc) {
@@ -141,8 +140,8 @@ func (w *enqueuer) withRivals(c requestSet, nc *vitistack.NetworkConfiguration) 
 	}
 }
 
-// withRemovalsHeld returns the NetworkConfigurations in a namespace that have removals held; in all namespaces
-// where that is "".
+// withRemovalsHeld returns the NetworkConfigurations in a namespace that have held removals. An
+// empty namespace means all namespaces.
 func (w *enqueuer) withRemovalsHeld(namespace string) requestSet {
 	out := requestSet{}
 	for _, nc := range w.machines.in(namespace) {
@@ -159,7 +158,8 @@ func (c requestSet) add(ncs ...*vitistack.NetworkConfiguration) {
 	}
 }
 
-// handlerFuncs calls add with every version of an object that an event has.
+// handlerFuncs returns handlers that call add with the event's object. For an update they pass the
+// new version, then the old one.
 func handlerFuncs(add func(q queue, versions ...client.Object)) handler.Funcs {
 	return handler.Funcs{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) { add(q, e.Object) },
@@ -180,26 +180,26 @@ func changed[T client.Object](same func(a, b T) bool) predicate.Funcs {
 	}}
 }
 
-// repeated lets updates pass that change nothing: at each SyncInterval the cache repeats all objects.
-// Such a request has a low priority, see handler.Funcs.
+// repeated accepts the resync events that the cache sends for all objects every SyncInterval.
+// handler.Funcs enqueues these with low priority.
 var repeated = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 	return e.ObjectOld.GetResourceVersion() == e.ObjectNew.GetResourceVersion()
 }}
 
-// sameNetworkConfiguration ignores the status, which is mostly our own.
+// sameNetworkConfiguration ignores the status, which is mostly written by this controller.
 func sameNetworkConfiguration(a, b *vitistack.NetworkConfiguration) bool {
 	return sameMeta(a, b) && a.Generation == b.Generation && slices.Equal(a.Finalizers, b.Finalizers)
 }
 
-// sameNetworkNamespace ignores the status fields that the provider does not read, because a change
-// enqueues every machine in the namespace.
+// sameNetworkNamespace ignores the status fields that the provider does not read, because each
+// change enqueues every machine in the namespace.
 func sameNetworkNamespace(a, b *vitistack.NetworkNamespace) bool {
 	return sameMeta(a, b) && a.Generation == b.Generation && a.Status.IPv4Prefix == b.Status.IPv4Prefix &&
 		a.Status.VlanID == b.Status.VlanID && a.Status.ProvisioningPhase == b.Status.ProvisioningPhase
 }
 
-// sameKeaReservation compares only the fields that a NetworkConfiguration's status is made of: leases are renewed
-// all the time.
+// sameKeaReservation compares only the fields that affect a NetworkConfiguration's status, so that
+// lease renewals do not cause reconciles.
 func sameKeaReservation(a, b *v1alpha1.KeaReservation) bool {
 	return sameMeta(a, b) && a.Generation == b.Generation &&
 		equality.Semantic.DeepEqual(a.OwnerReferences, b.OwnerReferences) &&
@@ -216,7 +216,8 @@ func sameMeta(a, b client.Object) bool {
 		maps.Equal(a.GetLabels(), b.GetLabels()) && maps.Equal(a.GetAnnotations(), b.GetAnnotations())
 }
 
-// leaseAddress returns the address of the lease that a KeaReservation knows of, ended or not; "" for none.
+// leaseAddress returns the leased address in a KeaReservation's status, even if the lease has
+// expired, or "".
 func leaseAddress(r *v1alpha1.KeaReservation) string {
 	if l := r.Status.AtProvider.Lease; l != nil {
 		return l.IPAddress

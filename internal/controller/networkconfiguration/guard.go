@@ -23,47 +23,47 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// annotationConfirmRemovals set to "true", on a NetworkNamespace or on a provider
-// configuration, lets KeaReservations be removed that are held.
+// annotationConfirmRemovals releases held removals when it is set to "true" on a NetworkNamespace
+// or a provider configuration.
 const annotationConfirmRemovals = v1alpha1.AnnotationKeyConfirmRemovals
 
-// conditionRemovalsHeld is the type of the condition of a NetworkConfiguration
-// that has KeaReservations which are to be removed and are not, with its reason.
-// The condition is also the memory across restarts.
+// Type and reason of the condition on a NetworkConfiguration whose KeaReservations the guard keeps
+// from being removed. The condition also preserves the hold across restarts of the provider.
 const (
 	conditionRemovalsHeld = "RemovalsHeld"
 	reasonTooMany         = "TooManyRemovals"
 )
 
 const (
-	// minRemovals can always be removed: a share of few is none.
+	// minRemovals is the number of removals that is always allowed. Without it, the percentage
+	// would round down to zero on a small site.
 	minRemovals = 5
-	// removalWindow is the time in which removals are counted together.
+	// removalWindow is the period over which removals are counted.
 	removalWindow = time.Minute
 )
 
 // confirmsRemovals reports whether the user has confirmed removals on an object.
 func confirmsRemovals(o metav1.Object) bool {
-	yes, _ := strconv.ParseBool(strings.TrimSpace(o.GetAnnotations()[annotationConfirmRemovals])) // People write True, too.
+	yes, _ := strconv.ParseBool(strings.TrimSpace(o.GetAnnotations()[annotationConfirmRemovals])) // Also accepts "True".
 	return yes
 }
 
-// configConfirms reports whether the user has confirmed removals on a provider configuration, by a cache.
+// configConfirms reports whether the user has confirmed removals on a provider configuration.
 func configConfirms(ctx context.Context, cache client.Reader, ref connection.Ref) bool {
 	pc := ref.Empty()
 	return pc != nil && cache.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy) == nil && confirmsRemovals(pc)
 }
 
-// chosenByUser reports whether a user moved a NetworkConfiguration away from the
-// place of a KeaReservation, by naming another NetworkNamespace in it. Other moves
-// follow from what the provider reads elsewhere.
+// chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
+// network by changing spec.networkNamespaceName. All other moves are side effects of changes to
+// other objects.
 func chosenByUser(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation, at *target) bool {
 	return networkNameOf(nc) != "" && r.Labels[labelNetworkNamespace] != labelValue(at.network)
 }
 
-// lostByReading reports whether a hardware address has left a NetworkConfiguration
-// although no user has changed its spec since the last status: a CRD that lost the
-// field leaves the generation as it was.
+// lostByReading reports whether a hardware address disappeared from a NetworkConfiguration without
+// an edit of its spec. This happens when the field is dropped from the CRD, which leaves the
+// generation unchanged.
 func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
 	if held := meta.FindStatusCondition(nc.Status.Conditions, conditionRemovalsHeld); held != nil && held.ObservedGeneration == nc.Generation {
 		return true
@@ -72,16 +72,16 @@ func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool 
 	return lastReported(nc)[mac] != nil && ready != nil && ready.ObservedGeneration == nc.Generation
 }
 
-// A budget counts the KeaReservations of a provider configuration that are removed within a minute because
-// a network or a configuration has changed. Users' own removals do not pass through it.
+// A budget counts one provider configuration's removals within removalWindow. Only removals that a
+// user did not request directly are counted (see removal.read).
 type budget struct {
 	ends    time.Time
 	limit   int
 	removed map[types.UID]bool
 }
 
-// limitOf returns how many of a number of KeaReservations may be removed: with 100
-// percent, those too that come while they are.
+// limitOf returns how many of all KeaReservations may be removed. 100 percent disables the limit,
+// so it also covers KeaReservations that are created during the window.
 func limitOf(all, percent int) int {
 	if percent >= 100 {
 		return math.MaxInt
@@ -91,7 +91,7 @@ func limitOf(all, percent int) int {
 
 // admit reports whether a KeaReservation may be removed now.
 func (b *budget) admit(r types.UID, now time.Time) bool {
-	if !b.removed[r] && len(b.removed) >= b.limit { // The cache may not have a deletion yet.
+	if !b.removed[r] && len(b.removed) >= b.limit { // A stale cache can repeat a removal.
 		b.close(now)
 		return false
 	}
@@ -99,12 +99,13 @@ func (b *budget) admit(r types.UID, now time.Time) bool {
 	return true
 }
 
-// close admits nothing more until there was a minute without another attempt. Removals that follow have most likely the
-// same cause, and would otherwise go on at the same rate, minute by minute.
+// close rejects all removals until removalWindow has passed without another attempt. Further
+// removals most likely have the same cause, and would otherwise continue with a new budget every
+// minute.
 func (b *budget) close(now time.Time) { b.ends, b.limit = now.Add(removalWindow), 0 }
 
-// A guard has the budget of each provider configuration. It may be used by several
-// goroutines at once.
+// A guard limits mass removals with one budget per provider configuration. It is safe for
+// concurrent use.
 type guard struct {
 	percent int
 
@@ -116,9 +117,9 @@ func newGuard(percent int) *guard {
 	return &guard{percent: percent, budgets: map[connection.Ref]*budget{}}
 }
 
-// split returns those removals of a NetworkConfiguration that may be carried out, and those that are held.
-// before reports that its status says that some are: these stay so until a user has confirmed them. count
-// returns how many KeaReservations a provider configuration has.
+// split divides a NetworkConfiguration's removals into admitted and held. before is true if its
+// status already reports held removals, which stay held until the user confirms them. count returns
+// the number of KeaReservations that use a provider configuration.
 func (g *guard) split(all []removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, held []removal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -151,8 +152,8 @@ func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
 	return meta.IsStatusConditionTrue(nc.Status.Conditions, conditionRemovalsHeld)
 }
 
-// heldText returns the message about removals that are held; "" if none are. It does not say how many: each change
-// of it is a write.
+// heldText returns the message about held removals, or "" if there are none. The message omits
+// their number, because every change to it would cost a status write.
 func (g *guard) heldText(s *situation, p plan) string {
 	if len(p.held) == 0 {
 		return ""
@@ -162,18 +163,18 @@ func (g *guard) heldText(s *situation, p plan) string {
 	if nn, _ := networkOf(s.nc, s.networks); nn != nil {
 		where = "NetworkNamespace " + nn.Name
 	}
-	return fmt.Sprintf("KeaReservations of %s %s stay although %s: that would remove more than %d%% of its KeaReservations (at least %d) within a minute. "+
-		"Change back what has changed, or annotate %s with %s: \"true\" to have them removed",
-		ref.Kind, ref.Name, causeOf(s, p), g.percent, minRemovals, where, annotationConfirmRemovals)
+	return fmt.Sprintf("KeaReservations are due for removal because %s. They are kept because %s %s would lose more than %d%% of its KeaReservations (and more than %d) within a minute. "+
+		"Revert the change, or confirm the removals by annotating %s with %s: \"true\"",
+		causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
 }
 
-// causeOf returns the change that leads to the removals that are held.
+// causeOf describes the change that caused the held removals.
 func causeOf(s *situation, p plan) string {
 	switch {
 	case !p.assignment.ours:
-		return "the NetworkConfiguration is no longer the provider's, by its NetworkNamespace"
+		return "the NetworkNamespace no longer uses Kea"
 	case p.assignment.target == nil || !slices.Contains(macsOf(s.nc), hwAddressOf(p.held[0].KeaReservation)):
-		return "hardware addresses are gone from it without an edit"
+		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
-	return "its place is now " + p.assignment.target.String()
+	return "the NetworkConfiguration moved to " + p.assignment.target.String()
 }

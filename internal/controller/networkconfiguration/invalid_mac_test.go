@@ -37,7 +37,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		},
 		"AmongWaiting": {
 			reason: "The others decide", macs: []string{mac1, infiniBand}, networks: networks,
-			want: want{"Reconciling", "eth0: " + mac1 + " gets its reservation; eth1: " + invalid, []string{"", ""}},
+			want: want{"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created; eth1: " + invalid, []string{"", ""}},
 		},
 		"OtherSpelling": {
 			reason: "As firmware and switches write it", macs: []string{"020000000001", "0200-0000-0001"}, reserved: true, networks: networks,
@@ -57,19 +57,19 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		},
 		"Group": {
 			reason: "No device has it", macs: []string{mac1, "01:00:5e:00:00:01"}, reserved: true, networks: networks,
-			want: want{"Error", "reserved in Kea: 1 of 2; eth1: cannot use 01:00:5e:00:00:01: it is the address of a group of devices, and no device has it", []string{"10.0.0.5", ""}},
+			want: want{"Error", "reserved in Kea: 1 of 2; eth1: cannot use 01:00:5e:00:00:01: it is a multicast or broadcast address. Set macAddress to the interface's unicast MAC address, whose first byte is even", []string{"10.0.0.5", ""}},
 		},
 		"Zero": {
 			reason: "So virtualisation reports an interface that has none yet", macs: []string{mac1, "00:00:00:00:00:00"}, reserved: true, networks: networks,
-			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: it has no hardware address yet", []string{"10.0.0.5", ""}},
+			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"Empty": {
 			reason: "One that is not there yet may come", macs: []string{mac1, ""}, reserved: true, networks: networks,
-			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: it has no hardware address yet", []string{"10.0.0.5", ""}},
+			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"EmptyToo": {
 			reason: "Each for itself", macs: []string{infiniBand, mac1, ""}, reserved: true, networks: networks,
-			want: want{"Reconciling", "reserved in Kea: 1 of 3; eth2: it has no hardware address yet; eth0: " + invalid, []string{"", "10.0.0.5", ""}},
+			want: want{"Reconciling", "reserved in Kea: 1 of 3; eth2: waiting for macAddress to be set; eth0: " + invalid, []string{"", "10.0.0.5", ""}},
 		},
 		"Duplicate": {
 			reason: "Two interfaces with one address share a reservation", macs: []string{mac1, infiniBand, mac1}, reserved: true, networks: networks,

@@ -22,17 +22,16 @@ var byMAC = cached.NewIndex("mac", func(nc *vitistack.NetworkConfiguration) []st
 	return out
 })
 
-// machines finds NetworkConfigurations in a cache. What it returns is the cache's, and must not be
-// changed.
+// machines looks up NetworkConfigurations in a cache. The results must not be modified.
 type machines struct{ store toolscache.Indexer }
 
-// withMAC returns those that name a hardware address.
+// withMAC returns the NetworkConfigurations that list a hardware address.
 func (m machines) withMAC(mac kea.Identifier) []*vitistack.NetworkConfiguration {
 	return byMAC.Find(m.store, mac.String())
 }
 
-// wanting returns those that want a KeaReservation of a name. They are found by the hardware
-// address in it, which needs no index of its own.
+// wanting returns the NetworkConfigurations that would give a KeaReservation this name. It looks
+// them up by the hardware address in the name, which avoids a second index.
 func (m machines) wanting(namespace, name string) []*vitistack.NetworkConfiguration {
 	mac, ok := macIn(name)
 	if !ok {
@@ -43,7 +42,7 @@ func (m machines) wanting(namespace, name string) []*vitistack.NetworkConfigurat
 	})
 }
 
-// in returns those in a namespace; all where that is "".
+// in returns the NetworkConfigurations in a namespace, or in all namespaces if it is empty.
 func (m machines) in(namespace string) []*vitistack.NetworkConfiguration {
 	var objects []any
 	if namespace == "" {

@@ -15,37 +15,36 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A situation is everything that a decision about one NetworkConfiguration is
-// made from.
+// A situation contains all the input for the decision about one NetworkConfiguration.
 type situation struct {
 	nc *vitistack.NetworkConfiguration
 
-	// networks of nc's namespace.
+	// networks are the NetworkNamespaces in nc's namespace.
 	networks []vitistack.NetworkNamespace
 
-	// rivals are the NetworkConfigurations that name a hardware address of nc.
+	// rivals are the other NetworkConfigurations that share a hardware address with nc.
 	rivals []rival
 
-	// named are the existing KeaReservations that have a name that nc wants.
+	// named contains the existing KeaReservations whose names nc needs.
 	named map[string]*v1alpha1.KeaReservation
 
 	// owned are the KeaReservations that nc controls.
 	owned []*v1alpha1.KeaReservation
 
-	// orphans are the KeaReservations that were made for a NetworkConfiguration of
-	// nc's name, and have no controller any more.
+	// orphans are the KeaReservations that nc may adopt (see orphanOf).
 	orphans []*v1alpha1.KeaReservation
 
 	// others are the KeaReservations for the same hardware addresses, in all
 	// namespaces, that another NetworkConfiguration controls.
 	others []otherChild
 
-	// markedBy has, by device, the KeaReservation as namespace/name that Kea's reservation in nc's place is
-	// marked with, as far as is known. It is empty unless nc has KeaReservations in other places.
+	// markedBy maps each device to the owner (namespace/name) in the ownership marker of its
+	// reservation in nc's target, if known. It is filled only if nc has KeaReservations in other
+	// targets.
 	markedBy map[kea.Identifier]string
 }
 
-// A plan has the steps for a NetworkConfiguration.
+// A plan lists the steps to take for a NetworkConfiguration.
 type plan struct {
 	assignment assignment
 
@@ -55,15 +54,14 @@ type plan struct {
 	// remove lists the KeaReservations to delete.
 	remove []removal
 
-	// held lists those of them that are not deleted before that is confirmed.
+	// held lists the removals that wait for the user's confirmation. They are not in remove.
 	held []removal
 
-	// blocked has the devices that cannot have a reservation here because of
-	// another object, and which one.
+	// blocked contains the devices that another object prevents from getting a reservation.
 	blocked map[kea.Identifier]blocker
 
-	// unsure means that a device cannot move yet, and that the owner of Kea's reservation, which may be the
-	// cause, is not known. No event tells when it is: the plan is to be made again.
+	// unsure means that a move is blocked by a reservation in Kea whose owner is not known yet. No
+	// watch event fires when the owner becomes known, so the reconcile must be retried.
 	unsure bool
 }
 
@@ -71,7 +69,7 @@ type plan struct {
 type application struct {
 	mac  kea.Identifier
 	name string
-	// isNew means that there is none yet.
+	// isNew means that the KeaReservation does not exist yet.
 	isNew bool
 }
 
@@ -79,12 +77,12 @@ type application struct {
 type removal struct {
 	*v1alpha1.KeaReservation
 
-	// read means that no user removed it: something that the provider reads has changed.
-	// See guard.
+	// read means that the removal is a side effect of a change that the provider observed, not a
+	// direct request by a user. The guard limits only these removals.
 	read bool
 }
 
-// A blocker keeps a device from having a KeaReservation.
+// A blocker is the reason why a device cannot have a KeaReservation.
 type blocker struct {
 	reason  event.Reason
 	message string
@@ -109,8 +107,8 @@ func (p policy) decide(s *situation) plan {
 			out.decideFor(mac, s)
 		}
 	}
-	// While the target is not known, the reservations of devices that are still
-	// named stay: the network will most likely come back as it was.
+	// While the target is unknown, devices that are still listed keep their reservations, because
+	// the network will most likely return unchanged.
 	out.prune(s, macs)
 	return out
 }
@@ -137,20 +135,20 @@ func (out *plan) decideFor(mac kea.Identifier, s *situation) {
 	out.leave(mac, s, c)
 }
 
-// create plans a device's KeaReservation in its target, where it has none. One that is being deleted waits for
-// it, and leaves it the address.
+// create plans a new KeaReservation for a device that has none in its target. If a predecessor is
+// being deleted, it waits for the new KeaReservation and hands over its address.
 func (out *plan) create(mac kea.Identifier, s *situation) {
 	name := newName(s, mac)
 	if observed := s.named[name]; observed != nil {
 		out.blocked[mac] = blocker{reason: reasonForeign, message: fmt.Sprintf(
-			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it, so that it can be made here", observed.Name)}
+			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", observed.Name)}
 		return
 	}
 	out.apply = append(out.apply, application{mac: mac, name: name, isNew: true})
 }
 
-// leave plans the end of a device's KeaReservations in other places: of one that has an address once there
-// is one here.
+// leave plans the removal of a device's KeaReservations in other targets. One that has an address
+// is kept until the KeaReservation in the new target is ready.
 func (out *plan) leave(mac kea.Identifier, s *situation, c copies) {
 	at, owner := out.assignment.target, ""
 	if c.current != nil && len(c.old) > 0 && c.current.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonOwnedByAnother {
@@ -158,9 +156,10 @@ func (out *plan) leave(mac kea.Identifier, s *situation, c copies) {
 		out.unsure = out.unsure || owner == ""
 	}
 	for _, r := range c.old {
-		// Two provider configurations may be one Kea. There is one reservation for both places then, which
-		// is left to the new KeaReservation when the old one is deleted.
-		// So it is where the prefix of a subnet has been replaced, under the same subnet-id.
+		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
+		// configurations may point to one server, or a subnet may have a new prefix under the same
+		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
+		// waiting for it would never end.
 		isGone := r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound
 		isSame := owner == r.Namespace+"/"+r.Name && (fits(r, at) || isGone)
 		if isSame || !mayHaveAddress(r) || c.current != nil && isReady(c.current) {
@@ -178,8 +177,8 @@ func (out *plan) prune(s *situation, macs []kea.Identifier) {
 	}
 }
 
-// drop removes a KeaReservation. Nothing is lost with one that does not hold its
-// address: the guard does not count it.
+// drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
+// no address, because nothing is lost with it.
 func (out *plan) drop(r *v1alpha1.KeaReservation, read bool) {
 	read = read && holds(r)
 	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.remove, func(observed removal) bool { return observed.KeaReservation == r }) {

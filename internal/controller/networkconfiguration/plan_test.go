@@ -44,7 +44,7 @@ func TestDecide(t *testing.T) {
 	younger := nc("younger", []string{mac1}, made("other", 5))
 	youngerWants := []rival{{nc: younger, assignment: assignment{ours: true, target: here}}}
 	youngerHolds := []otherChild{{kr(younger, here, mac1, holding), younger}}
-	duplicate := blocker{reason: reasonDuplicate, message: mac1 + " belongs to NetworkConfiguration other/younger, which has it reserved: waiting until it is free"}
+	duplicate := blocker{reason: reasonDuplicate, message: mac1 + " belongs to NetworkConfiguration other/younger, which has it reserved: give each machine a unique MAC address"}
 
 	old := kr(one, there, mac1, holding)
 	next := func(o ...krOption) *v1alpha1.KeaReservation {
@@ -150,7 +150,7 @@ func TestDecide(t *testing.T) {
 			s:      situation{nc: both, networks: networks, named: named(foreign, second), owned: []*v1alpha1.KeaReservation{second}},
 			want: want{ours: true, blocked: map[kea.Identifier]blocker{kea.HWAddress(mac1): {
 				reason:  reasonForeign,
-				message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it, so that it can be made here",
+				message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
 			}}},
 		},
 		"ForgedInOtherNamespace": {
@@ -168,7 +168,7 @@ func TestDecide(t *testing.T) {
 			s:      situation{nc: one, networks: networks, named: named(kr(one, there, mac1, orphaned)), orphans: []*v1alpha1.KeaReservation{kr(one, there, mac1, orphaned)}},
 			want: want{ours: true, blocked: map[kea.Identifier]blocker{kea.HWAddress(mac1): {
 				reason:  reasonForeign,
-				message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it, so that it can be made here",
+				message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
 			}}},
 		},
 		"OlderWants": {

@@ -28,40 +28,41 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// conflictRetry is how soon a write is tried again after another client's write
-// came first. The cache has that write by then.
+// conflictRetry is the delay before a retry after a write conflict. It gives the cache time to
+// receive the other client's write.
 const conflictRetry = 250 * time.Millisecond
 
-// unsureRetry is how soon a plan is made again that depends on an owner in Kea that is not known yet.
+// unsureRetry is the delay before a retry when plan.unsure is set.
 const unsureRetry = time.Minute
 
-// A reconciler brings one NetworkConfiguration's KeaReservations and status up
-// to date. It may run for several NetworkConfigurations at the same time.
+// A reconciler updates a NetworkConfiguration's KeaReservations and status. It is safe for
+// concurrent use on different NetworkConfigurations.
 type reconciler struct {
 	// vitistack reads NetworkConfigurations and NetworkNamespaces, kube reads
 	// KeaReservations, both from caches; kube also writes.
 	vitistack client.Reader
 	kube      client.Client
-	// machines and reservations find the same by their indexes.
+	// machines and reservations provide indexed lookups in the same caches.
 	machines     machines
 	reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
 	// expected is Options.ExpectedAddress.
 	expected func(context.Context, *v1alpha1.KeaReservation) netip.Addr
 
-	// written has the controller's last writes of NetworkConfigurations: the cache may not have them yet.
+	// written records the controller's last write to each NetworkConfiguration, which may not have
+	// reached the cache yet.
 	written *cached.Writes
 
 	policy policy
 	shard  connection.Shard
-	// markedBy is as the function of this name.
+	// markedBy is the function markedBy, or a fake in tests.
 	markedBy func(at *target, mac kea.Identifier) string
 	guard    *guard
 	events   *network.Recorder
 	log      logging.Logger
 	skipped  skipLog
 
-	// allocation is true if the CRD of NetworkConfigurations has the fields that
-	// vitistack/common added.
+	// allocation is true if the NetworkConfiguration CRD has the allocation fields (see
+	// vitistack.HasAllocationFields).
 	allocation bool
 
 	now func() time.Time
@@ -71,7 +72,8 @@ type reconciler struct {
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	res, err := r.reconcile(ctx, req)
 	if errors.Is(ctx.Err(), context.Canceled) {
-		// The controller ends, as a CRD is gone or the provider stops. An interrupted request is no error then.
+		// The controller is stopping because a CRD was deleted or the provider is shutting down, so
+		// an interrupted request is not an error.
 		return reconcile.Result{}, nil
 	}
 	return res, err
@@ -84,25 +86,24 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 		r.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
 	case kerrors.IsConflict(err):
-		// With the backoff: it has kept a worker from others for a second.
-		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // No fixed time is right for it.
+		// The cache is still stale after blocking this worker for a second, so retry with backoff.
+		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // RequeueAfter has no backoff.
 	case err != nil:
 		return reconcile.Result{}, fmt.Errorf("cannot get NetworkConfiguration: %w", err)
 	}
 
-	// The shard and the plan follow from a single read of the networks.
+	// Read the networks once, so that the shard check and the plan see the same state.
 	networks := newNetworksOf(r.vitistack)
 	has, err := r.serves(ctx, nc, networks)
 	switch {
 	case err != nil:
 		return reconcile.Result{}, err
 	case !has:
-		// Another process holds the removals now. It reads in the status which.
+		// Another shard has taken over. It learns of held removals from the status.
 		r.forget(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
-	// Nothing is done with an incomplete situation: a reservation might seem to
-	// have no owner.
+	// Do not act on an incomplete situation, in which a reservation could appear to have no owner.
 	s, err := r.situationOf(ctx, nc, networks)
 	if err != nil {
 		return reconcile.Result{}, err
@@ -113,19 +114,19 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 		after = unsureRetry
 	}
 	if kerrors.IsConflict(err) {
-		r.log.Debug("Another client wrote first", "namespace", req.Namespace, "name", req.Name, "error", err)
+		r.log.Debug("Write conflicted with another client, retrying", "namespace", req.Namespace, "name", req.Name, "error", err)
 		return reconcile.Result{RequeueAfter: conflictRetry}, nil
 	}
 	return reconcile.Result{RequeueAfter: after}, err
 }
 
-// forget drops the memory of a NetworkConfiguration that is gone.
+// forget drops the state kept for a NetworkConfiguration that was deleted or left the shard.
 func (r *reconciler) forget(nc types.NamespacedName) {
 	r.events.Forget(nc)
 	r.written.Forget(nc)
 }
 
-// plan returns the plan for a situation, with the removals that are held.
+// plan returns the plan for a situation after the guard has checked its removals.
 func (r *reconciler) plan(ctx context.Context, s *situation) plan {
 	out := r.policy.decide(s)
 	if meta.WasDeleted(s.nc) {
@@ -142,14 +143,14 @@ func (r *reconciler) plan(ctx context.Context, s *situation) plan {
 	return out
 }
 
-// execute carries out a plan and writes the status. It returns how long a status is held
-// that is not worth a write yet; 0 if none is.
+// execute carries out a plan and writes the status. If it postpones the status write (see
+// untilWorthReporting), it returns the delay.
 func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Duration, error) {
 	switch {
 	case meta.WasDeleted(s.nc):
-		// The garbage collector deletes its KeaReservations once it is gone, and
-		// each of them is gone when Kea has removed its reservation. No other
-		// component removes kea-operator's finalizers, whoever serves it now.
+		// The garbage collector deletes the KeaReservations after their owner, and their own
+		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
+		// now serves the machine, because no other component would remove them.
 		return 0, r.removeFinalizers(ctx, s.nc)
 	case !p.assignment.ours:
 		r.skipped.record(r.log, s)
@@ -162,12 +163,12 @@ func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Du
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
-	// A conflict is worth no event: the write is tried again in a moment.
+	// Conflicts are retried shortly and need no event.
 	r.events.Record(s.nc, eventsOf(s, p, held, resource.Ignore(kerrors.IsConflict, err)))
 	if after := untilWorthReporting(s, p, r.now()); after > 0 && err == nil && held == "" {
 		return after, nil
 	}
-	// The status is written also after an error, which it names.
+	// Write the status even after an error, because the status reports that error.
 	statusErr := r.writeStatus(ctx, s.nc, status)
 	if err == nil {
 		return 0, statusErr // unwrapped, so that a conflict is seen
@@ -175,13 +176,12 @@ func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Du
 	return 0, errors.Join(err, statusErr)
 }
 
-// release deletes the KeaReservations of a NetworkConfiguration that is not, or no
-// longer, the provider's. The NetworkConfiguration itself is not touched, but for the
-// condition about removals that are held.
+// release deletes the KeaReservations of a NetworkConfiguration that the provider does not serve.
+// It changes nothing in the NetworkConfiguration except the RemovalsHeld condition.
 func (r *reconciler) release(ctx context.Context, s *situation, p plan) error {
 	held := r.guard.heldText(s, p)
 	r.events.Record(s.nc, eventsOf(s, p, held, nil))
-	// The condition may be there, although the cache does not have it.
+	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
 	mayHold := removalsHeld(s.nc) || r.written.IsUnknown(client.ObjectKeyFromObject(s.nc))
 	if len(s.owned) == 0 && !mayHold {
 		return nil
@@ -193,7 +193,7 @@ func (r *reconciler) release(ctx context.Context, s *situation, p plan) error {
 	return err
 }
 
-// removeFinalizers removes kea-operator's finalizers, if they are there.
+// removeFinalizers removes any finalizers that kea-operator left on a NetworkConfiguration.
 func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.NetworkConfiguration) error {
 	without := nc.DeepCopy()
 	for _, f := range vitistack.KeaOperatorFinalizers() {
@@ -202,7 +202,7 @@ func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.Network
 	if len(without.Finalizers) == len(nc.Finalizers) {
 		return nil
 	}
-	// A list is patched as a whole: with the lock no other change to it is lost.
+	// A merge patch replaces the whole list, so the optimistic lock protects concurrent changes.
 	patch := client.MergeFromWithOptions(nc, client.MergeFromWithOptimisticLock{})
 	err := r.kube.Patch(ctx, without, patch)
 	r.written.Add(without, err)
@@ -213,16 +213,15 @@ func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.Network
 	return nil
 }
 
-// writeStatus writes the status if it differs. It sends a merge patch, which does
-// not touch fields that these types do not know. Server-side apply would not
-// either, but it would have to own the whole list of conditions, as the CRD says,
-// and with it the conditions of other controllers.
+// writeStatus writes the status if it has changed. It uses a merge patch, which preserves fields
+// that these Go types lack. Server-side apply would too, but the CRD declares conditions as an
+// atomic list, so the provider would take over other controllers' conditions.
 func (r *reconciler) writeStatus(ctx context.Context, nc *vitistack.NetworkConfiguration, status vitistack.NetworkConfigurationStatus) error {
 	if equality.Semantic.DeepEqual(nc.Status, status) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
 		return nil
 	}
 	with := nc.DeepCopy()
-	with.Status = *status.DeepCopy() // The answer is read into it, and it has slices of the caches' objects.
+	with.Status = *status.DeepCopy() // Patch overwrites with, and status shares slices with cached objects.
 	patch := client.MergeFromWithOptions(nc, client.MergeFromWithOptimisticLock{})
 	err := r.kube.Status().Patch(ctx, with, patch)
 	r.written.Add(with, err)
@@ -232,5 +231,5 @@ func (r *reconciler) writeStatus(ctx context.Context, nc *vitistack.NetworkConfi
 	return nil
 }
 
-// failures are the errors of a plan's steps, by device.
+// failures maps each device to the error from applying its KeaReservation.
 type failures = map[kea.Identifier]error

@@ -10,34 +10,39 @@ import (
 
 // Reasons of events about a NetworkConfiguration.
 const (
-	// reasonNetworkGuess means that the namespace has several NetworkNamespaces that may be meant. The
-	// message says which one is used. Name one in spec.networkNamespaceName.
+	// reasonNetworkGuess means that spec.networkNamespaceName is not set and several
+	// NetworkNamespaces match, so the provider chose one. Set spec.networkNamespaceName.
 	reasonNetworkGuess event.Reason = "SeveralNetworkNamespaces"
-	// reasonMisconfigured means that the NetworkConfiguration or its NetworkNamespace has to be corrected. The
-	// message says what.
+	// reasonMisconfigured means that the NetworkConfiguration or its NetworkNamespace has a missing
+	// or invalid value. Correct the field or annotation that the event names.
 	reasonMisconfigured event.Reason = "Misconfigured"
-	// reasonInvalidMAC means that the hardware address of an interface is not six bytes. Correct it.
+	// reasonInvalidMAC means that an interface's hardware address is not a six-byte unicast MAC
+	// address. Correct macAddress in spec.networkInterfaces.
 	reasonInvalidMAC event.Reason = "InvalidHardwareAddress"
-	// reasonDuplicate means that another NetworkConfiguration has the hardware address, in the same subnet.
-	// Correct one of the two: the one that has the reservation keeps it.
+	// reasonDuplicate means that another NetworkConfiguration uses the same hardware address in the
+	// same subnet. Give each machine a unique address. Until then, the machine that has the
+	// reservation keeps it.
 	reasonDuplicate event.Reason = "DuplicateHardwareAddress"
-	// reasonForeign means that a KeaReservation which is not this NetworkConfiguration's has the name of the
-	// one to be created. Delete it, or create it under another name.
+	// reasonForeign means that an unrelated KeaReservation has the name that the provider needs for
+	// this NetworkConfiguration. Delete that KeaReservation, or recreate it under another name.
 	reasonForeign event.Reason = "ForeignKeaReservation"
-	// reasonCannotAct means that KeaReservations cannot be created, changed or deleted. The message has the
-	// API server's answer.
+	// reasonCannotAct means that a request to create, update or delete a KeaReservation failed. The
+	// event quotes the API server's error. If the error is Forbidden, check the provider's RBAC
+	// permissions and the namespace's admission policies and quotas.
 	reasonCannotAct event.Reason = "CannotChangeKeaReservations"
-	// reasonUnserved means that the NetworkNamespace names a DHCP server that the provider does not know, so
-	// that the machine gets no reservation. If Kea serves the network, correct spec.ipAllocation.provider.
+	// reasonUnserved means that the NetworkNamespace names an unknown DHCP server, so the machine
+	// gets no reservation. If Kea serves the network, set spec.ipAllocation.provider to kea.
 	reasonUnserved event.Reason = "UnknownDHCPServer"
-	// reasonRemovalsHeld means that more KeaReservations than --max-removal-percent would have been removed
-	// at once. Confirm it with the annotation kea.crossplane.io/confirm-removals, or take the change back.
+	// reasonRemovalsHeld means that a change would remove more KeaReservations within a minute than
+	// --max-removal-percent allows. Revert the change, or confirm it by setting the annotation
+	// kea.crossplane.io/confirm-removals to "true" on the NetworkNamespace or the provider
+	// configuration.
 	reasonRemovalsHeld event.Reason = "RemovalsHeld"
 )
 
-// eventsOf returns the warnings about the current state of a NetworkConfiguration. held is the message about removals
-// that are held, if any are. There are no events about success: that is in the status, and an event for each machine
-// would be a write for each.
+// eventsOf returns the warning events for a NetworkConfiguration's current state. held is the
+// message about held removals, if any. Success is reported only in the status, because an event
+// would cost one more write per machine.
 func eventsOf(s *situation, p plan, held string, failed error) []event.Event {
 	var out []event.Event
 	warn := func(reason event.Reason, message string) {

@@ -17,17 +17,20 @@ import (
 )
 
 const (
-	// restoreTime is how much later than its KeaReservations a NetworkConfiguration of a backup may come.
+	// restoreTime is how long a KeaReservation that was restored from a backup waits for its
+	// NetworkConfiguration to be restored.
 	restoreTime = 10 * time.Minute
 
-	// cacheLimit is how long remakes may take: a cache may not be filled yet, as a conversion webhook is down.
+	// cacheLimit is the timeout for remakes. A cache read blocks until the cache has synced, which
+	// does not happen while a conversion webhook is down.
 	cacheLimit = time.Second
 )
 
-// remakes reports whether another KeaReservation is about to be made for the device of one that is being deleted,
-// in the same place. A user has deleted that, or Kubernetes, which collects what was restored from a backup: it
-// belongs to a NetworkConfiguration of before. What a plan removes is not made again. Where that cannot be told,
-// the deletion waits until it can. It reads caches alone.
+// remakes reports whether the controller is about to recreate a KeaReservation that is being
+// deleted, for the same device and target. This applies when a user deleted it, or when the garbage
+// collector did because a restored owner reference has an outdated UID. It does not apply to
+// removals that the controller planned. When in doubt, remakes returns true, which postpones the
+// deletion. It reads only caches.
 func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
 	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
 	defer cancel()
@@ -42,20 +45,23 @@ func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation)
 	return r.awaitsOwner(ctx, gone)
 }
 
-// recreates reports whether a KeaReservation for a device is to be made where another one was.
+// recreates reports whether a device needs a new KeaReservation in the target of gone.
 func (p policy) recreates(s *situation, mac kea.Identifier, gone *v1alpha1.KeaReservation) bool {
 	c := p.assignmentOf(s.nc, s.networks)
 	if !c.ours || c.target == nil {
-		// The network will most likely come back as it was.
+		// If the target is unknown, wait: the network will most likely return unchanged.
 		return c.ours
 	}
 	other, _ := otherUser(s, mac, c.target, nil)
 	return inTarget(gone, c.target) && other == "" && copiesOf(s, mac, c.target).current == nil
 }
 
-// awaitsOwner reports whether a KeaReservation was restored from a backup just now, and the NetworkConfiguration
-// that it belongs to was not yet: backups are restored kind by kind. One that was created with its address, as its
-// generation tells, was not made by this controller, unless it was that of a lease. The deletion has added one.
+// awaitsOwner reports whether a KeaReservation was recently restored from a backup and its
+// NetworkConfiguration was not yet. Backups are restored one kind at a time.
+//
+// A restored KeaReservation has an address from the moment of its creation, so its generation is at
+// most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
+// also sets the expected-address annotation.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
 	name, ok := controllerOf(gone)
 	if !ok || gone.Spec.ForProvider.IPAddress == "" || gone.Generation > 2 || gone.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.CreationTimestamp.Time) > restoreTime {

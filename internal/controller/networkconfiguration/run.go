@@ -22,15 +22,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// indexLimit is how long the manager's cache may take to find the kind that it is
-// to index. After that the controller is started again.
+// indexLimit is the timeout for indexing KeaReservations in the manager's cache. After a timeout
+// the controller is restarted.
 const indexLimit = 2 * time.Minute
 
-// run runs the controller until ctx ends, which the gate has it do when the CRDs
-// change.
+// run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
-	// The CRD of KeaReservations is there by now, but it may be deleted: nothing here
-	// may wait for its cache forever.
+	// The KeaReservation CRD exists now but can be deleted at any time, so the wait for its cache
+	// needs a timeout.
 	indexing, done := context.WithTimeout(ctx, indexLimit)
 	defer done()
 	if err := s.options.Reservations.Fill(indexing); err != nil {
@@ -73,7 +72,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	})
 	defer s.options.KeepIf(nil)
 	if err := g.Wait(); err != nil {
-		return fmt.Errorf("cannot run the controller: %w", err)
+		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
 	return nil
 }
@@ -81,8 +80,9 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 // startOfStorage is how long an API server may take to serve a CRD that has changed.
 const startOfStorage = 5 * time.Second
 
-// reportUnread logs that NetworkNamespaces cannot be read, if that lasts, and when they can be. client-go logs
-// other errors, but tries again without a word while a conversion webhook is down. Nothing is decided meanwhile.
+// reportUnread logs when NetworkNamespaces stay unreadable, and again when they become readable.
+// client-go logs other errors itself, but retries silently while a conversion webhook is down. The
+// controller makes no decisions in the meantime.
 func (s *starter) reportUnread(ctx context.Context, networks cache.Informer) error {
 	soon, done := context.WithTimeout(ctx, startOfStorage)
 	defer done()
@@ -91,17 +91,18 @@ func (s *starter) reportUnread(ctx context.Context, networks cache.Informer) err
 	}
 	s.log.Info("Cannot read NetworkNamespaces", "warning", "the conversion webhook of their CRD is probably down; reservations are kept while the provider retries")
 	if toolscache.WaitForCacheSync(ctx.Done(), networks.HasSynced) {
-		s.log.Info("Can read NetworkNamespaces again")
+		s.log.Info("NetworkNamespaces are readable again")
 	}
 	return nil
 }
 
-// kinds are VitiStack's as its CRDs have them.
+// kinds describes the installed versions of VitiStack's CRDs.
 type kinds struct {
-	// networkNamespaces is the version that NetworkNamespaces are read in.
+	// networkNamespaces is the API version used to read NetworkNamespaces.
 	networkNamespaces string
 
-	// allocation is true if NetworkConfigurations have the fields that vitistack/common added.
+	// allocation is true if NetworkConfigurations have the allocation fields (see
+	// vitistack.HasAllocationFields).
 	allocation bool
 
 	// ipAllocation is true if NetworkNamespaces have spec.ipAllocation.
@@ -147,14 +148,14 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 		MaxConcurrentReconciles: s.options.MaxConcurrentReconciles,
 		RateLimiter:             s.options.RateLimiter,
 		CacheSyncTimeout:        network.ReadLimit,
-		// The second controller of this name is the first one, started again.
+		// A restarted controller reuses its name.
 		SkipNameValidation: new(true),
 		Logger:             s.mgr.GetLogger(),
 	}
 	o.DefaultFromConfig(s.mgr.GetControllerOptions())
 	c, err := controller.NewUnmanaged(controllerName, o)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the controller: %w", err)
+		return nil, fmt.Errorf("cannot create the NetworkConfiguration controller: %w", err)
 	}
 
 	w := &enqueuer{vitistack: vitistackCache, machines: r.machines, policy: r.policy, shard: s.options.Shard}
@@ -167,7 +168,7 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 	} {
 		if err := c.Watch(src); err != nil {
-			return nil, fmt.Errorf("cannot watch: %w", err)
+			return nil, fmt.Errorf("cannot add a watch to the NetworkConfiguration controller: %w", err)
 		}
 	}
 	return c, nil

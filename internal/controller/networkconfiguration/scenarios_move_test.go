@@ -35,7 +35,7 @@ func wider(fx *fixture) {
 	}
 	// Without an address, the API does not let it be changed to a prefix that may not have the next one.
 	fx.refuse(fx.movedChild(nc, off, at("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(waiting, vitistack.PhaseReconciling, "waits for its DHCP lease")
+	fx.phase(waiting, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
 }
 
 // networkRecreated deletes a NetworkNamespace and creates it again: its status is empty for a while,
@@ -75,7 +75,7 @@ func prefixChange(fx *fixture) {
 	again := fx.movedChild(nc, mac, at("10.55.0.0/24"))
 	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
 	fx.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "waits for its DHCP lease")
+	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "is waiting for a DHCP lease")
 	fx.stays(nc, old, fx.reserved("eth0", mac, "10.5.0.5", "10.5.0.0/24"))
 
 	fx.reserve(again, "10.55.0.5")

@@ -42,7 +42,7 @@ func unknownDHCPServer(fx *fixture) {
 	nn := fx.network("net", "10.20.0.0/24")
 	fx.change(nn, func() { nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: "dhcp", Provider: "kae"} })
 	nc := fx.machine("vm", []string{"02:00:00:00:14:01"})
-	fx.event(nc, string(reasonUnserved), "NetworkNamespace net has the DHCP server kae")
+	fx.event(nc, string(reasonUnserved), "NetworkNamespace net names the unknown DHCP server kae")
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)
 	}

@@ -72,7 +72,7 @@ func lossThatPasses(fx *fixture) {
 	}, nc.Status.NetworkInterfaces)
 
 	fx.refuse(child, v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(nc, vitistack.PhaseReconciling, "waits for its DHCP lease")
+	fx.phase(nc, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.pending("eth0", mac, "10.19.0.0/24"),
 	}, nc.Status.NetworkInterfaces)

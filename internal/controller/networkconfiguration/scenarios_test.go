@@ -62,7 +62,7 @@ func happyPath(fx *fixture) {
 	fx.same("annotations", map[string]string{"crossplane.io/external-name": "02:00:00:00:01:0a"}, second.Annotations)
 
 	fx.refuse(first, v1alpha1.ReasonAwaitingLease, "no lease")
-	fx.phase(nc, vitistack.PhaseReconciling, "eth0: 02:00:00:00:01:01 waits for its DHCP lease")
+	fx.phase(nc, vitistack.PhaseReconciling, "eth0: 02:00:00:00:01:01 is waiting for a DHCP lease")
 	created := nc.Status.Created
 
 	fx.change(first, func() {
@@ -142,7 +142,7 @@ func severalNetworks(fx *fixture) {
 	nc := fx.machine("vm", []string{"02:00:00:00:04:01"})
 	// Both were made in the same second, or b was before c.
 	fx.same("subnet", "10.4.0.0/24", fx.child(nc, "02:00:00:00:04:01").Spec.ForProvider.Subnet)
-	fx.event(nc, string(reasonNetworkGuess), "taking the oldest, b")
+	fx.event(nc, string(reasonNetworkGuess), "using the oldest, b")
 
 	if !fx.allocation {
 		return // an old CRD has no networkNamespaceName

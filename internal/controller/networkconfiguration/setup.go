@@ -24,63 +24,62 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// controllerName is its name in logs, metrics and events.
+// controllerName identifies the controller in logs, metrics and events.
 const controllerName = "networkconfiguration"
 
-// Options of the controller.
+// Options configures the controller.
 type Options struct {
-	// Logger of the controller; nil logs nothing.
+	// Logger receives the controller's log messages. Nil disables logging.
 	Logger logging.Logger
 
-	// DefaultProviderConfig is used for NetworkNamespaces that name none, without a
-	// namespace. The zero value means connection.DefaultRef.
+	// DefaultProviderConfig is used for NetworkNamespaces that name no provider configuration. Its
+	// namespace must be empty. The zero value means connection.DefaultRef.
 	DefaultProviderConfig connection.Ref
 
-	// StrictProvider refuses NetworkConfigurations without a spec.provider, and
-	// NetworkNamespaces without a spec.ipAllocation. Otherwise both mean Kea.
+	// StrictProvider rejects NetworkConfigurations without spec.provider and NetworkNamespaces
+	// without spec.ipAllocation. Otherwise both default to Kea.
 	StrictProvider bool
 
-	// Sets has the Kea servers of each provider configuration, with their known reservations.
+	// Sets provides the Kea servers of each provider configuration and their known reservations.
 	Sets *connection.Sets
 
-	// Reservations are all KeaReservations.
+	// Reservations lists KeaReservations from the cache.
 	Reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
 
-	// ExpectedAddress returns the address that a KeaReservation will most likely get when it is created; not valid if none is
-	// known. It reads caches alone.
+	// ExpectedAddress returns the address that a new KeaReservation will most likely get, or the
+	// zero Addr if that is unknown. It must read only caches.
 	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation) netip.Addr
 
-	// KeepIf is called with a function that reports whether another KeaReservation is about to be made in place of one that is
-	// being deleted, and with nil when the controller ends.
+	// KeepIf registers a function that reports whether a KeaReservation that is being deleted will
+	// be recreated. The controller calls KeepIf when it starts, and again with nil when it stops.
 	KeepIf func(remade func(*v1alpha1.KeaReservation) bool)
 
-	// Shard is which NetworkConfigurations are handled: those whose provider configuration is in it.
+	// Shard limits the controller to NetworkConfigurations whose provider configuration is in the
+	// shard.
 	Shard connection.Shard
 
-	// MaxRemovalPercent is how many percent of a provider configuration's
-	// KeaReservations, and at least 5, may be removed within a minute because of what
-	// the provider read. Removals beyond are held until they are confirmed.
+	// MaxRemovalPercent is the percentage of a provider configuration's KeaReservations that may be
+	// removed within a minute as a side effect of other changes. Up to 5 removals are always
+	// allowed. Further removals are held until the user confirms them.
 	MaxRemovalPercent int
 
-	// MaxConcurrentReconciles is how many NetworkConfigurations are reconciled at
-	// the same time; 0 is the manager's default.
+	// MaxConcurrentReconciles is the number of workers. Zero means the manager's default.
 	MaxConcurrentReconciles int
 
-	// SyncInterval is how often all NetworkConfigurations are reconciled, in case something was missed.
-	// Zero means never.
+	// SyncInterval is how often all NetworkConfigurations are reconciled, in case an event was
+	// missed. Zero disables the resync.
 	SyncInterval time.Duration
 
-	// RateLimiter of the controller's queue; nil is controller-runtime's default.
+	// RateLimiter limits the controller's queue. Nil means controller-runtime's default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 
-	// markedBy replaces what Sets know, in tests without Kea.
+	// markedBy replaces the lookup in Sets for tests that run without Kea.
 	markedBy func(at *target, mac kea.Identifier) string
 }
 
-// Setup has the gate run a controller that makes KeaReservations for
-// NetworkConfigurations. It needs neither VitiStack's CRDs nor permission to use
-// them: the controller runs while both are there. Call it before the manager
-// starts.
+// Setup registers the controller with the gate, which runs it while VitiStack's CRDs and the
+// permissions to use them exist. Neither is required at the time of the call. Call Setup before the
+// manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	if err := vitistack.AddToScheme(mgr.GetScheme()); err != nil {
 		return fmt.Errorf("cannot add VitiStack's kinds to the scheme: %w", err)
@@ -99,17 +98,18 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		options: o,
 		guard:   newGuard(o.MaxRemovalPercent),
 		log:     o.Logger.WithValues("controller", controllerName),
-		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // Crossplane's generated roles lack events.k8s.io.
 	}
-	// With Crossplane's activation policies our own CRD too may come later.
+	// With Crossplane's activation policies, the KeaReservation CRD may also be installed later.
 	ours := gate.KeaReservations
 	ours.Created = true
-	// It waits for all that the controller of KeaReservations needs: its KeaReservations have the finalizer
-	// that only that one removes.
+	// Also wait for everything that the KeaReservation controller needs. New KeaReservations carry
+	// a finalizer that only that controller removes.
 	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
 	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}, Run: s.run})
-	// Without toRelease the controller runs, but finalizers and KeaReservations stay
-	// behind. All of it is reported at once, also while our own CRD is missing.
+	// The controller can run without toRelease and toDelete, but then leaves finalizers and
+	// KeaReservations behind. Report all missing permissions together, even while the
+	// KeaReservation CRD is missing.
 	g.AlsoReport(gate.Need{CRDs: vitistackCRDs(), Permissions: slices.Concat(toServe, toRelease)})
 	g.AlsoReport(gate.Need{Permissions: toDelete})
 	return nil
@@ -123,8 +123,8 @@ func vitistackCRDs() []gate.CRD {
 	}
 }
 
-// The permissions that the controller needs, beside those to write
-// KeaReservations, which come with that to watch them.
+// The permissions that the controller needs. Permission to create and patch KeaReservations is not
+// listed because it is granted together with the permission to watch them.
 var (
 	toServe = slices.Concat(
 		gate.MayWatch(vitistack.NetworkConfigurationResource),
@@ -132,13 +132,13 @@ var (
 		gate.MayWatch(vitistack.NetworkNamespaceResource),
 		gate.MayWatch(v1alpha1.KeaReservationGroupResource),
 	)
-	// toRelease is to remove kea-operator's finalizer.
+	// toRelease is needed to remove kea-operator's finalizers.
 	toRelease = []gate.Permission{gate.May("patch", vitistack.NetworkConfigurationResource)}
-	// toDelete is to delete KeaReservations.
+	// toDelete is needed to delete KeaReservations.
 	toDelete = []gate.Permission{gate.May("delete", v1alpha1.KeaReservationGroupResource)}
 )
 
-// A starter runs the controller whenever its CRDs and permissions are there.
+// A starter runs the controller whenever its CRDs and permissions exist.
 type starter struct {
 	mgr     ctrl.Manager
 	options Options

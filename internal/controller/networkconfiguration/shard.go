@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// configFor returns the provider configuration that a NetworkConfiguration's reservations go to; the
-// zero Ref while it has no place.
+// configFor returns the provider configuration of a NetworkConfiguration's target, or the zero Ref
+// while it has no target.
 func (p policy) configFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
 	if at := p.assignmentOf(nc, networks).target; at != nil {
 		return at.config
@@ -21,9 +21,9 @@ func (p policy) configFor(nc *vitistack.NetworkConfiguration, networks []vitista
 	return connection.Ref{}
 }
 
-// serves reports whether a NetworkConfiguration is handled here. Exactly one shard handles it: that of
-// the place that its reservations go to, which also ends those in other places. They are released in
-// Kea by the shard of their own provider configuration.
+// serves reports whether this shard handles a NetworkConfiguration. Exactly one shard does: the one
+// that serves its target. That shard also deletes the KeaReservations in other targets, whose own
+// shards then remove the reservations from Kea.
 func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (bool, error) {
 	if r.shard.All() {
 		return true, nil
@@ -35,8 +35,9 @@ func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfigurat
 	return r.shard.Serves(ctx, r.kube, r.policy.configFor(nc, there))
 }
 
-// onProviderConfig enqueues NetworkConfigurations with held removals, which may be confirmed now. If the provider
-// configuration has come to the shard, it enqueues all that may have their reservations there.
+// onProviderConfig enqueues the NetworkConfigurations with held removals, which the user may just
+// have confirmed. If the provider configuration has joined this shard, it also enqueues every
+// NetworkConfiguration that might use it.
 func (w *enqueuer) onProviderConfig() handler.Funcs {
 	return handlerFuncs(func(q queue, versions ...client.Object) {
 		pc := versions[0]

@@ -20,8 +20,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// situationOf reads the situation of a NetworkConfiguration from the caches. What is in
-// it is theirs, and must not be changed.
+// situationOf reads the situation of a NetworkConfiguration from the caches. The objects in the
+// result must not be modified.
 func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (*situation, error) {
 	s := &situation{nc: nc, named: map[string]*v1alpha1.KeaReservation{}, markedBy: map[kea.Identifier]string{}}
 
@@ -49,8 +49,8 @@ func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfi
 	return s, nil
 }
 
-// markedBy returns the KeaReservation, as namespace/name, that Kea's reservation for a device in a target is
-// marked with; "" if none is known, or servers have different ones. It does not wait for Kea.
+// markedBy returns the owner (namespace/name) in the ownership marker of a device's reservation in
+// a target. It returns "" if the owner is unknown or the servers disagree. It does not contact Kea.
 func markedBy(sets *connection.Sets, at *target, mac kea.Identifier) string {
 	set, running := sets.Running(at.config)
 	prefix, err := netip.ParsePrefix(at.subnet)
@@ -64,7 +64,7 @@ func markedBy(sets *connection.Sets, at *target, mac kea.Identifier) string {
 	return owners[0]
 }
 
-// addNamed adds the KeaReservation that has a name, if there is one.
+// addNamed adds the KeaReservation with the given name to s.named, if it exists.
 func (r *reconciler) addNamed(ctx context.Context, s *situation, name string) error {
 	observed := &v1alpha1.KeaReservation{}
 	err := r.kube.Get(ctx, client.ObjectKey{Namespace: s.nc.Namespace, Name: name}, observed, client.UnsafeDisableDeepCopy)
@@ -95,9 +95,9 @@ func (r *reconciler) addSameMAC(ctx context.Context, s *situation, mac kea.Ident
 	return nil
 }
 
-// addOwn adds a KeaReservation for a device of nc that nc controls or may adopt; false for another.
-// The cache may have got it, or that nc controls it, since those that nc controls were read: a second
-// one would be created.
+// addOwn adds a KeaReservation to s if s.nc controls it or may adopt it, and reports whether that
+// is the case. The cache may have changed since s.owned was read, and a KeaReservation missing from
+// s.owned would be created twice.
 func (s *situation) addOwn(observed *v1alpha1.KeaReservation) bool {
 	switch {
 	case orphanOf(s.nc, observed):
@@ -110,12 +110,12 @@ func (s *situation) addOwn(observed *v1alpha1.KeaReservation) bool {
 	return true
 }
 
-// ownerOf returns the NetworkConfiguration that controls a KeaReservation; nil if
-// there is none. What the reference says counts only if there is such an object.
+// ownerOf returns the NetworkConfiguration that controls a KeaReservation, or nil. It ignores an
+// owner reference to an object that does not exist.
 func (r *reconciler) ownerOf(ctx context.Context, observed *v1alpha1.KeaReservation) (*vitistack.NetworkConfiguration, error) {
 	name, ok := controllerOf(observed)
 	if !ok {
-		return nil, nil // There is none, and that is no error.
+		return nil, nil
 	}
 	owner := &vitistack.NetworkConfiguration{}
 	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: observed.Namespace, Name: name}, owner, client.UnsafeDisableDeepCopy)
@@ -142,7 +142,7 @@ func (r *reconciler) addRivals(ctx context.Context, s *situation, mac kea.Identi
 	return nil
 }
 
-// networksOf reads the NetworkNamespaces of each namespace once.
+// networksOf memoizes the NetworkNamespaces of each namespace for one reconcile.
 type networksOf struct {
 	reader client.Reader
 	known  map[string][]vitistack.NetworkNamespace

@@ -32,7 +32,7 @@ func (l *skipLog) record(log logging.Logger, s *situation) {
 	}
 	if nn, _ := networkOf(s.nc, s.networks); nn != nil {
 		if network := client.ObjectKeyFromObject(nn).String(); l.isNew(skipReason{network: network}) {
-			log.Info("Skipping NetworkConfigurations in a network that Kea does not serve: spec.ipAllocation must have the type dhcp, and the provider kea or none",
+			log.Info("Skipping NetworkConfigurations in a network that Kea does not serve: spec.ipAllocation must have type dhcp, and its provider must be kea or empty",
 				"networkNamespace", network, "resource", name)
 		}
 	}

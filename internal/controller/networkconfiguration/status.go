@@ -22,12 +22,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// maxProblems is how many problems a message lists.
+// maxProblems is the maximum number of problems that a status message lists.
 const maxProblems = 8
 
-// statusOf returns the status that a NetworkConfiguration should have. It is pure,
-// and changes what is there: the conditions of other controllers stay, and so
-// does the time of creation. held says which removals are held, if any.
+// statusOf computes the status of a NetworkConfiguration. It is pure, and preserves the creation
+// time and other controllers' conditions. held is the message about held removals, if any.
 func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string, now time.Time) vitistack.NetworkConfigurationStatus {
 	out := *s.nc.Status.DeepCopy()
 	if out.Created.IsZero() {
@@ -45,8 +44,8 @@ func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string
 		LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	}
 	switch {
-	// Readers give up on a machine in phase Error, so it is for what does not pass
-	// unless a user corrects it, and leaves nothing to be done.
+	// Consumers give up on a machine in phase Error, so use it only for mistakes that the user must
+	// correct.
 	case len(total.wrong) > 0:
 		out.Phase, out.Status = vitistack.PhaseError, vitistack.StatusFailed
 		condition.Reason = vitistack.ReasonError
@@ -67,8 +66,8 @@ func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string
 	return withRemovalsHeld(out, s.nc.Generation, held, now)
 }
 
-// withRemovalsHeld returns a status that says which removals are held, if any. It
-// changes nothing else.
+// withRemovalsHeld returns the status with the RemovalsHeld condition set, or removed if held is
+// empty.
 func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64, held string, now time.Time) vitistack.NetworkConfigurationStatus {
 	out.Conditions = slices.Clone(out.Conditions)
 	if held == "" {
@@ -82,19 +81,20 @@ func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64
 	return out
 }
 
-// A summary has the problems of a NetworkConfiguration's interfaces.
+// A summary collects the problems of a NetworkConfiguration's interfaces.
 type summary struct {
-	// wrong has mistakes that a user has to correct before anything can be done.
+	// wrong lists mistakes that the user must correct.
 	wrong []string
-	// waiting has problems that pass, or do not concern all interfaces.
+	// waiting lists problems that are temporary or affect only some interfaces.
 	waiting []string
-	// notes do not decide the phase. One is about each interface that is none of Ethernet, if others are.
+	// notes do not affect the phase. An example is a non-Ethernet interface on a machine that also
+	// has Ethernet interfaces.
 	notes []string
-	// reserved is how many interfaces have their address reserved.
+	// reserved is the number of interfaces with a reserved address.
 	reserved int
 }
 
-// summarize returns the summary of the reports, which are in the order of the interfaces.
+// summarize combines the reports, which must be in the order of the interfaces.
 func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []deviceReport) summary {
 	out := summary{}
 	if c.wrong != "" {
@@ -114,7 +114,7 @@ func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []devic
 		if r.reserved != "" {
 			out.reserved++
 			if r.lease != "" && r.lease != r.reserved {
-				out.notes = append(out.notes, fmt.Sprintf("%s: it has %s, and %s is reserved: see LeaseConfirmed of its KeaReservation", name, r.lease, r.reserved))
+				out.notes = append(out.notes, fmt.Sprintf("%s: the leased address %s differs from the reserved address %s: see the KeaReservation's LeaseConfirmed condition", name, r.lease, r.reserved))
 			}
 		}
 		switch {
@@ -122,7 +122,7 @@ func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []devic
 			out.notes = append(out.notes, name+": "+r.invalid)
 		case r.invalid != "":
 			out.wrong = append(out.wrong, name+": "+r.invalid)
-		// Without a target, the one reason for all is enough.
+		// Without a target, the assignment's message already covers every interface.
 		case r.waiting != "" && c.target != nil:
 			out.waiting = append(out.waiting, name+": "+r.waiting)
 		}
@@ -147,7 +147,7 @@ func messageOf(problems []string, reserved, all int) string {
 	return message
 }
 
-// interfaceStatuses returns the status of each interface, in their order.
+// interfaceStatuses returns the status of each interface, in spec order.
 func interfaceStatuses(s *situation, c assignment, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
 	if len(reports) == 0 {
 		return nil
@@ -177,8 +177,8 @@ func lastReported(nc *vitistack.NetworkConfiguration) map[kea.Identifier]*vitist
 	return out
 }
 
-// prefixOf returns the prefix that an interface is in. While the network is not
-// known, it is the last reported one, or that of its reservation.
+// prefixOf returns the prefix of an interface's subnet. While the target is unknown, it falls back
+// to the last reported prefix, and then to the subnet of the KeaReservation.
 func prefixOf(s *situation, c assignment, d device, before *vitistack.NetworkConfigurationInterface) string {
 	if c.target != nil {
 		return c.target.prefix
@@ -195,8 +195,8 @@ func prefixOf(s *situation, c assignment, d device, before *vitistack.NetworkCon
 	return ""
 }
 
-// oldPrefix returns the prefix of a subnet that a device is still in: as it was
-// reported before, which may be with host bits.
+// oldPrefix returns the prefix of a subnet that a device has not left yet. It keeps the previously
+// reported spelling, which may include host bits.
 func oldPrefix(subnet string, before *vitistack.NetworkConfigurationInterface) string {
 	if before != nil {
 		if p, err := netip.ParsePrefix(before.IPv4Subnet); err == nil && p.Masked().String() == subnet {
@@ -208,33 +208,31 @@ func oldPrefix(subnet string, before *vitistack.NetworkConfigurationInterface) s
 
 // A deviceReport is the state of one device for the status.
 type deviceReport struct {
-	// lease is the address that the device has, and reserved the one that Kea has reserved for it. Each is
-	// empty if there is none, or that is not certain.
+	// lease is the device's leased address, and reserved is its reserved address. Each is empty if
+	// absent or uncertain.
 	lease, reserved string
 
-	// keep means that the address that was last reported may still be right: the
-	// problem says nothing about it.
+	// keep means that the problem does not invalidate the last reported address.
 	keep bool
 
-	// subnet is that of the KeaReservation that the report is about, if it is not the
-	// wanted one: the device has not moved yet.
+	// subnet is set to the old subnet while the device has not moved to its new target.
 	subnet string
 
-	// gateway and nameservers of the subnet, if Kea has them.
+	// gateway and nameservers are the subnet's values in Kea, if set.
 	gateway     string
 	nameservers []string
 
-	// invalid says why the interface's hardware address cannot be used. It is a mistake, unless the interface
-	// is foreign: none of Ethernet, such as one of InfiniBand, which Kea does not serve.
+	// invalid explains why the hardware address cannot be used. This is the user's mistake unless
+	// foreign is set, which marks a non-Ethernet interface such as InfiniBand.
 	invalid string
 	foreign bool
 
-	// waiting is the reason why the device has no reservation yet; "" if it has one.
+	// waiting explains why the device has no reservation yet. It is empty once it has one.
 	waiting string
 }
 
-// deviceReports returns a report for each interface, in their order. failed has
-// the error of each device whose KeaReservation could not be applied.
+// deviceReports returns one report per interface, in spec order. failed contains the error for each
+// device whose KeaReservation could not be applied.
 func deviceReports(s *situation, p plan, failed map[kea.Identifier]error) []deviceReport {
 	devices := devicesOf(s.nc)
 	out := make([]deviceReport, len(devices))
@@ -244,7 +242,7 @@ func deviceReports(s *situation, p plan, failed map[kea.Identifier]error) []devi
 			length, ok := errors.AsType[*kea.LengthError](d.err)
 			out[i] = deviceReport{invalid: d.err.Error(), foreign: ok && length.Bytes >= eui64Bytes}
 		case d.mac.IsZero():
-			out[i] = deviceReport{waiting: "it has no hardware address yet"}
+			out[i] = deviceReport{waiting: "waiting for macAddress to be set"}
 		default:
 			out[i] = macReport(s, p, d.mac, failed[d.mac])
 		}
@@ -252,7 +250,8 @@ func deviceReports(s *situation, p plan, failed map[kea.Identifier]error) []devi
 	return out
 }
 
-// eui64Bytes is how long the shortest hardware address is that is none of Ethernet. One that is shorter is mistyped.
+// eui64Bytes is the length of the shortest non-Ethernet hardware address. An invalid address that
+// is shorter is treated as a typing error.
 const eui64Bytes = 8
 
 func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceReport {
@@ -265,14 +264,13 @@ func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceRep
 	if r.lease != "" && r.lease != before.reserved {
 		return r
 	}
-	// Until the device has an address in its new place, it has the one of the old
-	// place.
+	// Report the address in the old target until the device has one in the new target.
 	before.waiting, before.subnet = r.waiting, old.Spec.ForProvider.Subnet
 	return before
 }
 
-// targetReport returns a report of a device in its target, where it has a
-// KeaReservation or nil.
+// targetReport returns the report for a device in its target. here is the device's KeaReservation
+// in that target, or nil.
 func targetReport(s *situation, p plan, here *v1alpha1.KeaReservation, mac kea.Identifier, failed error) deviceReport {
 	if h, ok := p.blocked[mac]; ok {
 		return deviceReport{keep: !s.showsAddressOfOther(p.assignment.target, mac), waiting: h.message}
@@ -287,16 +285,16 @@ func targetReport(s *situation, p plan, here *v1alpha1.KeaReservation, mac kea.I
 	return reservationReport(s, here, mac)
 }
 
-// showsAddressOfOther reports whether the last status has, for a device, the address that Kea has reserved for
-// another machine of the same hardware address.
+// showsAddressOfOther reports whether the last status shows an address that Kea has reserved for
+// another machine with the same hardware address.
 func (s *situation) showsAddressOfOther(at *target, mac kea.Identifier) bool {
 	other, shown := s.firstOther(at, mac), lastReported(s.nc)[mac]
 	return other != nil && shown != nil && slices.Contains(shown.IPv4Addresses, other.Status.AtProvider.IPAddress)
 }
 
-// ownReservations returns the KeaReservation that a NetworkConfiguration controls
-// for a device in its target, and one in another place that may have an address; nil
-// for one that is not there. Each place will do while the wanted one is not known.
+// ownReservations returns two of a NetworkConfiguration's KeaReservations for a device: here is in
+// the target, and old is in another target and may have an address. Either can be nil. If at is
+// nil, every KeaReservation counts as being in the target.
 func ownReservations(s *situation, at *target, mac kea.Identifier) (here, old *v1alpha1.KeaReservation) {
 	own := slices.DeleteFunc(slices.Clone(s.owned), func(r *v1alpha1.KeaReservation) bool { return hwAddressOf(r) != mac })
 	byPrecedence(own)
@@ -313,50 +311,49 @@ func ownReservations(s *situation, at *target, mac kea.Identifier) (here, old *v
 	return here, old
 }
 
-// notReserved are the reasons for which Kea has no address reserved for the
-// device here, for anyone.
+// notReserved lists the Ready reasons that mean that Kea has reserved no address for the device.
 var notReserved = []xpv2.ConditionReason{
 	v1alpha1.ReasonAddressConflict,
 	v1alpha1.ReasonAddressNotInSubnet,
 }
 
-// reservedNotReady are the reasons for which Kea has a reservation that it
-// honours, though not all of it is as wanted.
+// reservedNotReady lists the Ready reasons that mean that Kea honours the reservation although it
+// does not fully match the spec.
 var reservedNotReady = []xpv2.ConditionReason{
 	v1alpha1.ReasonOpaqueOption,
 	v1alpha1.ReasonRefused,
 }
 
-// reservationReport returns the report of a device that has a KeaReservation. Other components copy the addresses
-// into the Machine's status: none that may be in use gets lost.
+// reservationReport returns the report for a device that has a KeaReservation. Other components
+// copy the addresses into the Machine's status, so an address that may be in use is never dropped.
 func reservationReport(s *situation, r *v1alpha1.KeaReservation, mac kea.Identifier) deviceReport {
 	in, ready := r.Status.AtProvider, r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
 	out := deviceReport{gateway: in.Gateway, nameservers: in.DNSServers, waiting: conditionText(r, mac, ready)}
 	if in.Lease != nil {
-		// When it ends is not looked at: renewals are not reported, so that they cause no writes.
+		// The expiry is ignored because it can be stale: renewals are not written to the status.
 		out.lease = in.Lease.IPAddress
 	}
 	switch {
 	case isReady(r) && in.IPAddress != "":
 		out.reserved, out.waiting = in.IPAddress, ""
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
-		out.waiting = fmt.Sprintf("%s waits for its DHCP lease", mac)
+		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
 	case slices.Contains(notReserved, ready.Reason):
 		out.keep = in.Lease != nil
 	case slices.Contains(reservedNotReady, ready.Reason) && !unsynced:
-		// Empty if Kea has nothing: what was reported before is then wrong.
+		// If Kea has no address, this clears the previously reported one.
 		out.reserved = in.IPAddress
 	case unsynced:
-		// Most often its message is about a server that cannot be reached, and differs each time.
-		// Each change of our message would be a write that notifies the status's readers, so our
-		// message only refers to that message.
-		out.keep, out.waiting = true, fmt.Sprintf("%s: KeaReservation %s cannot be synced, see its condition Synced", mac, r.Name)
+		// Refer to the Synced condition instead of quoting it. Its message usually describes an
+		// unreachable server and changes with every attempt, and each change would cost a status
+		// write.
+		out.keep, out.waiting = true, fmt.Sprintf("%s: KeaReservation %s is not synced: see its Synced condition", mac, r.Name)
 	default:
 		out.keep = true
 	}
 	if out.reserved == "" && s.isContested(r, mac) {
-		// The lease may be that of the other machine.
+		// The lease may belong to the other machine.
 		out.lease, out.keep = "", true
 	}
 	return out
@@ -373,22 +370,24 @@ func conditionText(r *v1alpha1.KeaReservation, mac kea.Identifier, c xpv2.Condit
 	return beingMade(mac)
 }
 
-// beingMade is the message from before a KeaReservation exists until Kea has the reservation.
-// Messages for the steps in between would each be a write that notifies the status's readers.
-func beingMade(mac kea.Identifier) string { return fmt.Sprintf("%s gets its reservation", mac) }
+// beingMade is the single message used from before the KeaReservation exists until Kea has the
+// reservation. A message for each intermediate step would cost a status write.
+func beingMade(mac kea.Identifier) string {
+	return fmt.Sprintf("%s is waiting for its reservation to be created", mac)
+}
 
-// How long the first status of a NetworkConfiguration may wait for its reservations: for one that
-// the provider has been at, and for one that is in its queue, where nothing can be said of it. A
-// whole fleet that is created together may take that long, and to report each of them twice would
-// make it longer.
+// How long a NetworkConfiguration's first status may be postponed. quietWhileMade applies once the
+// provider has reconciled the KeaReservation, and quietWhileQueued while it is still in the queue.
+// A large fleet that is created at once can take that long, and writing each status twice would
+// slow it down further.
 const (
 	quietWhileMade   = time.Minute
 	quietWhileQueued = 30 * time.Minute
 )
 
-// untilWorthReporting returns how long the status of a NetworkConfiguration is not worth a write
-// yet: it has none, and all that is missing are reservations that are being made, which most often
-// takes a second. 0 if it is worth one.
+// untilWorthReporting returns how long to postpone a NetworkConfiguration's first status, or 0 to
+// write it now. The status is postponed only if the sole problem is reservations that are still
+// being created, which usually takes a second.
 func untilWorthReporting(s *situation, p plan, now time.Time) time.Duration {
 	if s.nc.Status.Phase != "" || p.assignment.target == nil {
 		return 0
@@ -407,8 +406,8 @@ func untilWorthReporting(s *situation, p plan, now time.Time) time.Duration {
 	return rest
 }
 
-// untilOverdue returns how long a KeaReservation that is being made, or nil if it is not seen yet,
-// may take before the status mentions it.
+// untilOverdue returns how much longer a KeaReservation may stay in creation before the status
+// reports it. r is nil if the KeaReservation has not reached the cache.
 func untilOverdue(r *v1alpha1.KeaReservation, now time.Time) time.Duration {
 	if r == nil {
 		return quietWhileMade
@@ -432,7 +431,7 @@ func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, pre
 		out.IPv4Addresses = []string{address}
 	case !r.keep || before == nil:
 	case len(before.IPv4Addresses) > 0 && !isInside(before.IPv4Addresses[0], prefix):
-		// It is not known to be in its new network yet.
+		// The device is not known to have joined its new network yet.
 		out.IPv4Addresses, out.IPv4Subnet, out.IPv4Gateway, out.DNS = before.IPv4Addresses, before.IPv4Subnet, before.IPv4Gateway, before.DNS
 	case len(before.IPv4Addresses) > 0 || before.IPv4Subnet == prefix:
 		out.IPv4Addresses, out.IPv4Gateway = before.IPv4Addresses, cmp.Or(out.IPv4Gateway, before.IPv4Gateway)
@@ -444,7 +443,7 @@ func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, pre
 		out.DHCPReserved, out.IPAllocated = true, true
 		out.AllocationMethod = vitistack.AllocationMethodDHCP
 	}
-	// If Kea has none, the user may have set it in the spec.
+	// Fall back to the values in the spec if Kea has none.
 	out.IPv4Gateway = cmp.Or(out.IPv4Gateway, in.IPv4Gateway)
 	if len(out.DNS) == 0 {
 		out.DNS = in.DNS

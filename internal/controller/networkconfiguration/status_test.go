@@ -91,7 +91,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason: "Waiting for a lease is no error, and a stale address is taken back",
 			nc:     []ncOption{stale},
 			child:  []krOption{unready(v1alpha1.ReasonAwaitingLease, "no lease")},
-			want:   want{"Reconciling", "eth0: " + mac1 + " waits for its DHCP lease", reported1()},
+			want:   want{"Reconciling", "eth0: " + mac1 + " is waiting for a DHCP lease", reported1()},
 		},
 		"Conflict": {
 			reason: "The message of the reservation is repeated",
@@ -121,7 +121,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			nc:     []ncOption{stale},
 			child:  []krOption{holding, leased("10.0.0.7"), gives},
 			want: want{
-				"Ready", "reserved in Kea: 1 of 1; eth0: it has 10.0.0.7, and 10.0.0.5 is reserved: see LeaseConfirmed of its KeaReservation",
+				"Ready", "reserved in Kea: 1 of 1; eth0: the leased address 10.0.0.7 differs from the reserved address 10.0.0.5: see the KeaReservation's LeaseConfirmed condition",
 				reported1(addressed("10.0.0.7"), routed),
 			},
 		},
@@ -171,7 +171,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			nc:     []ncOption{stale},
 			child:  []krOption{holding, unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
 			want: want{
-				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 cannot be synced, see its condition Synced",
+				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
 				reported1(addressed("10.0.0.5"), routed),
 			},
 		},
@@ -186,7 +186,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			nc:     []ncOption{stale},
 			child:  []krOption{unsynced},
 			want: want{
-				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 cannot be synced, see its condition Synced",
+				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
 				reported1(addressed("10.0.0.5"), routed),
 			},
 		},
@@ -194,20 +194,20 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason: "What kea-operator reported stays until the new reservation has a state",
 			nc:     []ncOption{stale},
 			want: want{
-				"Reconciling", "eth0: " + mac1 + " gets its reservation",
+				"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created",
 				reported1(addressed("10.0.0.5"), routed),
 			},
 		},
 		"OtherSubnet": {
 			reason: "The machine may still be in its former network",
 			nc:     []ncOption{saying(reported1(addressed("10.9.0.5"), confirmed, routed, inSubnet("10.9.0.0/24")))},
-			want:   want{"Reconciling", "eth0: " + mac1 + " gets its reservation", reported1(addressed("10.9.0.5"), routed, inSubnet("10.9.0.0/24"))},
+			want:   want{"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created", reported1(addressed("10.9.0.5"), routed, inSubnet("10.9.0.0/24"))},
 		},
 		"OtherSubnetLeft": {
 			reason: "It is not if Kea knows that it has no lease",
 			nc:     []ncOption{saying(reported1(addressed("10.9.0.5"), confirmed, routed, inSubnet("10.9.0.0/24")))},
 			child:  []krOption{waiting},
-			want:   want{"Reconciling", "eth0: " + mac1 + " waits for its DHCP lease", reported1()},
+			want:   want{"Reconciling", "eth0: " + mac1 + " is waiting for a DHCP lease", reported1()},
 		},
 		"Recreated": {
 			reason: "A KeaReservation that a user has deleted is made again, and the machine knows nothing of it",
@@ -228,7 +228,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/23", 0)},
 			child:    []krOption{unsynced},
 			want: want{
-				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 cannot be synced, see its condition Synced",
+				"Reconciling", "eth0: " + mac1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
 				reported1(addressed("10.0.0.5"), routed, inSubnet("10.0.0.0/23")),
 			},
 		},
@@ -254,7 +254,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			networks: []vitistack.NetworkNamespace{nn("net", "10.1.0.0/24", 0)},
 			child:    []krOption{holding, gives},
 			want: want{
-				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + mac1 + " gets its reservation",
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + mac1 + " is waiting for its reservation to be created",
 				reported1(addressed("10.0.0.5"), confirmed, routed),
 			},
 		},
@@ -264,7 +264,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			networks: []vitistack.NetworkNamespace{nn("net", "10.1.0.0/24", 0)},
 			child:    []krOption{holding},
 			want: want{
-				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + mac1 + " gets its reservation",
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + mac1 + " is waiting for its reservation to be created",
 				reported1(addressed("10.0.0.5"), confirmed, inSubnet("10.0.0.7/24")),
 			},
 		},
@@ -272,13 +272,13 @@ func TestStatusOfOneDevice(t *testing.T) {
 			reason:   "A reservation that never had an address has none to report",
 			networks: []vitistack.NetworkNamespace{nn("net", "10.1.0.0/24", 0)},
 			child:    []krOption{waiting},
-			want:     want{"Reconciling", "eth0: " + mac1 + " gets its reservation", reported1(inSubnet("10.1.0.0/24"))},
+			want:     want{"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created", reported1(inSubnet("10.1.0.0/24"))},
 		},
 		"MovingInUse": {
 			reason:   "So is one that the machine has without a reservation",
 			networks: []vitistack.NetworkNamespace{nn("net", "10.1.0.0/24", 0)},
 			child:    []krOption{unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), leased("10.0.0.5")},
-			want:     want{"Reconciling", "eth0: " + mac1 + " gets its reservation", reported1(addressed("10.0.0.5"))},
+			want:     want{"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created", reported1(addressed("10.0.0.5"))},
 		},
 	}
 	for name, tc := range cases {
@@ -336,8 +336,8 @@ func TestStatusOf(t *testing.T) {
 			reason: "A hardware address may come later",
 			nc:     nc("vm", []string{""}, generation),
 			want: want{
-				phase: "Reconciling", status: "InProgress", message: "eth0: it has no hardware address yet", created: later, interfaces: 1,
-				conditions: []metav1.Condition{ready("False", "Reconciling", "eth0: it has no hardware address yet", later)},
+				phase: "Reconciling", status: "InProgress", message: "eth0: waiting for macAddress to be set", created: later, interfaces: 1,
+				conditions: []metav1.Condition{ready("False", "Reconciling", "eth0: waiting for macAddress to be set", later)},
 			},
 		},
 		"Unchanged": {
@@ -356,9 +356,9 @@ func TestStatusOf(t *testing.T) {
 			nc:     nc("vm", []string{"nonsense", ""}, generation),
 			want: want{
 				phase: "Error", status: "Failed", created: later, interfaces: 2,
-				message: `eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: it has no hardware address yet`,
+				message: `eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`,
 				conditions: []metav1.Condition{ready("False", "Error",
-					`eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: it has no hardware address yet`, later)},
+					`eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`, later)},
 			},
 		},
 	}

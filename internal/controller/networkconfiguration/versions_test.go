@@ -53,7 +53,7 @@ func followVersions(fx *fixture, plane *testenv.ControlPlane, log *logstest.Reco
 
 	// The webhook is down when the controller starts with the changed CRD: no NetworkNamespace can
 	// be read, which must not look as if there were none.
-	const cannotRead, canRead = "Cannot read NetworkNamespaces", "Can read NetworkNamespaces again"
+	const cannotRead, canRead = "Cannot read NetworkNamespaces", "NetworkNamespaces are readable again"
 	hook.down.Store(true)
 	// A busy API server can answer the restarted controller from the watch cache of the previous CRD,
 	// which needs no webhook. The CRD is changed again in that case.

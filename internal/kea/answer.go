@@ -14,28 +14,29 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Result codes (ARM, "Control Channel"). All others are refusals: 1 for errors of any kind, 4 for
-// conflicts of leases, 5 (since 3.1.7) for fatal errors.
+// Result codes (ARM, "Control Channel"). Every other code is a refusal: 1 for a general error, 4
+// for a lease conflict, and 5 (since Kea 3.1.7) for a fatal error.
 const (
 	resultSuccess     = 0
 	resultUnsupported = 2
 	resultEmpty       = 3
 )
 
-// answer is the answer of Kea to one command. Its arguments are a map, but for list-commands a list.
+// answer is Kea's response to one command. Its arguments are an object, except that list-commands
+// returns a list.
 type answer struct {
 	Result    *int      `json:"result"`
 	Text      string    `json:"text"`
 	Arguments arguments `json:"arguments"`
 }
 
-// arguments are read into out; nil drops them.
+// arguments decodes a response's arguments into out, or discards them if out is nil.
 type arguments struct {
 	out   any
 	found bool
 }
 
-// UnmarshalJSONFrom reads the arguments. null is none.
+// UnmarshalJSONFrom decodes the arguments, treating null as absent.
 func (a *arguments) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	a.found = d.PeekKind() != jsontext.KindNull
 	if a.out == nil || !a.found {
@@ -44,7 +45,8 @@ func (a *arguments) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	return json.UnmarshalDecode(d, a.out)
 }
 
-// decodeAnswer reads an answer, with its arguments into out if that is not nil, or returns the error that it is.
+// decodeAnswer decodes a response's arguments into out, unless out is nil. It returns an error if
+// the response is malformed or reports a failure.
 func decodeAnswer(req request, raw []byte, out any) error {
 	options := answerOptions
 	if req.entries != nil {
@@ -56,7 +58,8 @@ func decodeAnswer(req request, raw []byte, out any) error {
 	}
 	shape, otherShape := errors.AsType[*json.SemanticError](err)
 	if otherShape {
-		// Kea sends arguments before the result, and they matter only where that is success.
+		// The arguments precede the result code but matter only on success, so decode again without
+		// them to find the result code.
 		a, err = readAnswer(raw, nil, options)
 	}
 	if int64(len(raw)) > req.maxAnswer() && (err == nil || errors.Is(err, io.ErrUnexpectedEOF)) {
@@ -75,13 +78,13 @@ func decodeAnswer(req request, raw []byte, out any) error {
 	case otherShape:
 		return shapeError(req.Command, shape)
 	case out != nil && !a.Arguments.found:
-		return shapeError(req.Command, errors.New("there are none"))
+		return shapeError(req.Command, errors.New("the arguments are missing"))
 	}
 	return nil
 }
 
-// readAnswer reads an answer: a list with one element for the service that was asked, or from the HTTP layer of Kea
-// the bare element.
+// readAnswer decodes a response. Kea normally sends a list with one element, but its HTTP layer
+// sends errors as a bare object.
 func readAnswer(raw []byte, out any, options json.Options) (answer, error) {
 	a := answer{Arguments: arguments{out: out}}
 	d := jsontext.NewDecoder(bytes.NewBuffer(raw), options)
@@ -100,19 +103,20 @@ func readAnswer(raw []byte, out any, options json.Options) (answer, error) {
 		return a, err
 	}
 	if _, err = d.ReadToken(); !errors.Is(err, io.EOF) {
-		return a, cmp.Or(err, errors.New("there is more after the first value"))
+		return a, cmp.Or(err, errors.New("unexpected data after the first JSON value"))
 	}
 	if elements != 1 || a.Result == nil {
-		return a, errors.New("cannot find the result of the one service that was asked")
+		return a, errors.New("expected exactly one result")
 	}
 	a.Text = truncate(a.Text, maxText)
 	return a, nil
 }
 
-// answerOptions allow duplicate names, so that a host that has them affects only itself.
+// answerOptions allows duplicate member names, so that one host with duplicates does not invalidate
+// the whole response.
 var answerOptions = json.JoinOptions(readOptions, jsontext.AllowDuplicateNames(true))
 
-// failure turns a result code into an error; nil for success.
+// failure converts the result code to an error, or nil for success.
 func (a *answer) failure(command string) error {
 	switch *a.Result {
 	case resultSuccess:
@@ -123,7 +127,7 @@ func (a *answer) failure(command string) error {
 		return fmt.Errorf("%s: %w", command, ErrNotFound)
 	}
 	if strings.Contains(strings.ToLower(a.Text), "unable to forward command") {
-		// The Control Agent answers for a kea-dhcp4 that it cannot reach.
+		// The Control Agent responds with this text when it cannot reach kea-dhcp4.
 		return &UnreachableError{
 			Reason: "the Control Agent answers, but kea-dhcp4 behind it does not: start it, and check the Control Agent's control-sockets",
 		}
@@ -131,7 +135,7 @@ func (a *answer) failure(command string) error {
 	return &RejectedError{Command: command, Text: a.Text}
 }
 
-// shapeError returns the error for arguments that are JSON of another shape than Kea sends.
+// shapeError returns the error for arguments that are valid JSON with an unexpected structure.
 func shapeError(command string, cause error) error {
 	return &MalformedError{Command: command, Reason: "its arguments have another shape than Kea's", cause: cause}
 }

@@ -8,21 +8,19 @@ import (
 	"strings"
 )
 
-// Capabilities are the abilities of a server, as far as reading shows them.
+// Capabilities describes the features of a server that read-only commands can detect.
 type Capabilities struct {
 	// Version is the short version, such as "3.0.3".
 	Version string
-	// MissingHooks are those of HookHostCmds, HookSubnetCmds and HookLeaseCmds that are not loaded;
-	// nil if none is missing.
+	// MissingHooks lists which of HookHostCmds, HookSubnetCmds and HookLeaseCmds are not loaded.
 	MissingHooks []string
-	// HostCache is whether libdhcp_host_cache is loaded. To Kea it is a database: a host that is
-	// added with the target database, where there is no real one, goes into the cache, which is not
-	// listed and forgets. With a real database and the cache, updates fail after a restart of Kea
-	// ("host ID 0 not found").
+	// HostCache is true if libdhcp_host_cache is loaded. Kea treats the cache as a database:
+	// without a real database, a host added with TargetDatabase goes into the cache, where it is
+	// neither listed nor persisted. With both a database and the cache, updates fail after Kea
+	// restarts ("host ID 0 not found").
 	HostCache bool
-	// HostBackend is whether a database back end for hosts is loaded (libdhcp_pgsql,
-	// libdhcp_mysql). Without one there is no hosts-database; with one, Configuration.HostDatabases
-	// has the answer.
+	// HostBackend is true if a host database backend (libdhcp_pgsql or libdhcp_mysql) is loaded. If
+	// it is false, the server has no hosts-database. Otherwise, check Configuration.HostDatabases.
 	HostBackend bool
 }
 
@@ -33,7 +31,7 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 		return Capabilities{}, err
 	}
 	if slices.Contains(commands, commandOfDHCPv6) {
-		// It answers commands for kea-dhcp4 as if that were empty.
+		// kea-dhcp6 would answer DHCPv4 commands like an empty kea-dhcp4.
 		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: "it is that of kea-dhcp6: the url must lead to kea-dhcp4"}
 	}
 	short, extended, err := c.version(ctx)
@@ -49,31 +47,31 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	}, nil
 }
 
-// commandOfDHCPv6 is a command that kea-dhcp6 has without any hook library, and kea-dhcp4 never has.
+// commandOfDHCPv6 is a command that is built into kea-dhcp6 and absent from kea-dhcp4.
 const commandOfDHCPv6 = "subnet6-select-test"
 
-// hasHostBackend reports whether the long version lists a back end for hosts.
+// hasHostBackend reports whether the extended version text lists a host backend.
 func hasHostBackend(extended string) bool { return strings.Contains(extended, "host backends:") }
 
-// Hook libraries of kea-dhcp4 that this project knows, by file name (ARM, "Hook Libraries").
+// File names of the kea-dhcp4 hook libraries that the provider checks for (ARM, "Hook Libraries").
 const (
-	// HookHostCmds brings the reservation- commands.
+	// HookHostCmds provides the reservation-* commands.
 	HookHostCmds = "libdhcp_host_cmds.so"
-	// HookSubnetCmds brings the subnet4- and network4- commands.
+	// HookSubnetCmds provides the subnet4-* and network4-* commands.
 	HookSubnetCmds = "libdhcp_subnet_cmds.so"
-	// HookLeaseCmds brings the lease4- commands.
+	// HookLeaseCmds provides the lease4-* commands.
 	HookLeaseCmds = "libdhcp_lease_cmds.so"
-	// HookHostCache brings the cache- commands. It is not needed; see Capabilities.HostCache.
+	// HookHostCache provides the cache-* commands. It is not required; see Capabilities.HostCache.
 	HookHostCache = "libdhcp_host_cache.so"
 )
 
-// hooks lists the hook libraries, those that the provider needs first.
+// hooks lists the hook libraries, starting with the required ones.
 var hooks = []struct {
 	file string
-	// prefixes are those of its commands.
+	// prefixes are the prefixes of the library's commands.
 	prefixes []string
-	// command is there if the hook library is loaded. (kea-dhcp4 itself has commands with the same
-	// prefix: subnet4-select-test.)
+	// command exists only if the library is loaded. A prefix is not enough to tell, because
+	// kea-dhcp4 has built-in commands such as subnet4-select-test.
 	command string
 	needed  bool
 }{
@@ -83,7 +81,7 @@ var hooks = []struct {
 	{HookHostCache, []string{"cache-"}, "cache-size", false},
 }
 
-// hookOf returns the hook library that brings a command; empty for a command of Kea itself.
+// hookOf returns the hook library that provides a command, or "" for a built-in command.
 func hookOf(command string) string {
 	for _, h := range hooks {
 		if slices.ContainsFunc(h.prefixes, func(prefix string) bool { return strings.HasPrefix(command, prefix) }) {
@@ -93,8 +91,8 @@ func hookOf(command string) string {
 	return ""
 }
 
-// loadedHooks returns those of the hook libraries whose commands are in the list, and those of the
-// needed ones whose are not.
+// loadedHooks uses a server's command list to find the loaded hook libraries, and the required
+// libraries that are missing.
 func loadedHooks(commands []string) (loaded, missing []string) {
 	for _, h := range hooks {
 		switch {

@@ -17,85 +17,86 @@ import (
 )
 
 const (
-	// DefaultTimeout is how long a command may take if Config does not set Timeout.
+	// DefaultTimeout is the command timeout if Config.Timeout is not set.
 	DefaultTimeout = 10 * time.Second
 
-	// idleTimeout is below the 30 s after which Kea closes an idle connection, so that as a rule
-	// the client closes it first and no command meets a closed one.
+	// idleTimeout is shorter than Kea's own 30s idle timeout, so that the client normally closes a
+	// connection first and does not send a command on one that Kea has closed.
 	idleTimeout = 20 * time.Second
 
-	// maxIdle connections are kept: Kea works on one command at a time, so more than a few bring
-	// nothing.
+	// maxIdle is the number of idle connections to keep. More would not help, because Kea runs one
+	// command at a time.
 	maxIdle = 4
 )
 
-// Config is how to reach one Kea server.
+// Config describes how to connect to one Kea server.
 type Config struct {
-	// URL of kea-dhcp4's HTTP control socket, or of a Control Agent in front of it: http or https.
+	// URL is the http or https URL of kea-dhcp4's control socket, or of a Control Agent in front of
+	// it.
 	URL string
 	// Family is the version of DHCP that the server serves.
 	Family Family
-	// Proxy has commands sent through the proxy that the environment names (HTTPS_PROXY, NO_PROXY),
-	// if it names one.
+	// Proxy enables the proxy configured in the environment (HTTPS_PROXY, NO_PROXY), if any.
 	Proxy bool
-	// Advice follows the reason why the server cannot be reached, if it is not empty.
+	// Advice is optional text that is appended to connection errors.
 	Advice string
-	// CheckAddress, if set, is called with each address that a connection is about to be made to,
-	// by several goroutines at once: a *ForbiddenError refuses it, and is the command's. With a
-	// proxy it is not called: the proxy looks the name up.
+	// CheckAddress, if set, is called with each resolved IP address before connecting. It returns a
+	// *ForbiddenError to block the connection, and the command then fails with that error. It must
+	// be safe for concurrent use. It is not called when a proxy is used, because the proxy resolves
+	// the name.
 	CheckAddress func(netip.Addr) error
-	// Username and Password for basic authentication, which is not sent if both are empty. A client
-	// certificate in TLS is sent in addition: the ARM's example of an HTTPS socket asks for both.
+	// Username and Password are used for basic authentication unless both are empty. They can be
+	// combined with a client certificate in TLS, as in the ARM's example of an HTTPS socket.
 	Username, Password string
-	// OtherLogins are tried in their order where Kea does not accept the first; the one that it accepts is used
-	// from then on.
+	// OtherLogins are tried in order if Kea rejects Username and Password. The client keeps using
+	// the login that Kea accepts.
 	OtherLogins []Login
-	// LoginHint names an oddity of the user name or the password. It follows the error for one that is not
-	// accepted.
+	// LoginHint describes anything suspicious about the user name or password. It is appended to
+	// authentication errors.
 	LoginHint string
-	// TLS is used for https; nil is Go's default, the system's CAs.
+	// TLS configures https connections. Nil means Go's defaults with the system's CAs.
 	TLS *tls.Config
-	// CAHint names the CA certificates that cannot be used. It follows the error for a certificate of an unknown CA.
+	// CAHint describes CA certificates that could not be used. It is appended to "unknown CA"
+	// errors.
 	CAHint string
 	// DisableKeepAlives opens a new connection for each command.
 	DisableKeepAlives bool
-	// Transport sends the requests; nil makes one with the fields above.
+	// Transport sends the requests. If it is nil, a transport is built from the fields above.
 	Transport http.RoundTripper
-	// Timeout of each command; 0 is DefaultTimeout.
+	// Timeout limits each command. Zero means DefaultTimeout.
 	Timeout time.Duration
-	// Admit, if set, is called before each command, which waits for it: that time is no part of
-	// Timeout. The command is not sent where it returns an error, which is then the command's; else
-	// the function that it returns is called with the outcome when the command has ended. It may be
-	// called by several goroutines at once. The commands of AddSubnets count as one, also for MayWrite.
+	// Admit, if set, is called before each command and may block. The wait does not count towards
+	// Timeout. If Admit returns an error, the command fails with that error and is not sent.
+	// Otherwise done is called with the command's outcome. Admit must be safe for concurrent use.
+	// For both Admit and MayWrite, the commands of one AddSubnets call count as one.
 	Admit func(ctx context.Context) (done func(error), err error)
-	// MayWrite, if set, is called before a command that changes something is sent. Kea does not get the
-	// command where it returns an error, which is then the command's. It may be called by several
-	// goroutines at once.
+	// MayWrite, if set, is called before each write command. If it returns an error, the command
+	// fails with that error and is not sent. It must be safe for concurrent use.
 	MayWrite func() error
-	// Observe, if set, is called after each command with its name, how long it took until its
-	// answer had come, and its outcome. ErrNotFound is an answer, not a failure of the server. It
-	// may be called by several goroutines at once.
+	// Observe, if set, is called after each command with its name, response time and outcome.
+	// ErrNotFound is a normal response, not a server failure. Observe must be safe for concurrent
+	// use.
 	Observe func(command string, took time.Duration, err error)
 }
 
 // Login is a user name and a password for basic authentication.
 type Login struct{ Username, Password string }
 
-// Client sends commands to one Kea server. It may be used by several goroutines at once; Kea works
-// on one command after the other, and serves no DHCP client meanwhile. Each method blocks until Kea
-// has answered, the context has ended, or the timeout has passed.
+// Client sends commands to one Kea server. It is safe for concurrent use, but Kea runs one command
+// at a time and serves no DHCP clients meanwhile. Each method blocks until Kea responds, the
+// context is cancelled or the timeout expires.
 type Client struct {
 	url    string
 	https  bool
 	family Family
-	// logins has at least one, which is empty without authentication. accepted is the index of the last one that
-	// was not refused.
+	// logins has at least one entry, which is empty if there is no authentication. accepted is the
+	// index of the last login that Kea did not reject.
 	logins    []Login
 	accepted  atomic.Int32
 	clock     clock
 	loginHint string
 	caHint    string
-	// impliedPort is that of the scheme where the URL names none; "" if it names one.
+	// impliedPort is the scheme's default port if the URL has no port, and "" otherwise.
 	impliedPort string
 	advice      string
 	timeout     time.Duration
@@ -105,8 +106,8 @@ type Client struct {
 	http        *http.Client
 }
 
-// NewClient returns a client; it does not contact the server. An error if the URL is neither http
-// nor https, has no host, or holds credentials.
+// NewClient returns a client without contacting the server. It returns an error if the URL is not
+// http or https, has no host, or contains credentials.
 func NewClient(cfg Config) (*Client, error) {
 	u, err := parseURL(cfg.URL)
 	if err != nil {
@@ -146,7 +147,7 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	c.http = &http.Client{
 		Transport: transport,
-		// A redirect would carry a write to a server that is not configured.
+		// Following a redirect could send a write to a server that is not configured.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return c, nil
@@ -155,7 +156,8 @@ func NewClient(cfg Config) (*Client, error) {
 // Close closes idle connections. The client can still be used, and then opens new ones.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// parseURL returns no error that has the URL in it, since that can have a password in it.
+// parseURL parses and validates a server URL. Its errors omit the URL, which may contain a
+// password.
 func parseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	switch {
@@ -185,7 +187,7 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 		config = &tls.Config{MinVersion: tls.VersionTLS12}
 	}
 	http1 := new(http.Protocols)
-	http1.SetHTTP1(true) // Kea speaks nothing else.
+	http1.SetHTTP1(true) // Kea supports only HTTP/1.
 	return &http.Transport{
 		Proxy:               proxy,
 		DialContext:         dialer.DialContext,
@@ -195,14 +197,13 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 		IdleConnTimeout:     idleTimeout,
 		MaxIdleConns:        maxIdle,
 		MaxIdleConnsPerHost: maxIdle,
-		// Kea never compresses, and an answer that grows on unpacking could not be bounded as
-		// easily.
+		// Kea never compresses responses, and disabling compression keeps the size limits simple.
 		DisableCompression: true,
 	}
 }
 
-// usesProxy reports whether requests to a URL go through a proxy, or fail since the environment
-// names one that is none.
+// usesProxy reports whether requests to a URL go through a proxy. An invalid proxy setting counts
+// too, because the requests then fail without connecting.
 func usesProxy(proxy func(*http.Request) (*url.URL, error), u *url.URL) bool {
 	if proxy == nil {
 		return false
@@ -211,8 +212,8 @@ func usesProxy(proxy func(*http.Request) (*url.URL, error), u *url.URL) bool {
 	return p != nil || err != nil
 }
 
-// dialControl returns a function for net.Dialer.Control, which is called when the name has been
-// looked up: an address that is checked before might not be the one that is used.
+// dialControl returns a net.Dialer.Control function. It runs after name resolution, so the address
+// that is checked is the address that is dialled.
 func dialControl(check func(netip.Addr) error) func(network, address string, c syscall.RawConn) error {
 	return func(_, address string, _ syscall.RawConn) error {
 		a, err := netip.ParseAddrPort(address)

@@ -8,14 +8,16 @@ import (
 	"time"
 )
 
-// clock knows by how much the server's clock is ahead of this one: leases end by the server's. Its methods may be
-// called by several goroutines at once.
+// clock tracks how far the server's clock is ahead of the local one, because leases expire by the
+// server's clock. It is safe for concurrent use.
 type clock struct{ ahead atomic.Int64 }
 
-// leastAhead is the least difference that counts: answers tell the time in whole seconds, and take some.
+// leastAhead is the smallest offset that is not ignored. The Date header has a resolution of one
+// second, and responses take time to arrive.
 const leastAhead = 5 * time.Second
 
-// set takes the time that an answer tells (its header Date), which came between two times of this clock.
+// set updates the offset from a response's Date header. sent and came are the local times of the
+// request and the response.
 func (c *clock) set(date string, sent, came time.Time) {
 	told, err := http.ParseTime(date)
 	if err != nil {
@@ -30,7 +32,7 @@ func (c *clock) set(date string, sent, came time.Time) {
 	if ahead.Abs() < leastAhead {
 		ahead = 0
 	}
-	// The same difference is not the same to the second in each answer.
+	// Ignore jitter between responses.
 	if ahead == 0 || (ahead-c.get()).Abs() >= leastAhead {
 		c.ahead.Store(int64(ahead))
 	}
@@ -38,6 +40,6 @@ func (c *clock) set(date string, sent, came time.Time) {
 
 func (c *clock) get() time.Duration { return time.Duration(c.ahead.Load()) }
 
-// ClockAhead returns by how much the server's clock is ahead of this one; less than 0 if it is behind, and 0 if they
-// are the same but for a few seconds.
+// ClockAhead returns how far the server's clock is ahead of the local clock. It is negative if the
+// server is behind, and 0 if the clocks differ by less than 5 seconds.
 func (c *Client) ClockAhead() time.Duration { return c.clock.get() }

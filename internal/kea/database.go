@@ -8,32 +8,31 @@ import (
 	"regexp"
 )
 
-// The host that cannot exist: the highest subnet-id that Kea accepts (4294967295 is "no subnet" to
-// it), and an identifier that no client sends. Deleting it shows whether there is a database to
-// delete from: result code 3 with one, 1 without.
+// The probe host cannot exist: it has the highest subnet-id that Kea accepts (4294967295 means "no
+// subnet") and an identifier that no client sends. Deleting it returns result code 3 if there is a
+// database, and 1 if there is none.
 const (
 	probeSubnetID = 4294967294
 	probeFlexID   = "63726f7373706c616e652d70726f76696465722d6b6561" // crossplane-provider-kea
 )
 
-// noDatabase is the text for "there is none" (3.0: "no hosts-database configured", 3.3: "no
-// hosts-databases configured"). A loose match, and one that fails to the safe side: an outage, a
-// read-only database or a text of tomorrow is an error, not "there is none".
+// noDatabase matches Kea's error for a server without a database ("no hosts-database configured" in
+// 3.0, "no hosts-databases configured" in 3.3). It fails safe: any other text, such as an outage, a
+// read-only database or a future wording, is treated as an error.
 var noDatabase = regexp.MustCompile(`(?i)no hosts?[- ]databases? configured`)
 
-// ProbeDatabase reports whether the server has a hosts-database that it can write to.
+// ProbeDatabase reports whether the server has a writable hosts-database.
 //
-// It sends a write command (reservation-del of a host that cannot exist), which an account may be
-// refused and which leaves an ERROR line in Kea's log if there is no database. So it is only for
-// when reading does not answer the question: Capabilities has no HostBackend where there can be no
-// database, and Configuration.HostDatabases lists what is configured. What reading does not show is
-// a database that Kea lost: with on-fail: serve-retry-continue it answers reads as if the database
-// were empty, and this probe with "none is configured". So that is believed if no back end for
-// hosts is loaded, and else checked in the configuration.
+// It sends a write command (reservation-del for a host that cannot exist), which the account may
+// not be allowed to run and which logs an ERROR in Kea if there is no database. Use it only when
+// Capabilities.HostBackend and Configuration.HostDatabases are not enough. They cannot reveal a
+// lost connection: with on-fail: serve-retry-continue, Kea then answers reads as if the database
+// were empty, and answers the probe as if none were configured. ProbeDatabase therefore checks that
+// answer against the configuration whenever a host backend is loaded.
 //
-// A *RejectedError if the database is lost or read-only. With libdhcp_host_cache
-// (Capabilities.HostCache) the answer can be true although there is no database: the cache takes
-// the delete.
+// It returns a *RejectedError if the database is disconnected or read-only. With
+// Capabilities.HostCache it can return true without a database, because the cache accepts the
+// delete.
 func (c *Client) ProbeDatabase(ctx context.Context) (bool, error) {
 	err := c.deleteProbe(ctx)
 	var rejected *RejectedError
@@ -77,11 +76,11 @@ func (c *Client) deleteProbe(ctx context.Context) error {
 	return err
 }
 
-// readOnly is the text for a database with readonly: true (3.0: "… configured to operate in read only
-// mode"; pinned by the contract suite).
+// readOnly matches Kea's error for a database with readonly: true ("… configured to operate in read
+// only mode" in 3.0). The contract tests verify the text.
 var readOnly = regexp.MustCompile(`(?i)read[- ]?only`)
 
-// IsReadOnly reports whether Kea refused a command because its hosts-database is not to be written.
+// IsReadOnly reports whether Kea refused a command because its hosts-database is read-only.
 func IsReadOnly(err error) bool {
 	var rejected *RejectedError
 	return errors.As(err, &rejected) && readOnly.MatchString(rejected.Text)

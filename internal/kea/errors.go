@@ -11,23 +11,23 @@ import (
 	"strings"
 )
 
-// The texts below are stable: they have no port, time or ephemeral address in them, so that a
-// condition that carries one does not change from try to try. None has a credential in it. Every
-// error of Client wraps one of them, is an error of the caller's own context, or refuses an
-// argument before anything was sent.
+// The error messages in this file are stable. They contain no timestamps or ephemeral addresses, so
+// a condition that quotes one does not change between retries. They never contain credentials.
+// Every error from Client wraps one of these errors, comes from the caller's context, or rejects an
+// argument before anything is sent.
 
-// ErrNotFound is Kea's answer that it has no such thing (result code 3). No other error means "not
-// there".
+// ErrNotFound means that Kea reported that the object does not exist (result code 3). No other
+// error implies that.
 var ErrNotFound = errors.New("not found in Kea")
 
-// UnsupportedError is a command that the server does not know (result code 2), as a rule because a
+// UnsupportedError means that the server does not know a command (result code 2), usually because a
 // hook library is not loaded.
 type UnsupportedError struct {
 	Command string
-	// Hook is the file name of the hook library that brings the command; empty for a command of Kea
-	// itself.
+	// Hook is the file name of the hook library that provides the command. It is empty for a
+	// built-in command.
 	Hook string
-	// Version is the server's, if it is known.
+	// Version is the server's version, if known.
 	Version string
 }
 
@@ -39,8 +39,8 @@ func (e *UnsupportedError) Error() string {
 	return fmt.Sprintf("Kea does not support the command %s: %s", e.Command, LoadHook(e.Hook, e.Version))
 }
 
-// LoadHook returns the remedy for a server that does not know the commands of a hook library. It may be too old, or
-// hide them from the account (libdhcp_rbac).
+// LoadHook returns the remedy for a server that lacks a hook library's commands. The server may
+// also be too old, or may hide the commands from the account (libdhcp_rbac).
 func LoadHook(hook, version string) string {
 	if major, err := strconv.Atoi(strings.SplitN(version, ".", 2)[0]); err == nil && major < oldestMajor {
 		return fmt.Sprintf("this is Kea %s, and 3.0 or newer is needed", version)
@@ -50,17 +50,17 @@ func LoadHook(hook, version string) string {
 
 const oldestMajor = 3
 
-// RejectedError is a command that Kea refused (result code 1, and 4 and 5 of newer versions). Text
-// is Kea's own and differs by back end and version: it is for people. Duplicates, validation and a
-// lost database all come as this one, so read again and decide from what is there.
+// RejectedError means that Kea refused a command (result code 1, or 4 or 5 in newer versions).
+// Duplicates, invalid values and a lost database connection all produce this error, and the text
+// varies by backend and version. Read again to find out what happened.
 type RejectedError struct {
 	Command string
-	// Text has the first kibibyte of Kea's text.
+	// Text is the first KiB of Kea's message.
 	Text string
 }
 
-// Error has the first line of Kea's own text in it. What PostgreSQL adds in further lines differs
-// from try to try.
+// Error includes only the first line of Kea's message, because the lines that PostgreSQL adds
+// change between retries.
 func (e *RejectedError) Error() string {
 	first, _, _ := strings.Cut(strings.TrimSpace(e.Text), "\n")
 	return fmt.Sprintf("Kea refused %s: %s", e.Command, Printable(whereInCommand.ReplaceAllString(first, ""), maxReason))
@@ -69,22 +69,22 @@ func (e *RejectedError) Error() string {
 // whereInCommand matches the position in a command at which Kea found an error.
 var whereInCommand = regexp.MustCompile(` *\(<string>:\d+:\d+\)$`)
 
-// IsInvalid reports whether Kea refused a command for its content, such as an option that it cannot read. It refuses
-// the command each time, until its configuration changes.
+// IsInvalid reports whether Kea refused a command because of its content, such as an option that it
+// cannot parse. Retrying does not help until Kea's configuration changes.
 func IsInvalid(err error) bool {
 	rejected, ok := errors.AsType[*RejectedError](err)
 	return ok && whereInCommand.MatchString(rejected.Text)
 }
 
-// UnauthorizedError is a command that the server did not run because of the credentials (HTTP 401),
-// or that it forbids to this account or on this port (HTTP 403).
+// UnauthorizedError means that the server rejected the credentials (HTTP 401), or forbids the
+// command for this account or on this port (HTTP 403).
 type UnauthorizedError struct {
 	Command string
 	// Status is the HTTP status, 401 or 403.
 	Status int
-	// Hint names an oddity of the credentials; empty if there is none.
+	// Hint describes anything suspicious about the credentials. It may be empty.
 	Hint string
-	// PlainHTTP means that they were sent without TLS, which Kea may require for the account (libdhcp_rbac).
+	// PlainHTTP is true if the credentials were sent without TLS, which libdhcp_rbac can require.
 	PlainHTTP bool
 }
 
@@ -104,19 +104,19 @@ func (e *UnauthorizedError) Error() string {
 	return text
 }
 
-// UnreachableError is a command without an answer of Kea. Whether a write took effect is not known
-// then: read again.
+// UnreachableError means that Kea did not respond. A write may or may not have taken effect, so
+// read again.
 type UnreachableError struct {
-	// Reason names the cause and the remedy, for people.
+	// Reason describes the cause and the remedy.
 	Reason string
 
 	cause error
 }
 
-// Error has the reason in it and not the cause, which has ports and ephemeral addresses in it.
+// Error omits the underlying error, which contains ephemeral ports and addresses.
 func (e *UnreachableError) Error() string { return "cannot reach Kea: " + e.Reason }
 
-// Unwrap returns the cause, for debug logs; nil if there is none.
+// Unwrap returns the underlying error, if any, for debug logs.
 func (e *UnreachableError) Unwrap() error { return e.cause }
 
 // ForbiddenError reports that commands must not be sent to a server.
@@ -125,14 +125,14 @@ type ForbiddenError struct {
 	Reason string
 }
 
-// Error returns the text.
+// Error returns Reason.
 func (e *ForbiddenError) Error() string { return e.Reason }
 
-// MalformedError is an answer that is not one of Kea's: no JSON, cut JSON, or another shape. For one
-// that is too large see LimitError.
+// MalformedError means that a response is invalid or truncated JSON, or has an unexpected
+// structure. An oversized response is a LimitError.
 type MalformedError struct {
 	Command string
-	// Reason names the fault, for people.
+	// Reason describes what is wrong with the response.
 	Reason string
 
 	cause error
@@ -143,5 +143,5 @@ func (e *MalformedError) Error() string {
 	return fmt.Sprintf("cannot understand the answer to %s: %s", e.Command, e.Reason)
 }
 
-// Unwrap returns the cause, for debug logs; nil if there is none.
+// Unwrap returns the underlying error, if any, for debug logs.
 func (e *MalformedError) Unwrap() error { return e.cause }

@@ -12,23 +12,24 @@ import (
 	"unicode"
 )
 
-// macBytes is the length of an Ethernet hardware address. Kea itself accepts any length silently,
-// and such a host never matches a client.
+// macBytes is the length of an Ethernet address. Kea silently accepts other lengths, but such a
+// reservation never matches a client.
 const macBytes = 6
 
-// An Identifier is what Kea knows a device by. It is comparable. The zero Identifier is none.
+// An Identifier identifies a device to Kea. It is comparable, and the zero value means none.
 type Identifier struct {
 	Type IdentifierType
-	// Value is in the form in which Kea answers it: hardware addresses and DUIDs in lower case with colons between the
-	// bytes ("00:02:12:34:56:78"), the others in upper case without ("010203AA"). One that was read from a server can
-	// have any length.
+	// Value is in the format that Kea returns: lower case with colons for hardware addresses and
+	// DUIDs ("00:02:12:34:56:78"), and upper case without separators for other types ("010203AA").
+	// A value read from a server can have any length.
 	Value string
 }
 
 // IdentifierType is the kind of an identifier. Zero is none.
 type IdentifierType uint8
 
-// Types of identifiers. A host reservation of DHCPv4 has exactly one (contract suite, TwoIdentifiers).
+// Identifier types. A DHCPv4 host reservation has exactly one identifier (contract test
+// TwoIdentifiers).
 const (
 	TypeHWAddress IdentifierType = iota + 1
 	TypeClientID
@@ -37,20 +38,21 @@ const (
 	TypeFlexID
 )
 
-// identifierTypes are Kea's names.
+// identifierTypes maps each type to its name in Kea.
 var identifierTypes = [...]string{
 	TypeHWAddress: memberHWAddress, TypeClientID: memberClientID, TypeDUID: memberDUID, TypeCircuitID: memberCircuitID, TypeFlexID: memberFlexID,
 }
 
-// String returns Kea's name, such as "client-id"; "" for none.
+// String returns Kea's name for the type, such as "client-id", or "" for the zero value.
 func (t IdentifierType) String() string { return identifierTypes[t] }
 
-// identifierType returns the type that Kea calls by a name; 0 for none.
+// identifierType returns the type with the given name in Kea, or 0 if there is none.
 func identifierType(name string) IdentifierType {
 	return IdentifierType(max(0, slices.Index(identifierTypes[:], name))) //nolint:gosec // There are five.
 }
 
-// HWAddress returns the identifier of a hardware address that has the form in which Kea answers it. That of "" is none.
+// HWAddress returns the Identifier for a hardware address that is already in Kea's format. It
+// returns the zero Identifier for "".
 func HWAddress(canonical string) Identifier {
 	if canonical == "" {
 		return Identifier{}
@@ -61,7 +63,8 @@ func HWAddress(canonical string) Identifier {
 // IsZero reports whether there is no identifier.
 func (i Identifier) IsZero() bool { return i == Identifier{} }
 
-// String returns a hardware address as it is, and others with their type: "client-id 010203AA".
+// String returns a hardware address unchanged, and prefixes other identifiers with their type, as
+// in "client-id 010203AA".
 func (i Identifier) String() string {
 	if i.IsZero() || i.Type == TypeHWAddress {
 		return i.Value
@@ -82,7 +85,7 @@ func readIdentifier(t IdentifierType, value string) Identifier {
 	return Identifier{t, value}
 }
 
-// identifiers are the members of a host of which one is set.
+// identifiers contains a host's identifier members in Kea's JSON. At most one is set.
 type identifiers struct {
 	HWAddress string `json:"hw-address,omitempty"`
 	ClientID  string `json:"client-id,omitempty"`
@@ -91,12 +94,12 @@ type identifiers struct {
 	FlexID    string `json:"flex-id,omitempty"`
 }
 
-// members returns them in the order of their types.
+// members returns pointers to the fields in IdentifierType order.
 func (m *identifiers) members() [TypeFlexID]*string {
 	return [...]*string{&m.HWAddress, &m.ClientID, &m.DUID, &m.CircuitID, &m.FlexID}
 }
 
-// identifiersOf returns the members for an identifier.
+// identifiersOf returns the JSON members that represent id.
 func identifiersOf(id Identifier) identifiers {
 	var m identifiers
 	if !id.IsZero() {
@@ -105,7 +108,7 @@ func identifiersOf(id Identifier) identifiers {
 	return m
 }
 
-// identifier returns the one that is set.
+// identifier returns the identifier that is set, if any.
 func (m *identifiers) identifier() Identifier {
 	for i, value := range m.members() {
 		if t := IdentifierType(i + 1); *value != "" { //nolint:gosec // There are five.
@@ -115,14 +118,14 @@ func (m *identifiers) identifier() Identifier {
 	return Identifier{}
 }
 
-// IsGroup reports whether a hardware address is that of a group of devices (IEEE 802: the lowest bit of its first byte is
-// set). It must be one that ParseHWAddress returned.
+// IsGroup reports whether a hardware address is a multicast or broadcast address, which IEEE 802
+// marks with the lowest bit of the first byte. i must come from ParseHWAddress.
 func (i Identifier) IsGroup() bool { return strings.ContainsRune("13579bdf", rune(i.Value[1])) }
 
-// LengthError is that of a hardware address that can be read, but is not one of Ethernet: InfiniBand's has 20
-// bytes, for example.
+// LengthError means that a hardware address is well-formed but not six bytes long. InfiniBand
+// addresses, for example, have 20 bytes.
 type LengthError struct {
-	// Bytes is how many it has.
+	// Bytes is the length of the address.
 	Bytes int
 
 	text string
@@ -133,11 +136,11 @@ func (e *LengthError) Error() string {
 	return fmt.Sprintf("cannot read %q as a hardware address: it has %d bytes, an Ethernet address has %d", e.text, e.Bytes, macBytes)
 }
 
-// ParseHWAddress reads a six-byte hardware address in any of the ways in which people and devices write it: with
-// colons, dashes or dots between parts of equal length ("00-02-12-34-56-78", "0002.1234.5678"), or with nothing
-// between, in either case, with blanks around it. For an address with another length the error is a *LengthError.
+// ParseHWAddress parses a six-byte hardware address. It accepts equal-length groups separated by
+// colons, dashes or dots ("00-02-12-34-56-78", "0002.1234.5678") or no separators, in either case
+// and with surrounding white space. It returns a *LengthError for any other length.
 func ParseHWAddress(s string) (Identifier, error) {
-	if isCanonical(s) { // as nearly all are, and it is asked often
+	if isCanonical(s) { // Fast path for the common case.
 		return HWAddress(s), nil
 	}
 	text := strings.TrimSpace(s)
@@ -157,8 +160,8 @@ func ParseHWAddress(s string) (Identifier, error) {
 	return formatHWAddress(raw), nil
 }
 
-// withoutSeparators drops the separators between the parts of an address, if the parts have the same length. Where
-// they do not, a digit is missing.
+// withoutSeparators removes the separators from an address. If the groups differ in length, a digit
+// is missing, so it returns s unchanged and parsing fails.
 func withoutSeparators(s string) string {
 	i := strings.IndexAny(s, ":-.")
 	if i < 0 {
@@ -171,7 +174,7 @@ func withoutSeparators(s string) string {
 	return strings.Join(parts, "")
 }
 
-// isCanonical reports whether an address is one of six bytes as Kea writes it.
+// isCanonical reports whether s is a six-byte address in Kea's format.
 func isCanonical(s string) bool {
 	if len(s) != 3*macBytes-1 {
 		return false

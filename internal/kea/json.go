@@ -13,15 +13,15 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Kea's JSON differs from everyone else's in one point: its strings are bytes. It stores the bytes
-// of a string as they come, UTF-8 or not, and answers with each byte above 0x7f escaped as if it
-// were a character of its own ("ü" as \u00c3\u00bc). In a request, \u00e9 is the single byte E9,
-// and an escape above \u00ff is refused with HTTP 400. (Pinned by the contract suite, "Text".)
+// Kea treats JSON strings as bytes, not as Unicode. It stores the bytes that it receives, valid
+// UTF-8 or not, and escapes each byte above 0x7f separately in responses ("ü" becomes
+// \u00c3\u00bc). In a request, \u00e9 is the single byte E9, and an escape above \u00ff is rejected
+// with HTTP 400. The contract test "Text" verifies this.
 //
-// With the options below, a Go string holds exactly the bytes that Kea has. Numbers of any content, as in a
-// user-context, become json.Number, so that they go back as they came.
+// With the options below, a Go string contains exactly the bytes that Kea stores. Numbers in
+// untyped values, such as a user-context, are decoded as json.Number so that they round-trip.
 
-// readOptions are those for JSON of Kea.
+// readOptions are the options for decoding Kea's JSON.
 var readOptions = json.JoinOptions(
 	jsontext.AllowInvalidUTF8(true),
 	json.WithUnmarshalers(readers),
@@ -29,29 +29,29 @@ var readOptions = json.JoinOptions(
 
 var readers = json.JoinUnmarshalers(json.UnmarshalFromFunc(readString), json.UnmarshalFromFunc(readNumber), json.UnmarshalFromFunc(readRaw))
 
-// writeOptions are those for JSON that Kea reads.
+// writeOptions are the options for encoding JSON for Kea.
 var writeOptions = json.JoinOptions(
 	jsontext.AllowInvalidUTF8(true),
 	jsontext.PreserveRawStrings(true),
 	json.WithMarshalers(json.JoinMarshalers(json.MarshalToFunc(writeString), json.MarshalToFunc(writeNumber))),
 )
 
-// decode reads JSON of Kea into v.
+// decode decodes Kea's JSON into v.
 func decode(raw []byte, v any) error { return json.Unmarshal(raw, v, readOptions) }
 
-// encode returns v as JSON that Kea reads, with members in the order in which Kea writes them. (With json.Deterministic
-// the library would write names of its own accord, and not with writeString.)
+// encode encodes v for Kea, with object members sorted as Kea sorts them. It does not use
+// json.Deterministic, which would bypass writeString for member names.
 func encode(v any) ([]byte, error) {
 	raw, err := json.Marshal(v, writeOptions)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make JSON: %w", err)
+		return nil, fmt.Errorf("cannot encode JSON: %w", err)
 	}
 	return jsontext.AppendFormat(nil, raw, writeOptions, jsontext.ReorderRawObjects(true))
 }
 
 func readString(d *jsontext.Decoder, s *string) error {
 	if d.PeekKind() != jsontext.KindString {
-		return errors.ErrUnsupported // The library reads or refuses it.
+		return errors.ErrUnsupported // Fall back to the default decoding.
 	}
 	raw, err := d.ReadValue()
 	if err != nil {
@@ -61,7 +61,7 @@ func readString(d *jsontext.Decoder, s *string) error {
 		*s = string(raw[1 : len(raw)-1])
 		return nil
 	}
-	unquoted, _ := jsontext.AppendUnquote(nil, ReadFromFile(string(raw))) // Half of a surrogate pair is replaced.
+	unquoted, _ := jsontext.AppendUnquote(nil, ReadFromFile(string(raw))) // Replaces unpaired surrogates.
 	*s = bytesOf(string(unquoted))
 	return nil
 }
@@ -75,7 +75,8 @@ func readNumber(d *jsontext.Decoder, v *any) error {
 	return err
 }
 
-// readRaw reads a member that this client does not know, without its layout, so that it compares.
+// readRaw decodes an unknown member and removes its white space, so that equal values compare
+// equal.
 func readRaw(d *jsontext.Decoder, v *stdjson.RawMessage) error {
 	raw, err := d.ReadValue()
 	if err != nil {
@@ -106,7 +107,7 @@ func writeString(e *jsontext.Encoder, s string) error {
 
 func writeNumber(e *jsontext.Encoder, n stdjson.Number) error { return e.WriteValue(jsontext.Value(n)) }
 
-// isPlain reports whether a JSON string looks like its text: it is ASCII without escapes.
+// isPlain reports whether a JSON string is ASCII without escapes, and so needs no unquoting.
 func isPlain(raw []byte) bool {
 	for _, b := range raw {
 		if b == '\\' || b >= utf8.RuneSelf {
@@ -116,8 +117,8 @@ func isPlain(raw []byte) bool {
 	return true
 }
 
-// ReadFromFile returns a text as kea-dhcp4 takes it from its configuration, or from a file that this names: each byte is
-// a character (contract suite, LoginInUTF8).
+// ReadFromFile returns s as kea-dhcp4 reads it from its configuration or from a password file,
+// where each byte becomes one character (contract test LoginInUTF8).
 func ReadFromFile(s string) string {
 	var b strings.Builder
 	for i := range len(s) {
@@ -126,8 +127,8 @@ func ReadFromFile(s string) string {
 	return b.String()
 }
 
-// bytesOf returns the bytes that the characters of a decoded string stand for. Kea writes no character above U+00FF;
-// one from elsewhere stays as its UTF-8.
+// bytesOf converts each character of a decoded string to one byte. Kea never sends a character
+// above U+00FF; any such character is kept as UTF-8.
 func bytesOf(s string) string {
 	out := make([]byte, 0, len(s))
 	for _, r := range s {
@@ -140,7 +141,7 @@ func bytesOf(s string) string {
 	return string(out)
 }
 
-// orNil returns a list, and nil for an empty one.
+// orNil returns nil for an empty list.
 func orNil[T any](list []T) []T {
 	if len(list) == 0 {
 		return nil
@@ -148,15 +149,15 @@ func orNil[T any](list []T) []T {
 	return list
 }
 
-// eachEntry reads a list. It calls read for each entry, which must read the entry from d. So an entry that read does
-// not keep takes no memory. null is a list without entries.
+// eachEntry streams a JSON array, so that entries which the caller discards use no memory. It calls
+// read for each entry, and read must consume that entry from d. null is an empty array.
 func eachEntry(d *jsontext.Decoder, read func() error) error {
 	switch d.PeekKind() {
 	case jsontext.KindNull:
 		return d.SkipValue()
 	case jsontext.KindBeginArray:
 	default:
-		return errors.New("it is no list")
+		return errors.New("expected a JSON array")
 	}
 	if _, err := d.ReadToken(); err != nil {
 		return err
@@ -170,22 +171,23 @@ func eachEntry(d *jsontext.Decoder, read func() error) error {
 	return err
 }
 
-// upTo refuses an answer with more than limit values of a type, wherever they are in it. T is a pointer to the type.
+// upTo returns an unmarshaler that fails if a response contains more than limit values of one type,
+// at any depth. T is a pointer to that type.
 func upTo[T any](limit int, command, kind string) *json.Unmarshalers {
 	n := 0
 	return json.UnmarshalFromFunc(func(*jsontext.Decoder, T) error {
 		if n++; n > limit {
 			return tooMany(command, kind, limit)
 		}
-		return errors.ErrUnsupported // The library reads the value.
+		return errors.ErrUnsupported // Fall back to the default decoding.
 	})
 }
 
-// entries is a list of hosts or leases. Each is parsed for itself: one that cannot be parsed is a *MalformedError that
-// names it, and does not affect the others.
+// entries is a list of hosts or leases that are parsed individually. An entry that cannot be parsed
+// becomes a *MalformedError and does not affect the others.
 type entries[T any] struct {
 	command string
-	// limit is the highest number of entries, and kind names them in the error for more.
+	// limit is the maximum number of entries. kind describes them in the error if there are more.
 	limit int
 	kind  string
 	parse func(raw []byte) (T, error)
@@ -194,7 +196,7 @@ type entries[T any] struct {
 	found      bool
 	parsed     []T
 	unreadable []error
-	last       []byte // the JSON of the last one
+	last       []byte // the JSON of the last entry
 }
 
 // UnmarshalJSONFrom reads the list.
@@ -227,5 +229,5 @@ func (l *entries[T]) add(raw []byte) {
 	}
 }
 
-// firstEntries is for how many entries there is room before any has been read.
+// firstEntries caps the initial capacity of a list.
 const firstEntries = 1000

@@ -22,25 +22,26 @@ const (
 	LeaseStateReleased         = 3
 )
 
-// InfiniteLifetime is the valid lifetime of a lease that never ends: 4294967295 seconds, all ones
-// on the wire (RFC 2131, section 3.3).
+// InfiniteLifetime is the valid lifetime of a lease that never expires: 0xffffffff seconds (RFC
+// 2131, section 3.3).
 const InfiniteLifetime = 4294967295 * time.Second
 
-// Lease is one IPv4 lease. Kea lists leases of the past too: see Active.
+// Lease is an IPv4 lease. Kea also lists expired and released leases; see Active.
 type Lease struct {
-	// IPAddress can lie outside the prefix of the subnet with SubnetID, after ids were renumbered.
+	// IPAddress can be outside the subnet with SubnetID if subnets have been renumbered.
 	IPAddress netip.Addr
-	// HWAddress is the address that the client sent: not always six bytes, empty for some reclaimed leases.
+	// HWAddress is the address that the client sent. It is not always six bytes long, and is empty
+	// for some reclaimed leases.
 	HWAddress Identifier
 	// ClientID is the client identifier in hex with colons, as Kea writes it for leases; empty if
 	// the client sent none.
 	ClientID string
 	SubnetID uint32
-	// State is one of the LeaseState constants; newer Kea may know more.
+	// State is one of the LeaseState constants. Newer versions of Kea may add states.
 	State int
-	// CLTT is when the client last transacted, in whole seconds of this clock, not of the server's.
+	// CLTT is the client's last transaction time, converted to the local clock.
 	CLTT time.Time
-	// ValidLifetime counts from CLTT; InfiniteLifetime if it never ends.
+	// ValidLifetime is the lease's duration from CLTT, or InfiniteLifetime.
 	ValidLifetime time.Duration
 	Hostname      string
 }
@@ -48,7 +49,7 @@ type Lease struct {
 // Infinite reports whether the lease never ends.
 func (l Lease) Infinite() bool { return l.ValidLifetime == InfiniteLifetime }
 
-// Expires returns when the lease ends; false if it never does.
+// Expires returns when the lease expires, or false if it is infinite.
 func (l Lease) Expires() (time.Time, bool) {
 	if l.Infinite() {
 		return time.Time{}, false
@@ -56,9 +57,9 @@ func (l Lease) Expires() (time.Time, bool) {
 	return l.CLTT.Add(l.ValidLifetime), true
 }
 
-// Active reports whether the lease is in force: in the default state and not past its end. Kea
-// leaves state 0 on a lease after its end, until it reclaims it, and keeps declined, reclaimed and
-// released ones.
+// Active reports whether the lease is in the default state and has not expired. Both checks are
+// needed: Kea leaves an expired lease in the default state until it reclaims it, and keeps
+// declined, reclaimed and released leases.
 func (l Lease) Active(now time.Time) bool {
 	if l.State != LeaseStateDefault {
 		return false
@@ -67,20 +68,20 @@ func (l Lease) Active(now time.Time) bool {
 	return !ends || now.Before(end)
 }
 
-// LeasePage is a part of the leases of all subnets.
+// LeasePage is one page of the leases of all subnets.
 type LeasePage struct {
 	Leases []Lease
-	// Unreadable has a *MalformedError for each lease that cannot be parsed. The others of the page
-	// are not affected.
+	// Unreadable contains a *MalformedError for each lease that cannot be parsed. The rest of the
+	// page is still valid.
 	Unreadable []error
-	// Took is how long it took until the answer began to come: for that long Kea serves no DHCP
-	// client, but for the way there and back.
+	// Took is the time to the first byte of the response. Apart from network latency, this is how
+	// long Kea served no DHCP clients.
 	Took time.Duration
 }
 
-// LeasesByHWAddress returns every lease of a hardware address, in all subnets and states
-// (lease4-get-by-hw-address). None is an empty list. A lease that cannot be parsed is a
-// *MalformedError, next to the leases that can be parsed.
+// LeasesByHWAddress returns the leases of a hardware address in all subnets and states
+// (lease4-get-by-hw-address). Having no leases is not an error. If some leases cannot be parsed, it
+// returns the others together with a *MalformedError.
 func (c *Client) LeasesByHWAddress(ctx context.Context, hw Identifier) ([]Lease, error) {
 	const command = "lease4-get-by-hw-address"
 	list, err := c.leases(ctx, command, map[string]any{memberHWAddress: hw.Value}, maxOwned, nil)
@@ -90,15 +91,15 @@ func (c *Client) LeasesByHWAddress(ctx context.Context, hw Identifier) ([]Lease,
 	return list.parsed, errors.Join(list.unreadable...)
 }
 
-// LeasePages returns an iterator over all leases, by ascending address (lease4-get-page). Each page
-// is one command with up to limit leases, sent when the consumer asks for the page. An error ends
-// the iteration; without one the listing is complete. A listing that has too many pages, or a page
-// with more than limit leases, ends with a *LimitError.
+// LeasePages returns an iterator over all leases in ascending address order (lease4-get-page). Each
+// page is one command for up to limit leases, sent when the consumer requests it. The listing is
+// complete unless it ends with an error. Too many pages, or a page with more than limit leases,
+// cause a *LimitError.
 func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage, error] {
 	const command = "lease4-get-page"
 	return func(yield func(LeasePage, error) bool) {
 		if limit <= 0 {
-			yield(LeasePage{}, fmt.Errorf("cannot list leases: the limit is %d, it must be positive", limit))
+			yield(LeasePage{}, fmt.Errorf("cannot list leases: the limit is %d, but must be positive", limit))
 			return
 		}
 		from := "start"
@@ -121,28 +122,28 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 	}
 }
 
-// nextLeases returns the address behind which the next page starts. Kea answers in ascending order, so that is the
-// last one.
+// nextLeases returns the address after which the next page starts. Pages are sorted, so this is the
+// last address of page.
 func nextLeases(page *leaseList, from string) (string, error) {
 	var last struct {
 		IPAddress netip.Addr `json:"ip-address"`
 	}
 	before, _ := netip.ParseAddr(from)
 	if err := decode(page.last, &last); err != nil || !before.Less(last.IPAddress) {
-		return "", shapeError(page.command, errors.New("the next page is not behind this one"))
+		return "", shapeError(page.command, errors.New("the page cursor did not advance"))
 	}
 	return last.IPAddress.String(), nil
 }
 
 type leaseList = entries[Lease]
 
-// leases runs a command that answers with a list of up to limit leases. None is an empty list. took, if not nil, gets
-// how long it took until the answer began to come.
+// leases runs a command that returns up to limit leases, treating "not found" as an empty list. If
+// took is not nil, it receives the time to the first byte of the response.
 func (c *Client) leases(ctx context.Context, command string, args map[string]any, limit int, took *time.Duration) (*leaseList, error) {
 	var answer struct {
 		Leases leaseList `json:"leases"`
 	}
-	answer.Leases = leaseList{command: command, limit: limit, kind: "leases, which is more than were asked for", parse: parseLease, name: nameLease}
+	answer.Leases = leaseList{command: command, limit: limit, kind: "leases", parse: parseLease, name: nameLease}
 	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*leaseAnswer, took: took}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
@@ -150,7 +151,7 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 	case err != nil:
 		return nil, err
 	case !answer.Leases.found:
-		return nil, shapeError(command, errors.New("there are no leases"))
+		return nil, shapeError(command, errors.New("the leases member is missing"))
 	}
 	if ahead := c.clock.get(); ahead != 0 {
 		for i := range answer.Leases.parsed {
@@ -161,7 +162,7 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 	return &answer.Leases, nil
 }
 
-// nameLease returns the name of a lease that cannot be parsed: its address, if that can be.
+// nameLease describes an unparsable lease for an error message, by its address if possible.
 func nameLease(raw []byte) string {
 	var lease struct {
 		IPAddress jsontext.Value `json:"ip-address"`
@@ -187,7 +188,7 @@ func parseLease(raw []byte) (Lease, error) {
 		return Lease{}, err
 	}
 	if !w.IPAddress.Is4() {
-		return Lease{}, errors.New("it has no IPv4 address")
+		return Lease{}, errors.New("the lease has no IPv4 address")
 	}
 	return Lease{
 		IPAddress:     w.IPAddress,

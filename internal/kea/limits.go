@@ -6,8 +6,8 @@ import (
 	"fmt"
 )
 
-// A server can belong to someone else than the provider, so nothing that it answers may take more
-// memory or time than there is a reason for. What one answer may be depends on its command:
+// A Kea server may be run by an untrusted party, so the memory and time spent on a response are
+// bounded. The limits depend on the command:
 //
 //	                     bytes                 entries          answers of Kea 3.0.3
 //	most commands        256 KiB               –                below 8 KiB
@@ -18,47 +18,46 @@ import (
 //	a page of n leases   1 MiB + n × 4 KiB     n                1,000 leases: 0.25 MB
 //	config-get           64 MiB                100,000 subnets  50,000 hosts in memory: 16 MB
 //
-// An answer is read up to its limit, within the timeout of the command. Decoding it stops at the limit of entries, since
-// an entry of three bytes ("{},") can take 300 once it is decoded.
+// A response is read up to its byte limit, within the command's timeout. Decoding also stops at the
+// entry limit, because a 3-byte entry ("{},") can take 300 bytes once decoded.
 const (
 	smallAnswer   = 256 << 10
 	subnetAnswer  = 1 << 20
 	subnetsAnswer = 32 << 20
 	configAnswer  = 64 << 20
 	hostsAnswer   = 64 << 20
-	pageAnswer    = 1 << 20  // and for each entry:
-	hostAnswer    = 16 << 10 //
-	leaseAnswer   = 4 << 10  //
+	pageAnswer    = 1 << 20  // per page
+	hostAnswer    = 16 << 10 // per host in a page
+	leaseAnswer   = 4 << 10  // per lease in a page
 
-	// maxSubnets bounds the subnets of a server, and maxPools their pools.
+	// maxSubnets limits the subnets of a server, and maxPools the total number of their pools.
 	maxSubnets = 100_000
 	maxPools   = 2 * maxSubnets
-	// maxHolders bounds the hosts with one address, which are several only with
-	// ip-reservations-unique: false; maxOwned bounds the hosts, and the leases, of one hardware
-	// address.
+	// maxHolders limits the hosts that share one IP address, which requires ip-reservations-unique:
+	// false. maxOwned limits the hosts, and the leases, of one hardware address.
 	maxHolders = 64
 	maxOwned   = 1000
 
-	// maxHost bounds the JSON of one host. DHCP options are below 64 KiB in all, as they go into
-	// one datagram. A larger host cannot be parsed, and affects only itself.
+	// maxHost limits the JSON of one host. A host's DHCP options must fit in one datagram, so they
+	// are below 64 KiB in total. A larger host is reported as unparsable without affecting others.
 	maxHost = 64 << 10
 
-	// maxPages bounds a listing. That is thirty million entries where pages have a thousand, and it ends a
-	// listing that would go on forever. A row that Kea cannot read takes some pages.
+	// maxPages stops a listing that would never end. It allows 30 million entries at 1,000 per
+	// page. Skipping a row that Kea cannot read uses several pages.
 	maxPages = 30_000
-	// maxPage bounds a page that is larger than the one that was asked for, see listing.go.
+	// maxPage limits the entries of the enlarged pages that listing.go uses to cross gaps.
 	maxPage = 2 * maxSubnets
 
-	// maxOpaque bounds how many opaque options of a configuration are listed, and maxRelationships
-	// those of high availability.
+	// maxOpaque limits the opaque options reported for a configuration, and maxRelationships the
+	// high-availability relationships reported for a server.
 	maxOpaque        = 1000
 	maxRelationships = 64
 )
 
-// LimitError is an answer, or a listing, that is larger than this client reads.
+// LimitError means that a response or a listing exceeds the client's limits.
 type LimitError struct {
 	Command string
-	// Reason names the limit and the remedy, for people.
+	// Reason describes the limit and the remedy.
 	Reason string
 }
 
@@ -77,12 +76,12 @@ func tooMany(command, kind string, limit int) error {
 	return &LimitError{Command: command, Reason: fmt.Sprintf("it has more than %d %s: the url must lead to kea-dhcp4; if it does, Kea has more than this provider is made for", limit, kind)}
 }
 
-// endless returns the error for a listing that does not come to its end.
+// endless returns the error for a listing with more than maxPages pages.
 func endless(command string) error {
 	return &LimitError{Command: command, Reason: fmt.Sprintf("the listing has more than %d pages: the url must lead to kea-dhcp4 itself, and to one", maxPages)}
 }
 
-// size is a number of bytes for people.
+// size formats a number of bytes for messages.
 func size(n int64) string {
 	if n < 1<<20 {
 		return fmt.Sprintf("%d KiB", n>>10)

@@ -10,54 +10,57 @@ import (
 	"time"
 )
 
-// A page of a hosts-database says less than it seems to (contract suite, PageGaps and Unreadable):
+// Paging through a hosts-database has two pitfalls (contract tests PageGaps and Unreadable):
 //
-//   - One host that Kea has accepted and cannot read again has it refuse every page that would include
-//     it, so that all hosts behind it are out of reach.
-//   - A database that kea-dhcp6 uses too has rows without an IPv4 subnet. Kea counts them in a page and
-//     leaves them out: a page that has only such rows reads like the end.
+//   - If Kea accepted a host that it cannot read back, it refuses every page that would include
+//     that host, which hides all later hosts.
+//   - A database that is shared with kea-dhcp6 has rows without an IPv4 subnet. Kea counts them
+//     towards the page size but omits them, so a page of only such rows looks like the end.
 //
-// A listing finds its way with the sizes and starts of pages alone:
+// A listing works around both by varying only the size and the start of its pages:
 //
 //	ids  1 … 40   41       42 … 99   100 … 5099    5100 …
 //	     hosts    refused  hosts     DHCPv6 only   hosts
-//	             ^                  ^
-//	             halves the page    goes on behind as many ids as the empty page had rows, with a
-//	             until the row is   larger page; where Kea has nothing to read, a page of all rows
-//	             found, and goes    that there can be is empty, too: the end
-//	             on behind its id
 //
-// That relies on the ids of rows: they are distinct, ascend within a listing, and have 32 bits. Where there is
-// another source behind a database, or the host cache in front of it, a refused row that comes first in the
-// last one ends the listing.
+// After a refused page, it bisects to find the refused row (41) and continues after that ID. After
+// an empty page, it advances by the page size and tries a larger page. The listing ends when a page
+// that covers all possible rows is empty too.
+//
+// This relies on row IDs being distinct, ascending and 32 bits wide. As a limitation, if Kea has
+// several host sources (a second database, or the host cache), a refused row at the very start of
+// the last source ends the listing.
 
-// allRows is the most rows that a database can have, and the highest id of one.
+// allRows is the highest possible row ID, and so also the maximum number of rows.
 const allRows = math.MaxUint32
 
-// readsRows is how long Kea takes at least if it has to read many rows for an empty page. Only the size of
-// the next page depends on it: one of all rows holds DHCP up for long where there are many.
+// readsRows is the response time above which an empty page is assumed to have scanned many rows. It
+// affects only the size of the next page: a page of allRows would block DHCP for a long time if
+// many rows remain.
 const readsRows = time.Millisecond
 
-// listing is one run over all pages.
+// listing is the state of one pass over all pages.
 type listing struct {
 	client *Client
-	// limit is the size of a page where there is no reason for another one.
+	// limit is the normal page size.
 	limit uint64
-	// memoryOnly listings end with the hosts in memory.
+	// memoryOnly ends the listing after the hosts in memory.
 	memoryOnly bool
 
 	at   cursor
 	size uint64 // of the next page, in rows
 
-	// refusal is set while a row is searched for that Kea refuses to read. The next readable rows have
-	// no IPv4 host, and among the next refused ones it is.
+	// refusal is set during the search for a row that Kea refuses to read. The next readable rows
+	// contain no IPv4 host, and the refused row is among the next refused rows, where readable and
+	// refused are the bounds of the bisection.
 	refusal           *RejectedError
 	readable, refused uint64
-	// alive is set once Kea has refused one page and not another.
+	// alive is set once Kea has refused one page but served another, which rules out a lost
+	// database connection.
 	alive bool
 }
 
-// next reads on, and returns the hosts and refused rows that it finds, perhaps none. False at the end.
+// next takes one step and returns the hosts and refused rows that it finds, possibly none. It
+// returns false at the end of the listing.
 func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	if l.refusal != nil {
 		if l.refused == l.readable+1 {
@@ -89,7 +92,8 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	return page, true, nil
 }
 
-// cross goes on behind an empty page, which took Kea some time.
+// cross advances past an empty page and chooses the next page size. took is the empty page's
+// response time.
 func (l *listing) cross(ctx context.Context, took time.Duration) error {
 	l.enterDatabase()
 	l.at.id += l.size
@@ -99,7 +103,7 @@ func (l *listing) cross(ctx context.Context, took time.Duration) error {
 	}
 	l.size = 4 * l.limit
 	if took >= readsRows {
-		// It may be the way to Kea that takes so long.
+		// Subtract the network latency, measured with a page that has no rows to scan.
 		nothing, _, _, err := l.client.reservationPage(ctx, 1, cursor{source: l.at.source, id: allRows})
 		if err != nil {
 			return err
@@ -112,15 +116,17 @@ func (l *listing) cross(ctx context.Context, took time.Duration) error {
 	return nil
 }
 
-// enterDatabase goes on from memory, which has ended: it has no rows but hosts, and they are never refused.
+// enterDatabase moves the cursor from memory to the first database. Memory has neither gaps nor
+// refused rows, so an empty or refused page means that memory has been read completely.
 func (l *listing) enterDatabase() {
 	if l.at.source == 0 {
 		l.at = cursor{source: 1}
 	}
 }
 
-// narrow begins the search for a row that Kea refuses to read, or goes on with it. It returns the
-// refusal if that has another reason: a lost database is refused wherever a page begins.
+// narrow starts or continues the search for a row that Kea refuses to read. If Kea also refuses a
+// page beyond the last row, the cause is not a row (the database may be down), and narrow returns
+// the refusal.
 func (l *listing) narrow(ctx context.Context, refusal *RejectedError) error {
 	l.enterDatabase()
 	if !l.alive {
@@ -134,10 +140,12 @@ func (l *listing) narrow(ctx context.Context, refusal *RejectedError) error {
 	return nil
 }
 
-// skip finds the id of the row that is refused, the last of the next refused ones, and goes on behind it.
+// skip finds the ID of the refused row, which the bisection has shown to be l.refused rows ahead,
+// and continues after it.
 func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	var err error
-	// behind reports whether the row has this id or a lower one. An error ends the search.
+	// behind reports whether the refused row's ID is at most id. It returns true after an error,
+	// which ends the search.
 	behind := func(id uint64) bool {
 		var host, refused bool
 		for _, size := range []uint64{1, l.refused} {
@@ -147,10 +155,10 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 		}
 		return err != nil || host || !refused
 	}
-	first := l.at.id + l.refused // The rows before it have distinct ids.
+	first := l.at.id + l.refused // the lowest ID that the row can have
 	before, step := first-1, uint64(1)
 	if behind(before) {
-		return ReservationPage{}, false, cmp.Or(err, error(l.refusal)) // It was for no row, or that has gone.
+		return ReservationPage{}, false, cmp.Or(err, error(l.refusal)) // No row caused the refusal, or it was deleted.
 	}
 	for !behind(before + step) {
 		before += step
@@ -175,15 +183,16 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	unreadable := &UnreadableError{First: first, Last: id, Remedy: "correct or remove it in the table hosts", Refusal: l.refusal}
 	unreadable.Host = "a host with host_id " + unreadable.Rows()
 	l.refusal, l.readable, l.refused = nil, 0, 0
-	l.at.id, l.size = id, 1 // Such rows are often next to each other.
+	l.at.id, l.size = id, 1 // Refused rows are often adjacent.
 	return ReservationPage{Unreadable: []error{unreadable}, Source: TargetDatabase}, true, nil
 }
 
-// nearby is how many ids are tried one by one behind the first that a refused row can have, so that no host
-// between two such rows is passed over. Where hosts have been removed in front of them, it can be.
+// nearby is how many IDs skip tries one by one before it doubles its step, so that it does not miss
+// a host between two refused rows. A host can still be missed if deletions have left a larger gap
+// in the IDs before those rows.
 const nearby = 16
 
-// look reports whether a page has an IPv4 host, or a row that Kea refuses to read.
+// look reports whether a page contains an IPv4 host or a row that Kea refuses to read.
 func (l *listing) look(ctx context.Context, size, from uint64) (host, refused bool, err error) {
 	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from})
 	if _, refused = errors.AsType[*RejectedError](err); refused {

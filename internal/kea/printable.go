@@ -8,23 +8,22 @@ import (
 	"unicode/utf8"
 )
 
-// Limits of texts, in bytes.
+// Length limits for texts, in bytes.
 const (
-	// MaxMessage bounds a message that has texts of Kea in it: a condition, an event, a line of a
-	// log.
+	// MaxMessage limits a condition, event or log message that quotes text from Kea.
 	MaxMessage = 4 << 10
-	// maxText bounds the text of an answer that is kept, and maxReason the part of it that goes into an
-	// error.
+	// maxText limits how much of a response's text is kept, and maxReason how much of that appears
+	// in an error.
 	maxText   = 1 << 10
 	maxReason = 512
 	// maxName bounds names, states and versions.
 	maxName = 128
 )
 
-// Printable returns text from a server, which may be any bytes of any length, as text that people
-// and the Kubernetes API can read: valid UTF-8, in one line, of limit bytes at most. What is not
-// UTF-8 is replaced by U+FFFD and control characters by a blank; text that is left out at the end is
-// replaced by an ellipsis. Printable of a printable text is that text.
+// Printable sanitizes arbitrary bytes from a server for display and for the Kubernetes API. The
+// result is one line of valid UTF-8, at most limit bytes long. Invalid UTF-8 becomes U+FFFD,
+// control characters become spaces, and truncated text ends in an ellipsis. Printable is
+// idempotent.
 func Printable(s string, limit int) string {
 	whole := len(s) <= limit
 	if !whole {
@@ -45,8 +44,7 @@ func Printable(s string, limit int) string {
 
 const ellipsis = "…"
 
-// truncate returns the first bytes of a string, without the beginning of a character that does not
-// fit.
+// truncate cuts s to at most limit bytes without splitting a UTF-8 character.
 func truncate(s string, limit int) string {
 	if len(s) <= limit {
 		return s

@@ -13,8 +13,8 @@ import (
 	"syscall"
 )
 
-// reason returns one stable sentence with the cause and the remedy for a missing answer. Errors of net/http
-// have ports and ephemeral addresses in them, so nothing of them goes into the text.
+// reason returns a stable sentence with the cause of a connection error and its remedy. It never
+// quotes net/http's errors, which contain ephemeral ports and addresses.
 func (c *Client) reason(err error) string {
 	for _, find := range []func(error) string{
 		proxyReason, dnsReason, c.certificateReason, tlsReason, timeoutReason, c.connectionReason,
@@ -73,13 +73,13 @@ func (c *Client) certificateReason(err error) string {
 	}
 }
 
-// isFirst reports whether a certificate is the first that the server has sent, which is its own.
+// isFirst reports whether c is the server's own certificate, which is the first in the chain.
 func isFirst(sent []*x509.Certificate, c *x509.Certificate) bool {
 	return len(sent) > 0 && sent[0].Equal(c)
 }
 
-// tlsReason knows the errors for which Go has no exported types: alerts of the other side, and HTTP instead of
-// TLS.
+// tlsReason explains TLS alerts from the server and plain HTTP responses. It matches on text
+// because Go exports no types for most of these errors.
 func tlsReason(err error) string {
 	var header tls.RecordHeaderError
 	text := err.Error()
@@ -131,8 +131,8 @@ func (c *Client) connectionReason(err error) string {
 	}
 }
 
-// isClosed reports whether the other side ended the connection. net/http has no type for one of the
-// ways to put it.
+// isClosed reports whether the server closed the connection. net/http does not export its "server
+// closed idle connection" error.
 func isClosed(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
 		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) ||

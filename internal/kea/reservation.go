@@ -21,39 +21,39 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Target is where a host reservation is kept: Kea's operation-target. Kea knows "all" and "default"
-// too. A write to "all" can change one store and fail in the other, and the meaning of "default" depends
-// on the command, so they are not offered.
+// Target is Kea's operation-target: the store that a reservation command applies to. Kea's "all"
+// and "default" are not offered, because a write to "all" can succeed in one store and fail in the
+// other, and "default" means different stores for different commands.
 type Target string
 
 const (
-	// TargetMemory is the running configuration. Its host reservations are lost on restart and
-	// reload unless they are written to the file.
+	// TargetMemory is the running configuration. Its host reservations are lost on a restart or
+	// reload unless they were saved with config-write.
 	TargetMemory Target = "memory"
 	// TargetDatabase is the hosts-database.
 	TargetDatabase Target = "database"
 )
 
-// Reservation is one host reservation. Strings hold exactly the bytes that Kea has, which need not be
-// UTF-8.
+// Reservation is a host reservation. Its strings contain exactly the bytes that Kea stores, which
+// may not be valid UTF-8.
 //
-// encoding/json decodes into a pointer and encodes a value.
+// UnmarshalJSON has a pointer receiver, and MarshalJSON a value receiver.
 type Reservation struct {
 	// SubnetID is Kea's subnet-id; 0 is a global reservation.
 	SubnetID uint32 `json:"subnet-id"`
-	// Identifier is the device's. This project writes hardware addresses only.
-	Identifier Identifier `json:"-"` // wireReservation has it.
-	// IPAddress is the reserved address; the zero Addr if none is.
+	// Identifier identifies the device. The provider writes only hardware addresses.
+	Identifier Identifier `json:"-"` // encoded by wireReservation
+	// IPAddress is the reserved address, or the zero Addr if there is none.
 	IPAddress     netip.Addr `json:"ip-address,omitzero"`
 	Hostname      string     `json:"hostname,omitempty"`
 	ClientClasses []string   `json:"client-classes,omitempty"`
 	// OptionData can have several entries with the same code.
 	OptionData []OptionData `json:"option-data,omitempty"`
-	// NextServer is an IPv4 address; Kea's "0.0.0.0" reads as "".
+	// NextServer is an IPv4 address. Kea's "0.0.0.0" is decoded as "".
 	NextServer     string `json:"next-server,omitempty"`
 	ServerHostname string `json:"server-hostname,omitempty"`
 	BootFileName   string `json:"boot-file-name,omitempty"`
-	// UserContext is any JSON object; numbers are json.Number, so that they go back as they came.
+	// UserContext is an arbitrary JSON object. Numbers are json.Number so that they round-trip.
 	UserContext map[string]any `json:"user-context,omitempty"`
 	// Extra holds members that this client does not know, so that an update does not erase them.
 	Extra map[string]stdjson.RawMessage `json:",embed"`
@@ -65,7 +65,7 @@ type TextField struct {
 	Text *string
 }
 
-// TextFields returns all text fields, in the order in which messages name them.
+// TextFields returns all text fields, in the order in which messages list them.
 func (r *Reservation) TextFields() []TextField {
 	return []TextField{
 		{"hostname", &r.Hostname},
@@ -100,7 +100,7 @@ func cloneMap(in map[string]any) map[string]any {
 	return out
 }
 
-// cloneValue copies a decoded JSON value. Those other than maps and slices need no copy.
+// cloneValue returns a deep copy of a decoded JSON value.
 func cloneValue(v any) any {
 	switch t := v.(type) {
 	case map[string]any:
@@ -116,7 +116,7 @@ func cloneValue(v any) any {
 	}
 }
 
-// noAddress is the answer of Kea for a next-server that is not set.
+// noAddress is what Kea returns for an unset next-server.
 const noAddress = "0.0.0.0"
 
 // wireReservation is a host reservation as Kea writes it.
@@ -128,8 +128,8 @@ type wireReservation struct {
 // plainReservation is a Reservation without its methods.
 type plainReservation Reservation
 
-// UnmarshalJSON reads a host reservation as Kea writes it. Empty lists and maps become nil, so that
-// a value that was never set and the default of Kea compare. It does not judge the identifier.
+// UnmarshalJSON decodes a host reservation from Kea's JSON. Empty lists and maps become nil, so
+// that an unset value equals Kea's default. The identifier is not validated.
 func (r *Reservation) UnmarshalJSON(raw []byte) error {
 	var w wireReservation
 	if err := decode(raw, &w); err != nil {
@@ -151,27 +151,26 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// MarshalJSON writes a host reservation as Kea reads it, without members that are not set.
+// MarshalJSON encodes a host reservation for Kea, omitting unset members.
 func (r Reservation) MarshalJSON() ([]byte, error) {
 	return encode(wireReservation{identifiersOf(r.Identifier), plainReservation(r)})
 }
 
-// Host is a host reservation as a listing has it: its keys, and all of it as JSON. It takes
-// a third of the memory of a Reservation, and can be parsed at any time. It is comparable, and can be
-// used by several goroutines at once.
+// Host is the compact form of a host reservation that listings return: its keys, plus its JSON for
+// parsing on demand. It uses a third of the memory of a Reservation. It is comparable and safe for
+// concurrent use.
 type Host struct {
-	// SubnetID, Identifier and IPAddress are those of the Reservation.
+	// SubnetID, Identifier and IPAddress are the same as in the Reservation.
 	SubnetID   uint32
 	Identifier Identifier
 	IPAddress  netip.Addr
 
-	// json is an object that reads as the reservation. Members that are not set are left out: they are half
-	// of the text that Kea writes.
+	// json is the encoded reservation without unset members, which make up half of Kea's output.
 	json string
 }
 
-// HostOf returns a reservation as a Host. It must be one that can be written as JSON, as all are that
-// were read from a server.
+// HostOf converts a Reservation to a Host. r must be encodable as JSON, which is true of every
+// reservation that was read from a server.
 func HostOf(r *Reservation) Host {
 	raw, err := r.MarshalJSON()
 	if err != nil {
@@ -183,15 +182,15 @@ func HostOf(r *Reservation) Host {
 	return Host{SubnetID: r.SubnetID, Identifier: r.Identifier, IPAddress: r.IPAddress, json: string(raw)}
 }
 
-// Reservation parses the host. The result is the caller's.
+// Reservation parses the host. The caller may modify the result.
 func (h *Host) Reservation() Reservation {
 	var r Reservation
-	_ = r.UnmarshalJSON([]byte(h.json)) // It has been parsed before, or checked for all that could fail.
+	_ = r.UnmarshalJSON([]byte(h.json)) // The JSON was validated when h was created.
 	r.SubnetID, r.Identifier, r.IPAddress = h.SubnetID, h.Identifier, h.IPAddress
 	return r
 }
 
-// UserContext parses the user-context alone; nil if there is none.
+// UserContext parses only the user-context. It returns nil if there is none.
 func (h *Host) UserContext() map[string]any {
 	var out struct {
 		UserContext map[string]any `json:"user-context"`
@@ -202,16 +201,16 @@ func (h *Host) UserContext() map[string]any {
 	return out.UserContext
 }
 
-// Memory returns about how many bytes the host takes, with the maps that find it.
+// Memory estimates the bytes that the host uses, including its entries in the mirror's indexes.
 func (h *Host) Memory() int {
 	const besideJSON = 240 // measured in the tests of the mirror
 	return besideJSON + len(h.json)
 }
 
-// Size returns how many bytes there are to parse.
+// Size returns the length of the host's JSON.
 func (h *Host) Size() int { return len(h.json) }
 
-// Same reports whether two hosts are the same reservation, however they are written.
+// Same reports whether two hosts describe the same reservation, regardless of JSON formatting.
 func (h *Host) Same(o *Host) bool {
 	if h == o || *h == *o {
 		return true
@@ -222,15 +221,16 @@ func (h *Host) Same(o *Host) bool {
 	return reflect.DeepEqual(h.Reservation(), o.Reservation())
 }
 
-// hostParser makes Hosts of the JSON that Kea sends, one after the other, and uses its memory again. It accepts the
-// form that Kea writes. All other JSON is left to Reservation.UnmarshalJSON, which takes several times as long.
+// hostParser is the fast path from Kea's JSON to a Host, and reuses its buffers between hosts. It
+// accepts only the form that Kea writes. Other JSON falls back to Reservation.UnmarshalJSON, which
+// is several times slower.
 type hostParser struct {
 	in   bytes.Buffer
 	d    jsontext.Decoder
 	text []byte
 }
 
-// parse returns the host of an object. False if that has not the form that Kea writes.
+// parse parses one host. It returns false if raw is not in the form that Kea writes.
 func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 	p.in = *bytes.NewBuffer(raw)
 	p.d.Reset(&p.in)
@@ -294,8 +294,8 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 	return h, true
 }
 
-// checkMember reports whether a member of a host has the form that Kea writes, and whether it is set. Half of the JSON
-// of most hosts is members that have their defaults.
+// checkMember reports whether a member of a host has a non-default value, and whether it is in the
+// form that Kea writes.
 func checkMember(name string, value jsontext.Value) (isSet, ok bool) {
 	kind := value.Kind()
 	isSet = len(value) > len(`""`)
@@ -323,16 +323,16 @@ func checkMember(name string, value jsontext.Value) (isSet, ok bool) {
 	}
 }
 
-// ReservationPage is a part of the host reservations of all subnets, global ones included.
+// ReservationPage is one page of the host reservations of all subnets, including global ones.
 type ReservationPage struct {
 	Hosts []Host
-	// Unreadable has a *MalformedError for each host that cannot be parsed, and an *UnreadableError for
-	// each that Kea refuses to read. The others of the page are not affected.
+	// Unreadable contains a *MalformedError for each host that cannot be parsed, and an
+	// *UnreadableError for each host that Kea cannot read. The rest of the page is still valid.
 	Unreadable []error
-	// Source is where all hosts of this page are kept.
+	// Source is the store that all hosts of this page come from.
 	Source Target
-	// Took is how long it took until the answer began to come: for that long Kea serves no DHCP
-	// client, but for the way there and back.
+	// Took is the time to the first byte of the response. Apart from network latency, this is how
+	// long Kea served no DHCP clients.
 	Took time.Duration
 }
 
@@ -345,23 +345,23 @@ func (p ReservationPage) Reservations() []Reservation {
 	return out
 }
 
-// ReservationPages returns an iterator over all host reservations (reservation-get-page): first
-// those in memory, then those in the database, never both in one page. A page has up to limit
-// hosts, perhaps none, and is asked for when the consumer asks for it, so a consumer paces Kea by
-// taking its time between pages. An error ends the iteration; without one the listing is complete.
-// A host that is updated during the listing can be seen twice, so key what you collect. A listing
-// that has too many pages, or a page with more hosts than were asked for, ends with a *LimitError.
+// ReservationPages returns an iterator over all host reservations (reservation-get-page), first
+// from memory and then from the database. A page never mixes the two, has up to limit hosts and may
+// be empty. Pages are fetched on demand, so the consumer can pause between them to limit the load
+// on Kea.
 //
-// A server that lost its database and goes on answers like one without hosts; see ProbeDatabase.
+// The listing is complete unless it ends with an error. Too many pages, or a page with more hosts
+// than requested, cause a *LimitError. A host that is updated during the listing can appear twice.
+// A server that has lost its database connection may list no hosts; see ProbeDatabase.
 //
-// Rows of a database that Kea refuses to read are passed over: each is an *UnreadableError of a page. Where
-// a database is shared with kea-dhcp6, a page can have more hosts; see listing.go.
+// Database rows that Kea cannot read are skipped and reported in Unreadable. If the database is
+// shared with kea-dhcp6, a page can exceed limit; see listing.go.
 func (c *Client) ReservationPages(ctx context.Context, limit int) iter.Seq2[ReservationPage, error] {
 	return c.reservationPages(ctx, limit, false)
 }
 
-// MemoryPages is ReservationPages for those in memory. Where there is a database, its hosts follow,
-// perhaps not all of them: Kea goes on to the next source by itself.
+// MemoryPages is like ReservationPages but stops after the hosts in memory. It may also return some
+// hosts from the database, because Kea moves on to the next source by itself.
 func (c *Client) MemoryPages(ctx context.Context, limit int) iter.Seq2[ReservationPage, error] {
 	return c.reservationPages(ctx, limit, true)
 }
@@ -369,7 +369,7 @@ func (c *Client) MemoryPages(ctx context.Context, limit int) iter.Seq2[Reservati
 func (c *Client) reservationPages(ctx context.Context, limit int, memoryOnly bool) iter.Seq2[ReservationPage, error] {
 	return func(yield func(ReservationPage, error) bool) {
 		if limit <= 0 {
-			yield(ReservationPage{}, fmt.Errorf("cannot list host reservations: the limit is %d, it must be positive", limit))
+			yield(ReservationPage{}, fmt.Errorf("cannot list host reservations: the limit is %d, but must be positive", limit))
 			return
 		}
 		l := &listing{client: c, limit: uint64(limit), size: uint64(limit), memoryOnly: memoryOnly}
@@ -387,15 +387,14 @@ func (c *Client) reservationPages(ctx context.Context, limit int, memoryOnly boo
 	}
 }
 
-// cursor is where a page starts: behind the host with this id, in this source. The zero cursor is
-// the beginning. Kea numbers sources: 0 is memory, 1 and more are databases. Within a source, pages
-// ascend by id.
+// cursor is the position after which a page starts. The zero cursor is the beginning. Source 0 is
+// memory and higher numbers are databases. Within a source, hosts are ordered by id.
 type cursor struct {
 	source int
 	id     uint64
 }
 
-// target returns where the hosts of a source are kept.
+// target returns the store of the cursor's source.
 func (c cursor) target() Target {
 	if c.source == 0 {
 		return TargetMemory
@@ -408,9 +407,9 @@ func (c cursor) before(d cursor) bool {
 	return c.source < d.source || c.source == d.source && c.id < d.id
 }
 
-// reservationPage reads the next rows, up to limit, behind a cursor. It returns where the next page starts;
-// not found if the page is empty. Kea moves to the next source only when the one before has nothing left,
-// and answers with the one it came to.
+// reservationPage reads up to limit rows after from, and returns the cursor for the next page.
+// found is false if the page is empty. Kea moves to the next source when the current one is
+// exhausted, and reports which source it used.
 func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor) (page ReservationPage, next cursor, found bool, err error) {
 	const command = commandHostPage
 	args := map[string]any{"limit": limit}
@@ -425,7 +424,7 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor)
 		} `json:"next"`
 	}
 	list := &answer.Hosts
-	*list = newHostList(command, int(min(limit, maxPage)), "hosts, which is more than were asked for") //nolint:gosec // It is small.
+	*list = newHostList(command, int(min(limit, maxPage)), memberHosts) //nolint:gosec // Bounded by maxPage.
 	err = c.run(ctx, request{
 		Command: command, Arguments: args, limit: min(pageAnswer+int64(list.limit)*hostAnswer, hostsAnswer), took: &page.Took,
 	}, &answer)
@@ -436,23 +435,23 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor)
 		return ReservationPage{}, cursor{}, false, err
 	}
 	if !list.found || answer.Next.From == nil {
-		return ReservationPage{}, cursor{}, false, shapeError(command, errors.New("there are no hosts or no next"))
+		return ReservationPage{}, cursor{}, false, shapeError(command, errors.New("the hosts or next member is missing"))
 	}
 	next = cursor{source: answer.Next.SourceIndex, id: *answer.Next.From}
 	if !from.before(next) {
-		return ReservationPage{}, cursor{}, false, shapeError(command, errors.New("the next page is not behind this one"))
+		return ReservationPage{}, cursor{}, false, shapeError(command, errors.New("the page cursor did not advance"))
 	}
 	page.Hosts, page.Unreadable = list.parsed, list.unreadable
 	page.Source = next.target()
 	return page, next, true, nil
 }
 
-// Reservation reads the host reservation of a device in a subnet, from one store
-// (reservation-get). ErrNotFound if there is none, and an *UnreadableError if Kea has one in its
-// database and refuses to read it.
+// Reservation reads a device's host reservation in a subnet from one store (reservation-get). It
+// returns ErrNotFound if there is none, and an *UnreadableError if the reservation is in the
+// database but Kea cannot read it.
 //
-// A server that lost its hosts-database and is configured to go on (on-fail: serve-retry-continue),
-// or that has none, answers "not found" to every read of the database. See ProbeDatabase.
+// A server answers "not found" to every database read if it has no hosts-database, or has lost the
+// connection and uses on-fail: serve-retry-continue. See ProbeDatabase.
 func (c *Client) Reservation(ctx context.Context, target Target, subnetID uint32, id Identifier) (Reservation, error) {
 	const command = commandGet
 	if err := errors.Join(checkTarget(target), checkIdentifier(id)); err != nil {
@@ -474,14 +473,14 @@ func (c *Client) Reservation(ctx context.Context, target Target, subnetID uint32
 	return list.parsed[0].Reservation(), nil
 }
 
-// ReservationsByAddress returns the host reservations of an address in a subnet, from one store:
-// none, one, or with ip-reservations-unique false several. A subnet-id that the server does not
-// have is a *RejectedError. An empty list from the database can mean that Kea lost it, as with
-// Reservation. A host that cannot be parsed has the address too: it is a *MalformedError, next to
-// the hosts that can be parsed.
+// ReservationsByAddress returns the host reservations for an address in a subnet from one store.
+// There can be several if ip-reservations-unique is false. An unknown subnet-id causes a
+// *RejectedError. As with Reservation, an empty result can mean that Kea has lost its database
+// connection. If some hosts cannot be parsed, it returns the others together with a
+// *MalformedError; the unparsable hosts also have the address.
 //
-// This is reservation-get-by-address and not reservation-get, which answers for several hosts with
-// an error (PostgreSQL) or with the first of them (memory).
+// It uses reservation-get-by-address because reservation-get cannot return several hosts: it fails
+// with PostgreSQL, and returns only the first from memory.
 func (c *Client) ReservationsByAddress(ctx context.Context, target Target, subnetID uint32, ip netip.Addr) ([]Reservation, error) {
 	const command = "reservation-get-by-address"
 	if err := errors.Join(checkTarget(target), checkAddress(ip)); err != nil {
@@ -492,9 +491,10 @@ func (c *Client) ReservationsByAddress(ctx context.Context, target Target, subne
 	return hosts, c.explainRefusal(ctx, err, command, args, "a reservation of "+ip.String())
 }
 
-// ReservationsByID returns the host reservations of a device in all subnets and stores
-// (reservation-get-by-id). An empty list can mean that Kea lost its database, as with Reservation.
-// A host that cannot be parsed is a *MalformedError, next to the hosts that can be parsed.
+// ReservationsByID returns a device's host reservations in all subnets and stores
+// (reservation-get-by-id). As with Reservation, an empty result can mean that Kea has lost its
+// database connection. If some hosts cannot be parsed, it returns the others together with a
+// *MalformedError.
 func (c *Client) ReservationsByID(ctx context.Context, id Identifier) ([]Reservation, error) {
 	const command = "reservation-get-by-id"
 	if err := checkIdentifier(id); err != nil {
@@ -503,7 +503,7 @@ func (c *Client) ReservationsByID(ctx context.Context, id Identifier) ([]Reserva
 	return c.hosts(ctx, command, map[string]any{memberIdentifierType: id.Type.String(), memberIdentifier: id.Value}, maxOwned)
 }
 
-// hosts runs a command that answers with a list of up to limit hosts. None is an empty list.
+// hosts runs a command that returns up to limit hosts, treating "not found" as an empty list.
 func (c *Client) hosts(ctx context.Context, command string, args map[string]any, limit int) ([]Reservation, error) {
 	var answer struct {
 		Hosts hostList `json:"hosts"`
@@ -516,7 +516,7 @@ func (c *Client) hosts(ctx context.Context, command string, args map[string]any,
 	case err != nil:
 		return nil, err
 	case !answer.Hosts.found:
-		return nil, shapeError(command, errors.New("there are no hosts"))
+		return nil, shapeError(command, errors.New("the hosts member is missing"))
 	}
 	page := ReservationPage{Hosts: answer.Hosts.parsed}
 	return page.Reservations(), errors.Join(answer.Hosts.unreadable...)
@@ -541,7 +541,8 @@ func newHostList(command string, limit int, kind string) hostList {
 	}}
 }
 
-// nameHost returns the name of a host that cannot be parsed: its hardware address and subnet-id, if they can be.
+// nameHost describes an unparsable host for an error message, by its hardware address and subnet-id
+// if possible.
 func nameHost(raw []byte) string {
 	if len(raw) > maxHost {
 		return "a host reservation larger than " + size(maxHost)
@@ -564,23 +565,22 @@ func checkAddress(ip netip.Addr) error {
 	return nil
 }
 
-// AddReservation adds a host reservation to one store (reservation-add). It refuses, before
-// anything is sent, a reservation without a subnet-id, which Kea would take for a global one, and
-// one without an identifier. Kea checks for duplicates in that one store only. A duplicate is a
-// *RejectedError.
+// AddReservation adds a host reservation to one store (reservation-add). It fails without sending
+// anything if r has no identifier, or no subnet-id, which Kea would treat as a global reservation.
+// A duplicate causes a *RejectedError, but Kea checks for duplicates only in the target store.
 func (c *Client) AddReservation(ctx context.Context, target Target, r Reservation) error {
 	return c.writeReservation(ctx, "reservation-add", target, r)
 }
 
-// UpdateReservation replaces a host reservation, found by its subnet-id and identifier
-// (reservation-update). What r leaves out is erased.
+// UpdateReservation replaces the host reservation with r's subnet-id and identifier
+// (reservation-update). Fields that r omits are erased. If there is no such host, it returns
+// ErrNotFound and nothing is deleted.
 //
-// It is not atomic: Kea deletes the host and adds the new one, and when it refuses the new one
-// (*RejectedError) the host can be gone. That happens with an address that another host has, and in
-// a database with values that its columns do not take: client classes of more than 255 bytes with their
-// commas, and text that is not UTF-8. So look the address up first, and after any error read again
-// and put the old host back if it is missing. ErrNotFound if there is no such host: nothing has been
-// deleted then.
+// The update is not atomic. Kea deletes the old host before it adds the new one, so after a
+// *RejectedError the host may be gone. This happens if another host has the address, or if a value
+// does not fit the database (client classes longer than 255 bytes including commas, or text that is
+// not UTF-8). Check the address first, and after any error read again and restore the old host if
+// it is missing.
 func (c *Client) UpdateReservation(ctx context.Context, target Target, r Reservation) error {
 	err := c.writeReservation(ctx, "reservation-update", target, r)
 	if rejected, ok := errors.AsType[*RejectedError](err); ok && strings.Contains(rejected.Text, noSuchHost) {
@@ -589,8 +589,8 @@ func (c *Client) UpdateReservation(ctx context.Context, target Target, r Reserva
 	return err
 }
 
-// noSuchHost is in the text with which Kea refuses to update a host that is not there, with the result
-// code of any other refusal (contract suite, Update).
+// noSuchHost identifies Kea's refusal to update a missing host, which has no result code of its own
+// (contract test Update).
 const noSuchHost = "Host not updated (not found)"
 
 func (c *Client) writeReservation(ctx context.Context, command string, target Target, r Reservation) error {
@@ -601,8 +601,8 @@ func (c *Client) writeReservation(ctx context.Context, command string, target Ta
 	return c.run(ctx, request{Command: command, Arguments: args, effect: once}, nil)
 }
 
-// DeleteReservation removes a host reservation, found by its subnet-id and identifier
-// (reservation-del). ErrNotFound if it is not there. The client's lease stays.
+// DeleteReservation deletes the host reservation with a subnet-id and identifier (reservation-del).
+// It returns ErrNotFound if there is none. The client's lease is not affected.
 func (c *Client) DeleteReservation(ctx context.Context, target Target, subnetID uint32, id Identifier) error {
 	if err := errors.Join(checkTarget(target), checkSubnetID(subnetID), checkIdentifier(id)); err != nil {
 		return fmt.Errorf("cannot send %s: %w", commandDelete, err)
@@ -615,7 +615,7 @@ func byIdentifier(target Target, subnetID uint32, id Identifier) map[string]any 
 	return map[string]any{memberSubnetID: subnetID, memberIdentifierType: id.Type.String(), memberIdentifier: id.Value, memberTarget: target}
 }
 
-// checkTarget refuses any other target. Kea takes an empty one for its default, which differs from command to command.
+// checkTarget rejects unknown targets. Kea would treat an empty target as "default".
 func checkTarget(t Target) error {
 	if t != TargetMemory && t != TargetDatabase {
 		return fmt.Errorf("the target %q is neither %q nor %q", string(t), TargetMemory, TargetDatabase)
@@ -623,7 +623,7 @@ func checkTarget(t Target) error {
 	return nil
 }
 
-// checkSubnetID refuses 0, with which Kea adds and deletes global reservations.
+// checkSubnetID rejects 0, which would add or delete a global reservation.
 func checkSubnetID(id uint32) error {
 	if id == 0 {
 		return errors.New("there is no subnet-id: Kea would take it for a global reservation")
@@ -638,8 +638,8 @@ func checkIdentifier(id Identifier) error {
 	return nil
 }
 
-// ClassNames returns names of client classes as Kea keeps those of a reservation: without blanks around them,
-// and each once, in their order. Nil stays nil.
+// ClassNames normalizes client class names as Kea does for a reservation: it trims white space and
+// drops empty names and duplicates, keeping the order. It returns nil for nil.
 func ClassNames(names []string) []string {
 	if names == nil {
 		return nil

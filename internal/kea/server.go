@@ -7,17 +7,16 @@ import (
 	"time"
 )
 
-// Status is the report of a server about itself. A changed PID, or an Uptime or Reload smaller than
-// the time since the last status, means that the configuration was read again, and with it the host
-// reservations in memory are lost.
+// Status is a server's response to status-get. If PID has changed, or Uptime or Reload is less than
+// the time since the previous status, Kea has reloaded its configuration and lost the unsaved host
+// reservations in its memory.
 type Status struct {
 	PID int
 	// Uptime is the time since the start, in whole seconds.
 	Uptime time.Duration
-	// Reload is the time since the configuration was last read, in whole seconds; 0 right after it.
+	// Reload is the time since the configuration was last loaded, in whole seconds.
 	Reload time.Duration
-	// HA has one entry for each relationship of the high-availability hook, up to 64; empty without
-	// it.
+	// HA lists up to 64 high-availability relationships. It is empty without the HA hook.
 	HA []HAStatus
 }
 
@@ -27,14 +26,14 @@ type HAStatus struct {
 	Mode string
 	// ServerName is the name of this server in the relationship.
 	ServerName string
-	// Role of this server: primary, secondary, standby.
+	// Role is this server's role: primary, secondary, standby or backup.
 	Role string
-	// State of this server: hot-standby, load-balancing, partner-down, waiting, syncing, …
+	// State is this server's state, such as hot-standby, partner-down or syncing.
 	State string
-	// PeerName and PeerState are those that this server last heard of the other one; empty in
-	// passive-backup.
+	// PeerName and PeerState are the partner's name and last known state. They are empty in
+	// passive-backup mode.
 	PeerName, PeerState string
-	// PeerInterrupted is whether this server lost contact with the other one.
+	// PeerInterrupted is true if this server has lost contact with its partner.
 	PeerInterrupted bool
 }
 
@@ -63,16 +62,16 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 	return w.status(), nil
 }
 
-// WriteConfig makes the server write its configuration, host reservations in memory included, to
-// its own file (config-write). It rewrites the whole file, with defaults expanded and secrets in
-// clear, and loses the content of opaque options there (see Configuration.OpaqueOptions). A
-// *RejectedError if the file cannot be written.
+// WriteConfig makes the server save its configuration, including the host reservations in memory,
+// to its configuration file (config-write). Kea rewrites the whole file with defaults expanded and
+// secrets in clear text, and loses the content of opaque options (see Configuration.OpaqueOptions).
+// It returns a *RejectedError if Kea cannot write the file.
 func (c *Client) WriteConfig(ctx context.Context) error {
 	return c.run(ctx, request{Command: "config-write", effect: once}, nil)
 }
 
-// version returns the short version, which is the text of the answer, and the lines about how the
-// server was built and which back ends it has loaded.
+// version returns the short version and the extended text, which lists the server's build details
+// and loaded backends.
 func (c *Client) version(ctx context.Context) (short, extended string, err error) {
 	var v struct {
 		Extended string `json:"extended"`

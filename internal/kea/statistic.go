@@ -11,27 +11,26 @@ import (
 
 const commandStatisticGet = "statistic-get"
 
-// LeasesChanged returns when the number of leases of a subnet last changed, in microseconds, as Kea
-// writes it: the time of the statistic subnet[id].assigned-addresses. Compare it only for equality.
-// It changes with each lease that is new, added with lease4-add (as an HA partner's is), removed or
-// expired, and not with one that is renewed. A server counts only its own changes: not those that
-// another one writes to the database of leases of both.
+// LeasesChanged returns the timestamp of the statistic subnet[id].assigned-addresses, with
+// microsecond resolution. Compare it only for equality. It changes when a lease is granted, added
+// with lease4-add (as an HA partner does), deleted or expired, but not when a lease is renewed. It
+// does not reflect changes that another server makes to a shared lease database.
 //
-// "" without an error means that the server cannot say: it refuses or does not know the command,
-// the account may not run it, or it has no such statistic.
+// It returns "" and no error if the statistic is unavailable: the server refuses or lacks the
+// command, the account may not run it, or the statistic does not exist.
 func (c *Client) LeasesChanged(ctx context.Context, subnetID uint32) (string, error) {
 	return c.lastSample(ctx, fmt.Sprintf("subnet[%d].assigned-addresses", subnetID))
 }
 
-// SubnetsChanged returns when the subnets were last changed, in the same way: the time of the statistic
-// subnet[id].total-addresses. It is about all subnets, whichever is given: Kea counts the addresses of
-// each when it reads its configuration, and after a command that adds, updates or removes one. Moving
-// a subnet into a shared network or out of it does not count; Subnets tells that.
+// SubnetsChanged is like LeasesChanged for the statistic subnet[id].total-addresses. It detects a
+// change to any subnet, not just the given one, because Kea recounts all subnets when it loads its
+// configuration and whenever a subnet is added, updated or deleted. It does not detect a subnet
+// joining or leaving a shared network; use Subnets for that.
 func (c *Client) SubnetsChanged(ctx context.Context, subnetID uint32) (string, error) {
 	return c.lastSample(ctx, fmt.Sprintf("subnet[%d].total-addresses", subnetID))
 }
 
-// lastSample returns when a statistic got its value; "" if the server cannot say.
+// lastSample returns the timestamp of a statistic's latest sample, or "" if it is unavailable.
 func (c *Client) lastSample(ctx context.Context, name string) (string, error) {
 	samples, err := c.statistic(ctx, name)
 	if err != nil || len(samples) == 0 {
@@ -40,8 +39,7 @@ func (c *Client) lastSample(ctx context.Context, name string) (string, error) {
 	return samples[0].time()
 }
 
-// statistic returns the samples of a statistic, the newest first; none if the server cannot say.
-// Kea keeps 20 of them.
+// statistic returns up to 20 samples of a statistic, newest first, or nil if it is unavailable.
 func (c *Client) statistic(ctx context.Context, name string) ([]sample, error) {
 	var statistics map[string][]sample
 	err := c.run(ctx, request{Command: commandStatisticGet, Arguments: map[string]string{memberName: name}}, &statistics)
@@ -52,7 +50,8 @@ func (c *Client) statistic(ctx context.Context, name string) ([]sample, error) {
 	return statistics[name], err
 }
 
-// cannotSay reports whether an error is an answer of a server that does not give the information.
+// cannotSay reports whether err means that the server is reachable but does not provide the
+// information.
 func cannotSay(err error) bool {
 	var (
 		unsupported  *UnsupportedError
@@ -68,7 +67,7 @@ func cannotSay(err error) bool {
 	return false
 }
 
-// sample is a value of a statistic and the time when it got it (ARM, "statistic-get").
+// sample is a pair of a statistic's value and its timestamp (ARM, "statistic-get").
 type sample []any
 
 // time returns the time of a sample, as Kea writes it.
@@ -78,30 +77,28 @@ func (s sample) time() (string, error) {
 			return t, nil
 		}
 	}
-	return "", shapeError(commandStatisticGet, errors.New("a sample is no pair of a value and a time"))
+	return "", shapeError(commandStatisticGet, errors.New("a sample is not a pair of a value and a timestamp"))
 }
 
-// instanceStatistic is set to 0 when kea-dhcp4 starts, as all statistics of messages are
-// (dhcp4_srv.cc, the constructor of Dhcpv4Srv), and counts DHCPNAKs that arrive, which no client
-// sends. So of all statistics it is the one that hardly ever changes.
+// instanceStatistic is initialized to 0 when kea-dhcp4 starts (the Dhcpv4Srv constructor in
+// dhcp4_srv.cc). It counts received DHCPNAKs, which clients never send, so it almost never changes.
 const instanceStatistic = "pkt4-nak-received"
 
-// Instance returns an identifier of the running kea-dhcp4 process: the time when it set
-// up its statistics, in microseconds, as Kea writes it (statistic-get). Status does not tell
-// servers apart: the pid is 1 in every container, and times are in whole seconds.
+// Instance identifies the running kea-dhcp4 process by the microsecond timestamp at which it
+// initialized its statistics (statistic-get). Compare it only for equality. Status cannot tell
+// processes apart, because the PID is 1 in every container and its times are in whole seconds.
 //
-// It is the same for one process, also after config-reload, config-set, changes of reservations and
-// leases, and DHCP traffic, and differs between two processes and after a restart. An operator who
-// resets the statistic (statistic-reset-all) makes it look like a restart. Compare it only for
-// equality.
+// The value differs between processes and changes on restart. It survives config-reload,
+// config-set, DHCP traffic and changes to reservations and leases. statistic-reset-all makes it
+// look like a restart.
 //
-// "" without an error means that the server cannot say: it refuses or does not know the command,
-// the account may not run it, or the statistic was removed (statistic-remove).
+// It returns "" and no error if the statistic is unavailable: the server refuses or lacks the
+// command, the account may not run it, or the statistic was removed (statistic-remove).
 func (c *Client) Instance(ctx context.Context) (string, error) {
 	samples, err := c.statistic(ctx, instanceStatistic)
 	if err != nil || len(samples) == 0 {
 		return "", err
 	}
-	// The newest is first, and 20 are kept, so that the one of the start outlasts stray messages.
+	// Use the oldest sample. Kea keeps 20, so the initial one survives a few stray DHCPNAKs.
 	return samples[len(samples)-1].time()
 }

@@ -2,14 +2,14 @@
 
 package kea
 
-// Store is a place that holds hosts: the memory of a server, or its hosts-database.
+// Store identifies where host reservations are stored: a server's memory or its hosts-database.
 type Store struct {
-	// Server is empty for the one hosts-database that several servers share.
+	// Server is empty for a hosts-database that several servers share.
 	Server string
 	Place  Target
 }
 
-// String returns for example "memory@kea1".
+// String returns a name such as "memory@kea1".
 func (s Store) String() string {
 	if s.Server == "" {
 		return "shared " + string(s.Place)

@@ -19,13 +19,14 @@ import (
 // Family is the version of DHCP that a server serves.
 type Family uint8
 
-// Families. The zero value is DHCPv4.
+// The DHCP versions. The zero value is DHCPv4.
 const (
 	DHCPv4 Family = iota
 	DHCPv6
 )
 
-// name returns Kea's name of a command, service or member, given that in DHCPv4: "lease4-get-page", "dhcp4", "Dhcp4".
+// name translates the DHCPv4 name of a command, service or member, such as "lease4-get-page" or
+// "Dhcp4", to this family.
 func (f Family) name(inDHCPv4 string) string {
 	if f == DHCPv6 {
 		return strings.Replace(inDHCPv4, "4", "6", 1)
@@ -55,30 +56,30 @@ const (
 	memberTarget         = "operation-target"
 )
 
-// effect is whether a command may be sent a second time when it is not known whether it arrived.
+// effect says whether a command may be resent when it is unknown whether Kea received it.
 type effect int
 
 const (
-	// repeatable commands change nothing, or nothing the second time.
+	// repeatable commands are read-only or idempotent.
 	repeatable effect = iota
-	// once is for writes: an add that is repeated answers "duplicate" although it worked.
+	// once is for writes: a repeated add would fail as a duplicate although the first succeeded.
 	once
 )
 
 // request is a command as Kea reads it.
 type request struct {
 	Command string `json:"command"`
-	// Service names the daemon that the command is for. The Control Agent needs it; Kea's own socket
+	// Service names the target daemon. The Control Agent requires it, and kea-dhcp4's own socket
 	// accepts it.
 	Service   []string `json:"service"`
 	Arguments any      `json:"arguments,omitempty"`
 
 	effect effect
-	// text, if not nil, gets the text of the answer.
+	// text, if not nil, receives the text of the response.
 	text *string
-	// took, if not nil, gets how long it took until the answer began to come.
+	// took, if not nil, receives the time to the first byte of the response.
 	took *time.Duration
-	// limit is how many bytes the answer may have; 0 is smallAnswer.
+	// limit is the maximum size of the response in bytes. Zero means smallAnswer.
 	limit int64
 	// entries, if not nil, limits the number of entries in the answer, see upTo.
 	entries *json.Unmarshalers
@@ -90,8 +91,8 @@ func (c *Client) run(ctx context.Context, req request, out any) error {
 	return c.admitted(ctx, req, func() error { return c.send(ctx, req, out) })
 }
 
-// admitted calls send once Config.Admit lets the client send commands, and Config.MayWrite those that change something. The
-// request is the first of those that send sends.
+// admitted calls send once Config.Admit, and for a write Config.MayWrite, allow it. first is the
+// first request that send will issue.
 func (c *Client) admitted(ctx context.Context, first request, send func() error) error {
 	done, err := c.admit(ctx)
 	if err != nil {
@@ -108,7 +109,7 @@ func (c *Client) admitted(ctx context.Context, first request, send func() error)
 	return err
 }
 
-// send is run for a command that was admitted.
+// send is like run for a command that has already been admitted.
 func (c *Client) send(ctx context.Context, req request, out any) error {
 	req.Command, req.Service = c.family.name(req.Command), []string{c.family.name("dhcp4")}
 	took, err := c.exchange(ctx, req, out)
@@ -116,7 +117,7 @@ func (c *Client) send(ctx context.Context, req request, out any) error {
 	return err
 }
 
-// exchange also returns how long it took until the answer was there.
+// exchange sends a command, decodes the response and returns the response time.
 func (c *Client) exchange(ctx context.Context, req request, out any) (took time.Duration, err error) {
 	body, err := encode(req)
 	if err != nil {
@@ -128,33 +129,33 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	if err != nil {
 		return took, c.withPort(c.transportError(ctx, req.Command, err))
 	}
-	// The timeout is over: how long this takes is no matter of Kea's.
+	// Decoding counts towards neither the timeout nor the response time.
 	if err := c.statusError(req.Command, status, raw); err != nil {
 		return took, c.withPort(err)
 	}
 	return took, c.withPort(decodeAnswer(req, raw, out))
 }
 
-// maxAnswer is how many bytes the answer may have.
+// maxAnswer returns the maximum size of the response in bytes.
 func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
-// login sends a request with the login that Kea has accepted last, and with the others in turn where it does not: it
-// has done nothing then.
+// login sends a request with the last accepted login, and tries the others in turn after an HTTP
+// 401. This is safe for writes because Kea has not run the command.
 func (c *Client) login(ctx context.Context, req request, body []byte) (status int, raw []byte, err error) {
 	first := c.accepted.Load()
 	for i := range len(c.logins) {
 		n := (int(first) + i) % len(c.logins)
 		status, raw, err = c.post(ctx, req, body, c.logins[n])
 		if err != nil || status != http.StatusUnauthorized {
-			c.accepted.CompareAndSwap(first, int32(n)) //nolint:gosec // There are a few.
+			c.accepted.CompareAndSwap(first, int32(n)) //nolint:gosec // There are only a few logins.
 			return status, raw, err
 		}
 	}
 	return status, raw, err
 }
 
-// post returns the HTTP status of the answer, and its body: of one that is larger than it may be, one
-// byte more than that.
+// post returns the HTTP status and body of the response. It reads at most one byte beyond the size
+// limit, so that the caller can detect an oversized body.
 func (c *Client) post(ctx context.Context, req request, body []byte, login Login) (int, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
@@ -162,17 +163,16 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 	// GetBody.
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url, bytes.NewReader(body))
 	if err != nil {
-		return 0, nil, fmt.Errorf("cannot make the request: %w", err)
+		return 0, nil, fmt.Errorf("cannot create the HTTP request: %w", err)
 	}
 	r.Header.Set("Content-Type", "application/json") // Exactly this: Kea answers 400 to a charset parameter.
 	if login != (Login{}) {
 		r.SetBasicAuth(login.Username, login.Password)
 	}
 	if req.effect == repeatable {
-		// When Kea closes an idle connection just as a command is sent, net/http tries once more on
-		// its own if the request is repeatable. An empty value marks it so without a header on the
-		// wire (net/http.Transport). Without it, only requests of which no byte was written are
-		// repeated, which is safe for writes.
+		// This header lets net/http retry once if Kea closes an idle connection just as the command
+		// is sent. An empty value is not sent on the wire (see net/http.Transport). Without the
+		// header, net/http retries only if it has written nothing, which is safe for writes.
 		r.Header["X-Idempotency-Key"] = []string{}
 	}
 	sent := time.Now()
@@ -187,7 +187,7 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 	}
 	defer func() { _ = resp.Body.Close() }()
 	var raw bytes.Buffer
-	// Kea says how long an answer is. The memory that is taken for that before it has come is bounded.
+	// Preallocate from Content-Length, but do not trust it beyond firstBuffer.
 	const firstBuffer = 1 << 20
 	raw.Grow(int(min(max(0, resp.ContentLength), firstBuffer)) + bytes.MinRead)
 	if _, err := raw.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
@@ -196,18 +196,18 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 	return resp.StatusCode, raw.Bytes(), nil
 }
 
-// bodyError is a connection that broke within an answer.
+// bodyError wraps an error that occurred while reading the response body.
 type bodyError struct{ error }
 
 func (e *bodyError) Unwrap() error { return e.error }
 
-// withPort says which port was asked, where the URL names none and Kea does not answer there.
+// withPort adds a hint about the default port to err if the URL has no port.
 func (c *Client) withPort(err error) error {
 	if c.impliedPort == "" {
 		return err
 	}
 	hint := fmt.Sprintf("; the URL names no port, which means %s: if Kea's control socket has another, add it, as in :8000", c.impliedPort)
-	switch e := err.(type) { //nolint:errorlint // It was made just now.
+	switch e := err.(type) { //nolint:errorlint // The caller passes the error unwrapped.
 	case *UnreachableError:
 		e.Reason += hint
 	case *MalformedError:
@@ -216,8 +216,8 @@ func (c *Client) withPort(err error) error {
 	return err
 }
 
-// transportError turns an error of net/http into one of this package. ctx is the caller's, without
-// the timeout of the command.
+// transportError converts a net/http error to one of this package's errors. ctx is the caller's
+// context, without the command timeout.
 func (c *Client) transportError(ctx context.Context, command string, err error) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return fmt.Errorf("cannot run %s: %w", command, ctx.Err())
@@ -236,8 +236,8 @@ func (c *Client) transportError(ctx context.Context, command string, err error) 
 	}
 }
 
-// statusError turns an HTTP status into an error. Kea answers 200 to whatever reached its command
-// manager, whether it worked or not.
+// statusError converts an HTTP status to an error. Kea responds with 200 to every request that
+// reaches its command manager, even if the command fails.
 func (c *Client) statusError(command string, status int, answer []byte) error {
 	switch status {
 	case http.StatusOK:
@@ -258,7 +258,7 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	}
 }
 
-// badRequest distinguishes Kea's own 400 from that of a web server whose port wants https.
+// badRequest distinguishes Kea's own 400 from that of a web server that expects https.
 func (c *Client) badRequest(command string, answer []byte) error {
 	if a, err := readAnswer(answer, nil, answerOptions); err == nil && *a.Result == http.StatusBadRequest {
 		return &RejectedError{Command: command, Text: a.Text + " (HTTP 400)"}

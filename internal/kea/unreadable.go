@@ -11,23 +11,23 @@ import (
 	"strconv"
 )
 
-// Kea checks a host with one function when it is added, and reads the rows of a hosts-database with
-// another, which refuses some that the first accepts. Neither a reservation-get nor a page includes such a
-// host then, and its device gets no answer. In memory there is no difference.
+// Kea validates a new host less strictly than it parses a row of its hosts-database, so it can
+// store a host that it cannot read back. reservation-get and any page that includes the host then
+// fail, and the device gets no DHCP response. Hosts in memory are not affected.
 
-// UnreadableError is a host of a hosts-database, or several next to each other, that Kea has and refuses
-// to read. Other hosts are not affected.
+// UnreadableError reports one host, or several adjacent hosts, that Kea stores in its
+// hosts-database but cannot read. Other hosts are not affected.
 type UnreadableError struct {
-	// First and Last are the host_id in the table hosts, where a listing came upon them. Not every id between
-	// them need have a row.
+	// First and Last are the range of host_id values in the hosts table, if a listing found the
+	// problem. The range may include IDs without a row.
 	First, Last uint64
-	// Host names it, and Remedy says how to get rid of it.
+	// Host describes the host, and Remedy explains how to remove it.
 	Host, Remedy string
-	// Refusal has Kea's text.
+	// Refusal is Kea's error.
 	Refusal *RejectedError
 }
 
-// Error names the host and the remedy, and has Kea's text.
+// Error includes the host, Kea's message and the remedy.
 func (e *UnreadableError) Error() string {
 	return fmt.Sprintf("Kea has %s in its hosts-database, and cannot read it (%v): %s", e.Host, e.Refusal, e.Remedy)
 }
@@ -55,9 +55,10 @@ const (
 	noIPAddress = "255.255.255.255"
 )
 
-// explainRefusal returns an *UnreadableError in place of Kea's refusal to read a host, or the hosts of an address, if the
-// host is the reason. It is if Kea answers the same command for an address that no device has, and refuses this one
-// again. reservation-del takes the same arguments, so they name the remedy.
+// explainRefusal converts Kea's refusal of a database read into an *UnreadableError if the
+// requested host is the cause. That is the case if Kea answers the same command for an unused
+// address and then refuses the original again. The remedy quotes the arguments, because
+// reservation-del takes the same ones.
 func (c *Client) explainRefusal(ctx context.Context, err error, command string, args map[string]any, host string) error {
 	refusal, refused := errors.AsType[*RejectedError](err)
 	if !refused || args[memberTarget] != TargetDatabase {

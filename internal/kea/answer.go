@@ -66,7 +66,7 @@ func decodeAnswer(req request, raw []byte, out any) error {
 		return tooLarge(req.Command, req.maxAnswer())
 	}
 	if err != nil {
-		return &MalformedError{Command: req.Command, Reason: "it is not the JSON that Kea sends, or cut short", cause: err}
+		return &MalformedError{Command: req.Command, Reason: "it is not valid Kea JSON or is truncated: check that the URL points to kea-dhcp4's control socket", cause: err}
 	}
 	if err := a.failure(req.Command); err != nil {
 		return err
@@ -129,7 +129,7 @@ func (a *answer) failure(command string) error {
 	if strings.Contains(strings.ToLower(a.Text), "unable to forward command") {
 		// The Control Agent responds with this text when it cannot reach kea-dhcp4.
 		return &UnreachableError{
-			Reason: "the Control Agent answers, but kea-dhcp4 behind it does not: start it, and check the Control Agent's control-sockets",
+			Reason: "the Control Agent responds but cannot reach kea-dhcp4: start kea-dhcp4, and check the Control Agent's control-sockets",
 		}
 	}
 	return &RejectedError{Command: command, Text: a.Text}
@@ -137,5 +137,5 @@ func (a *answer) failure(command string) error {
 
 // shapeError returns the error for arguments that are valid JSON with an unexpected structure.
 func shapeError(command string, cause error) error {
-	return &MalformedError{Command: command, Reason: "its arguments have another shape than Kea's", cause: cause}
+	return &MalformedError{Command: command, Reason: "its arguments have an unexpected format: check that the URL points to kea-dhcp4 3.0 or newer", cause: cause}
 }

@@ -32,7 +32,7 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	}
 	if slices.Contains(commands, commandOfDHCPv6) {
 		// kea-dhcp6 would answer DHCPv4 commands like an empty kea-dhcp4.
-		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: "it is that of kea-dhcp6: the url must lead to kea-dhcp4"}
+		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: "the server is kea-dhcp6: set the URL to kea-dhcp4's control socket"}
 	}
 	short, extended, err := c.version(ctx)
 	if err != nil {

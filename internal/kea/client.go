@@ -168,7 +168,7 @@ func parseURL(s string) (*url.URL, error) {
 	case u.Hostname() == "":
 		return nil, fmt.Errorf("cannot use the URL of the Kea server: there is no host name after %s://", u.Scheme)
 	case u.User != nil:
-		return nil, errors.New("cannot use the URL of the Kea server: it has credentials in it, which belong in the username and password")
+		return nil, errors.New("cannot use the URL of the Kea server: it contains credentials: remove them and set the username and password instead")
 	}
 	return u, nil
 }
@@ -218,7 +218,7 @@ func dialControl(check func(netip.Addr) error) func(network, address string, c s
 	return func(_, address string, _ syscall.RawConn) error {
 		a, err := netip.ParseAddrPort(address)
 		if err != nil {
-			return &ForbiddenError{Reason: "its address cannot be read"}
+			return &ForbiddenError{Reason: "cannot parse the IP address of the Kea server: check the host in the URL"}
 		}
 		return check(a.Addr())
 	}

@@ -48,7 +48,7 @@ func contractTLS(t *testing.T, st stand) {
 	wantReason(t, "the CAs of the system", kea.Config{URL: s.url}, "signed by an unknown CA")
 	wrong := known.clientConfig(false)
 	wrong.ServerName = "other.example"
-	wantReason(t, "another name", kea.Config{URL: s.url, TLS: wrong}, "another name")
+	wantReason(t, "another name", kea.Config{URL: s.url, TLS: wrong}, "does not match the URL")
 	named := known.clientConfig(false)
 	named.ServerName = "kea.example"
 	_, err = newClient(t, kea.Config{URL: s.url, TLS: named, Username: "admin", Password: "s3cret"}).Version(t.Context())

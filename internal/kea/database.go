@@ -56,7 +56,7 @@ func (c *Client) ProbeDatabase(ctx context.Context) (bool, error) {
 	if len(configuration.HostDatabases) > 0 {
 		return false, &RejectedError{
 			Command: commandDelete,
-			Text:    "a hosts-database is configured, but Kea has lost it: check the database server",
+			Text:    "a hosts-database is configured, but Kea has lost its connection: check the database server",
 		}
 	}
 	return false, nil

@@ -34,7 +34,7 @@ type UnsupportedError struct {
 // Error names the command and the remedy.
 func (e *UnsupportedError) Error() string {
 	if e.Hook == "" {
-		return fmt.Sprintf("Kea does not support the command %s: the URL must lead to a kea-dhcp4 3.0 or newer", e.Command)
+		return fmt.Sprintf("Kea does not support the command %s: the URL must point to kea-dhcp4 3.0 or newer", e.Command)
 	}
 	return fmt.Sprintf("Kea does not support the command %s: %s", e.Command, LoadHook(e.Hook, e.Version))
 }
@@ -43,7 +43,7 @@ func (e *UnsupportedError) Error() string {
 // also be too old, or may hide the commands from the account (libdhcp_rbac).
 func LoadHook(hook, version string) string {
 	if major, err := strconv.Atoi(strings.SplitN(version, ".", 2)[0]); err == nil && major < oldestMajor {
-		return fmt.Sprintf("this is Kea %s, and 3.0 or newer is needed", version)
+		return fmt.Sprintf("this is Kea %s: upgrade to 3.0 or newer", version)
 	}
 	return fmt.Sprintf("load %s in hooks-libraries of kea-dhcp4, or allow the account its commands", hook)
 }
@@ -91,8 +91,8 @@ type UnauthorizedError struct {
 // Error names the command and the remedies.
 func (e *UnauthorizedError) Error() string {
 	if e.Status == http.StatusForbidden {
-		return fmt.Sprintf("Kea forbids %s (HTTP 403): the listener of the high-availability hook answers so, "+
-			"use the URL of kea-dhcp4's control socket; if it is that URL, allow the account to run this command", e.Command)
+		return fmt.Sprintf("Kea forbids %s (HTTP 403): if the URL points to the high-availability hook's listener, "+
+			"use the URL of kea-dhcp4's control socket instead; otherwise allow the account to run this command", e.Command)
 	}
 	text := fmt.Sprintf("Kea did not accept the credentials for %s (HTTP 401): check username and password", e.Command)
 	if e.PlainHTTP {

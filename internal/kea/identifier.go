@@ -133,7 +133,7 @@ type LengthError struct {
 
 // Error names the address.
 func (e *LengthError) Error() string {
-	return fmt.Sprintf("cannot read %q as a hardware address: it has %d bytes, an Ethernet address has %d", e.text, e.Bytes, macBytes)
+	return fmt.Sprintf("cannot read %q as a hardware address: it has %d bytes, but an Ethernet address has %d", e.text, e.Bytes, macBytes)
 }
 
 // ParseHWAddress parses a six-byte hardware address. It accepts equal-length groups separated by
@@ -149,7 +149,7 @@ func ParseHWAddress(s string) (Identifier, error) {
 	}
 	raw, err := hex.DecodeString(withoutSeparators(text))
 	if err != nil && strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) {
-		return Identifier{}, fmt.Errorf("cannot read %q as a hardware address: it has characters that only look like dashes or colons, as web pages do: type them anew", s)
+		return Identifier{}, fmt.Errorf("cannot read %q as a hardware address: it contains non-ASCII characters, such as dashes copied from a web page: retype the address", s)
 	}
 	if err != nil {
 		return Identifier{}, fmt.Errorf("cannot read %q as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78", s)

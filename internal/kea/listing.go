@@ -180,7 +180,7 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 	if err != nil {
 		return ReservationPage{}, false, err
 	}
-	unreadable := &UnreadableError{First: first, Last: id, Remedy: "correct or remove it in the table hosts", Refusal: l.refusal}
+	unreadable := &UnreadableError{First: first, Last: id, Remedy: "correct or delete its row in the hosts table", Refusal: l.refusal}
 	unreadable.Host = "a host with host_id " + unreadable.Rows()
 	l.refusal, l.readable, l.refused = nil, 0, 0
 	l.at.id, l.size = id, 1 // Refused rows are often adjacent.

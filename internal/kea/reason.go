@@ -23,13 +23,13 @@ func (c *Client) reason(err error) string {
 			return r
 		}
 	}
-	return "the connection failed"
+	return "the connection failed: check the URL and the network"
 }
 
 func proxyReason(err error) string {
 	var op *net.OpError
 	if errors.As(err, &op) && op.Op == "proxyconnect" {
-		return "the proxy named in the environment fails: correct HTTPS_PROXY, or name the server in NO_PROXY"
+		return "cannot connect to the proxy: correct HTTPS_PROXY or HTTP_PROXY, or add the server to NO_PROXY"
 	}
 	return ""
 }
@@ -42,7 +42,7 @@ func dnsReason(err error) string {
 	case dns.IsNotFound:
 		return "its host name is not known to DNS: check the URL"
 	default:
-		return "the lookup of its host name fails: check DNS"
+		return "the DNS lookup of its host name failed: check the cluster's DNS"
 	}
 }
 
@@ -61,15 +61,15 @@ func (c *Client) certificateReason(err error) string {
 	case errors.As(err, &unknown):
 		return "its certificate is signed by an unknown CA: set the CA that signed it"
 	case errors.As(err, &name) && len(name.Certificate.DNSNames)+len(name.Certificate.IPAddresses) == 0:
-		return "its certificate names no server in a subject alternative name, which alone counts: make one with the host of the URL"
+		return "its certificate has no subject alternative name (the common name is ignored): issue a certificate that lists the URL's host"
 	case errors.As(err, &name):
-		return "its certificate is for another name than the URL has, or than the server name if one is set: set the server name to one in the certificate"
+		return "its certificate does not match the URL's host or the configured server name: set the server name to a name in the certificate"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && !isFirst(verification.UnverifiedCertificates, invalid.Cert):
-		return "the CA certificate that signed its certificate has expired or is not valid yet: set the one that has taken its place, also in Kea if Kea sends it"
+		return "the CA certificate that signed its certificate has expired or is not valid yet: configure the current CA certificate, and replace it in Kea too if Kea sends it"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return "its certificate has expired or is not valid yet"
+		return "its certificate has expired or is not valid yet: renew the certificate, or check the clocks"
 	default:
-		return "its certificate does not verify"
+		return "its certificate does not verify: check its chain and that it allows server authentication"
 	}
 }
 
@@ -91,9 +91,9 @@ func tlsReason(err error) string {
 	case strings.Contains(text, "tls: certificate required"):
 		return "it requires a client certificate: set one"
 	case strings.Contains(text, "tls: expired certificate"):
-		return "it says that the client certificate has expired, or the CA certificate that signed it: renew it"
+		return "it reports that the client certificate has expired, or that its CA certificate has: renew the expired certificate"
 	case strings.Contains(text, "remote error: tls: "):
-		return "it refuses our side of TLS: check the client certificate and the CA that Kea trusts"
+		return "it rejected the TLS handshake: check the client certificate and the CA that Kea trusts"
 	default:
 		return ""
 	}
@@ -106,7 +106,7 @@ func timeoutReason(err error) string {
 	case !errors.Is(err, context.DeadlineExceeded) && (!errors.As(err, &timeout) || !timeout.Timeout()):
 		return ""
 	case errors.As(err, &op) && op.Op == "dial":
-		return "no connection in time: check the URL, and whether a firewall is in between"
+		return "no connection in time: check the URL and any firewall or NetworkPolicy in between"
 	default:
 		return "no answer in time: kea-dhcp4 hangs or is overloaded"
 	}
@@ -119,13 +119,13 @@ func (c *Client) connectionReason(err error) string {
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no route to it: check the URL and the network"
 	case strings.Contains(err.Error(), "invalid port"):
-		return "the port in its URL is too high: 65535 is the highest"
+		return "the port in its URL is too high: use a port up to 65535"
 	case strings.Contains(err.Error(), "malformed HTTP"):
-		return "what answers there does not speak HTTP: check the port in the URL"
+		return "the service at this address does not speak HTTP: check the port in the URL"
 	case !isClosed(err):
 		return ""
 	case c.https:
-		return "the connection was closed before an answer: kea-dhcp4 stopped, or it does not accept our client certificate"
+		return "the connection was closed before an answer: kea-dhcp4 stopped, or it does not accept the client certificate"
 	default:
 		return "the connection was closed before an answer: kea-dhcp4 stopped, or its port wants https"
 	}

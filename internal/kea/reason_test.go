@@ -46,7 +46,7 @@ func TestReason(t *testing.T) {
 		"UnknownCA":   {true, certificate(x509.UnknownAuthorityError{}), "unknown CA"},
 		"Expired":     {true, certificate(x509.CertificateInvalidError{Cert: named, Reason: x509.Expired}), "its certificate has expired"},
 		"ExpiredCA":   {true, certificate(x509.CertificateInvalidError{Cert: authority, Reason: x509.Expired}), "the CA certificate that signed its certificate has expired"},
-		"OtherName":   {true, certificate(x509.HostnameError{Certificate: named, Host: "x"}), "another name"},
+		"OtherName":   {true, certificate(x509.HostnameError{Certificate: named, Host: "x"}), "does not match the URL"},
 		"NoName":      {true, certificate(x509.HostnameError{Certificate: authority, Host: "x"}), "make one with the host of the URL"},
 		"NoServer":    {true, certificate(x509.CertificateInvalidError{Reason: x509.IncompatibleUsage}), "does not verify"},
 		"NoTLS":       {true, tls.RecordHeaderError{Msg: "first record does not look like a TLS handshake"}, "does not speak TLS"},

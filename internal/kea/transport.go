@@ -206,7 +206,7 @@ func (c *Client) withPort(err error) error {
 	if c.impliedPort == "" {
 		return err
 	}
-	hint := fmt.Sprintf("; the URL names no port, which means %s: if Kea's control socket has another, add it, as in :8000", c.impliedPort)
+	hint := fmt.Sprintf("; the URL has no port, which means %s: add the port of Kea's control socket, such as :8000", c.impliedPort)
 	switch e := err.(type) { //nolint:errorlint // The caller passes the error unwrapped.
 	case *UnreachableError:
 		e.Reason += hint
@@ -245,15 +245,15 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return &UnauthorizedError{Command: command, Status: status, Hint: c.loginHint, PlainHTTP: !c.https}
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return &UnreachableError{Reason: fmt.Sprintf("what is in front of Kea gets no answer of it (HTTP %d): check that kea-dhcp4 is running, and where the proxy leads", status)}
+		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that kea-dhcp4 is running and that the proxy forwards to it", status)}
 	case http.StatusBadRequest:
 		return c.badRequest(command, answer)
 	case http.StatusRequestTimeout:
-		return &UnreachableError{Reason: "it gave up waiting for the command (HTTP 408): the network to it is too slow or loses data"}
+		return &UnreachableError{Reason: "it timed out waiting for the command (HTTP 408): check the network for delays and packet loss"}
 	default:
 		return &UnreachableError{
-			Reason: fmt.Sprintf("the URL answers with HTTP %d, which Kea does not: "+
-				"it must lead to kea-dhcp4's control socket, without a redirect or login in between", status),
+			Reason: fmt.Sprintf("the URL answers with HTTP %d, which Kea never sends: "+
+				"it must point to kea-dhcp4's control socket, without a redirect or login in between", status),
 		}
 	}
 }
@@ -265,10 +265,10 @@ func (c *Client) badRequest(command string, answer []byte) error {
 	}
 	if !c.https {
 		return &UnreachableError{
-			Reason: "the URL answers with HTTP 400, and not the way Kea does: if its port wants https, start the URL with https://",
+			Reason: "the URL answers with HTTP 400, but not from Kea: if the port expects TLS, start the URL with https://",
 		}
 	}
 	return &UnreachableError{
-		Reason: "the URL answers with HTTP 400, and not the way Kea does: it must lead to kea-dhcp4's control socket",
+		Reason: "the URL answers with HTTP 400, but not from Kea: it must point to kea-dhcp4's control socket",
 	}
 }

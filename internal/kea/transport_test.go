@@ -48,18 +48,18 @@ func TestAnswers(t *testing.T) {
 		"ForeignBadRequest": {"A web server whose port wants TLS.", 400, "Client sent an HTTP request to an HTTPS server.\n", "unreachable", "https://"},
 		"Timeout":           {"Kea's own.", 408, `{"result": 408, "text": "Request Timeout"}`, "unreachable", "408"},
 		"ServerError":       {"Something between, or Kea in trouble.", 500, `{"result": 500}`, "unreachable", "500"},
-		"Unavailable":       {"A proxy in front of Kea.", 503, "<html>", "unreachable", "what is in front of Kea gets no answer of it"},
+		"Unavailable":       {"A proxy in front of Kea.", 503, "<html>", "unreachable", "the proxy in front of Kea got no response from Kea"},
 		"NotFound":          {"Another server's 404 is not Kea's \"not found\".", 404, "not found", "unreachable", "404"},
-		"NoJSON":            {"Another server.", 200, "<html>", "malformed", "not the JSON that Kea sends, or cut short"},
-		"CutJSON":           {"Cut in the middle.", 200, goodAnswer[:20], "malformed", "not the JSON that Kea sends, or cut short"},
-		"Nothing":           {"An empty body.", 200, "", "malformed", "not the JSON that Kea sends, or cut short"},
-		"EmptyArray":        {"No answer in it.", 200, "[]", "malformed", "not the JSON that Kea sends, or cut short"},
+		"NoJSON":            {"Another server.", 200, "<html>", "malformed", "not valid Kea JSON or is truncated"},
+		"CutJSON":           {"Cut in the middle.", 200, goodAnswer[:20], "malformed", "not valid Kea JSON or is truncated"},
+		"Nothing":           {"An empty body.", 200, "", "malformed", "not valid Kea JSON or is truncated"},
+		"EmptyArray":        {"No answer in it.", 200, "[]", "malformed", "not valid Kea JSON or is truncated"},
 		"TwoAnswers":        {"One service was asked.", 200, `[{"result": 0}, {"result": 0}]`, "malformed", ""},
 		"NoResult":          {"A result that is missing is not 0.", 200, `[{"text": "hello"}]`, "malformed", ""},
 		"ResultIsText":      {"Of another type.", 200, `[{"result": "0"}]`, "malformed", ""},
 		"TrailingData":      {"Something after the answer.", 200, goodAnswer + "x", "malformed", ""},
 		"Null":              {"JSON, but nothing.", 200, "null", "malformed", ""},
-		"ArgumentsAreText":  {"Of another type.", 200, `[{"result": 0, "arguments": "text"}]`, "malformed", "another shape"},
+		"ArgumentsAreText":  {"Of another type.", 200, `[{"result": 0, "arguments": "text"}]`, "malformed", "unexpected format"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestLoadHook(t *testing.T) {
 	for version, want := range map[string]string{
 		"3.0.3": "load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands",
 		"":      "load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands",
-		"2.4.1": "this is Kea 2.4.1, and 3.0 or newer is needed",
+		"2.4.1": "this is Kea 2.4.1: upgrade to 3.0 or newer",
 	} {
 		if got := kea.LoadHook("x.so", version); got != want {
 			t.Errorf("LoadHook(x.so, %q): %q, want %q", version, got, want)

@@ -29,7 +29,7 @@ type UnreadableError struct {
 
 // Error includes the host, Kea's message and the remedy.
 func (e *UnreadableError) Error() string {
-	return fmt.Sprintf("Kea has %s in its hosts-database, and cannot read it (%v): %s", e.Host, e.Refusal, e.Remedy)
+	return fmt.Sprintf("Kea has %s in its hosts-database but cannot read it (%v): %s", e.Host, e.Refusal, e.Remedy)
 }
 
 // Rows returns the host_id as "41" or "41-45".

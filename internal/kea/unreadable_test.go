@@ -21,7 +21,7 @@ func TestUnreadable(t *testing.T) {
 	k.PutReservation(kea.TargetMemory, good)
 	ctx := t.Context()
 
-	const unreadable = "the host reservation of \"00:00:00:00:00:02\" in the subnet with id 1 has another shape than Kea's"
+	const unreadable = "the host reservation of \"00:00:00:00:00:02\" in the subnet with id 1 has an unexpected format"
 	texts := func(errs []error) (out []string) {
 		for _, err := range errs {
 			wantClass(t, "what cannot be parsed", err, "malformed")
@@ -101,8 +101,8 @@ func TestReadOnlyAccount(t *testing.T) {
 		"reservation-del":    c.DeleteReservation(t.Context(), kea.TargetMemory, 1, hw1),
 		"config-write":       c.WriteConfig(t.Context()),
 	} {
-		want := "Kea forbids " + command + " (HTTP 403): the listener of the high-availability hook answers so, " +
-			"use the URL of kea-dhcp4's control socket; if it is that URL, allow the account to run this command"
+		want := "Kea forbids " + command + " (HTTP 403): if the URL points to the high-availability hook's listener, " +
+			"use the URL of kea-dhcp4's control socket instead; otherwise allow the account to run this command"
 		if err == nil || err.Error() != want {
 			t.Errorf("%s: got %v, want %s", command, err, want)
 		}

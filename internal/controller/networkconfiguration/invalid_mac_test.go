@@ -17,7 +17,7 @@ import (
 func TestStatusOfInvalidMACs(t *testing.T) {
 	const (
 		infiniBand = "80:00:02:08:fe:80:00:00:00:00:00:00:00:02:c9:03:00:00:00:01"
-		invalid    = `cannot read "` + infiniBand + `" as a hardware address: it has 20 bytes, an Ethernet address has 6`
+		invalid    = `cannot read "` + infiniBand + `" as a hardware address: it has 20 bytes, but an Ethernet address has 6`
 	)
 	networks := []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}
 	type want struct {
@@ -45,11 +45,11 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		},
 		"TooShort": {
 			reason: "A byte that is missing is a mistake; the others keep their address", macs: []string{mac1, "02:00:00:00:01"}, reserved: true, networks: networks,
-			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:01" as a hardware address: it has 5 bytes, an Ethernet address has 6`, []string{"10.0.0.5", ""}},
+			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:01" as a hardware address: it has 5 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"TooLong": {
 			reason: "So is a byte too many", macs: []string{mac1, "02:00:00:00:00:00:01"}, reserved: true, networks: networks,
-			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:00:00:01" as a hardware address: it has 7 bytes, an Ethernet address has 6`, []string{"10.0.0.5", ""}},
+			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:00:00:01" as a hardware address: it has 7 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"Mistyped": {
 			reason: "So are letters", macs: []string{mac1, "0264100002zz"}, reserved: true, networks: networks,

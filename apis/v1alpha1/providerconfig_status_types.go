@@ -126,4 +126,10 @@ type ProviderConfigStatus struct {
 	// orphaned reservations automatically.
 	// +optional
 	Orphans int64 `json:"orphans,omitempty"`
+
+	// OrphanSubnets is the number of subnets in Kea that carry this cluster's ownership marker
+	// although the owning KeaSubnet no longer exists. The provider does not remove orphaned subnets
+	// automatically.
+	// +optional
+	OrphanSubnets int64 `json:"orphanSubnets,omitempty"`
 }

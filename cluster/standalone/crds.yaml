@@ -772,103 +772,108 @@ spec:
                 x-kubernetes-list-type: map
               observedGeneration:
                 description: |-
-                  ObservedGeneration is the newest metadata.generation that the provider has applied;
-                  -1 until it has seen the configuration.
+                  ObservedGeneration is the latest metadata.generation that the provider has applied. It is -1
+                  until the provider first reconciles the configuration.
+                format: int64
+                type: integer
+              orphanSubnets:
+                description: |-
+                  OrphanSubnets is the number of subnets in Kea that carry this cluster's ownership marker
+                  although the owning KeaSubnet no longer exists. The provider does not remove orphaned subnets
+                  automatically.
                 format: int64
                 type: integer
               orphans:
                 description: |-
-                  Orphans is how many devices have reservations in Kea that are marked as those
-                  of KeaReservations of this cluster which do not exist. The provider removes
-                  none of them.
+                  Orphans is the number of devices whose reservation in Kea carries this cluster's ownership
+                  marker although the owning KeaReservation no longer exists. The provider does not remove
+                  orphaned reservations automatically.
                 format: int64
                 type: integer
               servers:
-                description: Servers as they were last found.
+                description: Servers lists the last observed state of each Kea server.
                 items:
-                  description: ServerStatus is what is known of a server beside what
-                    it holds.
+                  description: ServerStatus is the observed state of one Kea server.
                   properties:
                     ha:
                       description: |-
-                        HA are the high-availability relationships that the server takes part in: one
-                        as a rule, several for the hub of a hub-and-spoke setup.
+                        HA lists the server's high-availability relationships. Most servers have one, and the hub of
+                        a hub-and-spoke setup has several.
                       items:
-                        description: |-
-                          HAStatus is one high-availability relationship of a server, as the server
-                          itself reports it.
+                        description: HAStatus is one high-availability (HA) relationship
+                          of a server, as reported by that server.
                         properties:
                           mode:
-                            description: Mode is hot-standby, load-balancing or passive-backup.
+                            description: 'Mode is the HA mode: hot-standby, load-balancing
+                              or passive-backup.'
                             type: string
                           peerName:
-                            description: PeerName is the name of the other server
-                              of the relationship.
+                            description: PeerName is the name of the server's HA partner.
                             type: string
                           peerState:
-                            description: PeerState is the state that the server last
-                              heard of the other one.
+                            description: PeerState is the last known HA state of the
+                              partner.
                             type: string
                           role:
-                            description: 'Role of the server: primary, secondary,
-                              standby or backup.'
+                            description: 'Role is the HA role of the server: primary,
+                              secondary, standby or backup.'
                             type: string
                           serverName:
-                            description: ServerName is this-server-name in Kea's configuration.
+                            description: ServerName is the value of this-server-name
+                              in Kea's HA configuration.
                             type: string
                           state:
-                            description: State of the server, for example hot-standby
-                              or partner-down.
+                            description: State is the HA state of the server, for
+                              example hot-standby or partner-down.
                             type: string
                         type: object
                       type: array
                       x-kubernetes-list-type: atomic
                     haState:
                       description: |-
-                        HAState of the server in its first high-availability relationship, for example
-                        hot-standby. Empty without Kea's HA hook.
+                        HAState is the state of the server in its first high-availability relationship, for example
+                        hot-standby. Empty if Kea's HA hook is not loaded.
                       type: string
                     lastRead:
                       description: |-
-                        LastRead is when all that the server holds was last read, for one that does
-                        not serve. One that serves is read each snapshotInterval.
+                        LastRead is when the provider last read the server in full. It is set only while the server
+                        is not Up. A server that is Up is read every snapshotInterval.
                       format: date-time
                       type: string
                     message:
-                      description: Message says what is wrong with the server, and
-                        the remedy.
+                      description: Message describes the problem with the server and
+                        how to fix it.
                       type: string
                     name:
-                      description: Name of the server.
+                      description: Name is the name of the server in spec.servers.
                       type: string
                     reservations:
                       description: |-
-                        Reservations is how many host reservations the server had, of this cluster or
-                        not, when it was last read.
+                        Reservations is the number of host reservations on the server at the last read, including
+                        those that this cluster does not manage.
                       format: int64
                       type: integer
                     since:
-                      description: |-
-                        Since is when the server began to serve, or ceased to, as far as the provider has
-                        seen.
+                      description: Since is when the provider last saw the server
+                        become Up or stop being Up.
                       format: date-time
                       type: string
                     state:
                       description: |-
-                        State of the server: Up, Down, or Returning (it answers again, and what it holds
-                        is being read). One that is Up serves.
+                        State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
+                        or Returning (it responds again and the provider is reading its subnets and reservations).
                       type: string
                     storage:
-                      description: 'Storage where reservations are written: Memory
-                        or Database.'
+                      description: 'Storage is where the provider writes reservations
+                        on this server: Memory or Database.'
                       type: string
                     version:
-                      description: Version of Kea, for example 3.0.3.
+                      description: Version is the Kea version, for example 3.0.3.
                       type: string
                     warnings:
                       description: |-
-                        Warnings say which reservations the server is configured to ignore, and what
-                        could not be checked. The server is used all the same.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
+                        checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array
@@ -881,8 +886,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serving:
-                description: 'Serving is how many servers serve, of how many: for
-                  example 1/2.'
+                description: Serving is the number of servers that are Up out of the
+                  total, for example 1/2.
                 type: string
               users:
                 description: Users of this provider configuration.
@@ -1323,105 +1328,109 @@ spec:
             default:
               observedGeneration: -1
             description: |-
-              A KeaReservationStatus is the observed state of a KeaReservation. Its
-              observedGeneration is -1 until the provider has seen the resource, so that Flux and
-              Helm wait for that.
+              A KeaReservationStatus is the observed state of a KeaReservation. Its observedGeneration is -1
+              until the provider first reconciles the resource, so that Flux and Helm wait for the first
+              status.
             properties:
               atProvider:
                 description: |-
-                  AtProvider is the host reservation as Kea last returned it. It stays while
-                  Kea cannot be reached.
+                  AtProvider is the host reservation as Kea last returned it. The values are kept while Kea is
+                  unreachable.
                 properties:
                   bootFileName:
                     description: BootFileName is the file that the device boots.
                     type: string
                   clientClasses:
-                    description: ClientClasses that the reservation puts the device
-                      into.
+                    description: ClientClasses lists the client classes that the reservation
+                      assigns to the device.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   dnsServers:
                     description: |-
-                      DNSServers are the name servers that Kea sends to the devices of the subnet.
-                      If the optionData of the reservation or of a pool has others, a device gets those.
+                      DNSServers lists the name servers that Kea sends to devices in the subnet. A
+                      domain-name-servers option on the reservation or on a pool overrides them and is not
+                      reflected here.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   gateway:
                     description: |-
-                      Gateway is the first router that Kea sends to the devices of the subnet.
-                      If the optionData of the reservation or of a pool has routers, a device gets those.
+                      Gateway is the first router that Kea sends to devices in the subnet. A routers option on the
+                      reservation or on a pool overrides it and is not reflected here.
                     type: string
                   hostname:
-                    description: Hostname that the reservation gives the device.
+                    description: Hostname is the host name that the reservation assigns
+                      to the device.
                     type: string
                   hwAddress:
-                    description: HWAddress of the device that the reservation is for.
+                    description: HWAddress is the hardware (MAC) address of the device.
                     type: string
                   ipAddress:
-                    description: IPAddress that Kea has reserved for the device.
+                    description: IPAddress is the IPv4 address that Kea has reserved
+                      for the device.
                     type: string
                   lease:
-                    description: Lease is the device's newest active lease inside
+                    description: Lease is the device's most recent active lease in
                       the subnet.
                     properties:
                       expires:
                         description: |-
-                          Expires is when the lease ends unless the device renews it. Omitted for
-                          infinite leases. Updated only after it has passed, not on every renewal.
+                          Expires is when the lease ends unless the device renews it. The provider updates this field
+                          only after the time has passed, not on every renewal. Omitted for infinite leases.
                         format: date-time
                         type: string
                       ipAddress:
-                        description: IPAddress that the device has.
+                        description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string
                   optionData:
-                    description: OptionData are the DHCPv4 options of the reservation.
+                    description: OptionData lists the DHCPv4 options of the reservation.
                     items:
                       description: OptionObservation is a DHCPv4 option of a reservation,
                         as Kea returns it.
                       properties:
                         alwaysSend:
-                          description: |-
-                            AlwaysSend reports whether Kea sends the option to a device that does not
-                            ask for it.
+                          description: AlwaysSend is true if Kea sends the option
+                            even when the device does not request it.
                           type: boolean
                         clientClasses:
-                          description: ClientClasses that the option is limited to.
+                          description: ClientClasses restricts the option to devices
+                            in these client classes.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         code:
-                          description: Code of the option.
+                          description: Code is the numeric option code.
                           format: int32
                           type: integer
                         csvFormat:
-                          description: CSVFormat reports whether data holds values
-                            or hexadecimal digits.
+                          description: |-
+                            CSVFormat is true if data contains comma-separated values, and false if it contains
+                            hexadecimal digits.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option: values if csvFormat is true, else hexadecimal digits.
-                            Kea returns nothing for an option whose definition has no data, such as
-                            vendor-encapsulated-options (43), whatever it holds.
+                            Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                            digits. Kea never returns the data of an option whose definition has the type "empty", such
+                            as vendor-encapsulated-options (43).
                           type: string
                         name:
-                          description: Name of the option. Empty if Kea has no definition
-                            of it.
+                          description: Name is the option name. Empty if Kea has no
+                            definition for the option.
                           type: string
                         neverSend:
-                          description: NeverSend reports whether Kea keeps the option
-                            from the device.
+                          description: NeverSend is true if Kea never sends the option
+                            to the device.
                           type: boolean
                         space:
-                          description: Space that the option belongs to.
+                          description: Space is the option space, for example dhcp4.
                           type: string
                       type: object
                     type: array
@@ -1430,21 +1439,25 @@ spec:
                     description: ServerHostname is the name of the device's boot server.
                     type: string
                   servers:
-                    description: Servers are the reservation's states on each Kea
-                      server.
+                    description: Servers lists the state of the reservation on each
+                      Kea server.
                     items:
-                      description: ServerObservation is the reservation as one Kea
-                        server has it.
+                      description: ServerObservation is the observed state of a reservation
+                        on one Kea server.
                       properties:
                         message:
-                          description: Message says why state is not Reserved, and
-                            the remedy.
+                          description: Message explains why the state is not Reserved
+                            and how to fix it.
                           type: string
                         name:
-                          description: Name of the server in the provider configuration.
+                          description: Name is the name of the server in the provider
+                            configuration.
                           type: string
                         state:
-                          description: State of the reservation on this server.
+                          description: |-
+                            State is the state of the reservation on this server: Reserved (matches the spec), OutOfDate
+                            (differs from the spec), Absent (missing), Blocked (cannot be written) or Unknown (the server
+                            does not respond).
                           enum:
                           - Reserved
                           - OutOfDate
@@ -1453,7 +1466,7 @@ spec:
                           - Unknown
                           type: string
                         subnetId:
-                          description: SubnetID of the subnet on this server.
+                          description: SubnetID is the ID of the subnet on this server.
                           format: int64
                           type: integer
                       required:
@@ -1465,11 +1478,12 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   subnet:
-                    description: Subnet of the reservation, as a prefix.
+                    description: Subnet is the prefix of the reservation's subnet,
+                      in CIDR notation.
                     type: string
                   subnetId:
-                    description: SubnetID is the subnet's id on the first server that
-                      has it.
+                    description: SubnetID is the ID of the subnet on the first server
+                      where the subnet exists.
                     format: int64
                     type: integer
                 type: object
@@ -2136,40 +2150,41 @@ spec:
                         as Kea returns it.
                       properties:
                         alwaysSend:
-                          description: |-
-                            AlwaysSend reports whether Kea sends the option to a device that does not
-                            ask for it.
+                          description: AlwaysSend is true if Kea sends the option
+                            even when the device does not request it.
                           type: boolean
                         clientClasses:
-                          description: ClientClasses that the option is limited to.
+                          description: ClientClasses restricts the option to devices
+                            in these client classes.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         code:
-                          description: Code of the option.
+                          description: Code is the numeric option code.
                           format: int32
                           type: integer
                         csvFormat:
-                          description: CSVFormat reports whether data holds values
-                            or hexadecimal digits.
+                          description: |-
+                            CSVFormat is true if data contains comma-separated values, and false if it contains
+                            hexadecimal digits.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option: values if csvFormat is true, else hexadecimal digits.
-                            Kea returns nothing for an option whose definition has no data, such as
-                            vendor-encapsulated-options (43), whatever it holds.
+                            Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                            digits. Kea never returns the data of an option whose definition has the type "empty", such
+                            as vendor-encapsulated-options (43).
                           type: string
                         name:
-                          description: Name of the option. Empty if Kea has no definition
-                            of it.
+                          description: Name is the option name. Empty if Kea has no
+                            definition for the option.
                           type: string
                         neverSend:
-                          description: NeverSend reports whether Kea keeps the option
-                            from the device.
+                          description: NeverSend is true if Kea never sends the option
+                            to the device.
                           type: boolean
                         space:
-                          description: Space that the option belongs to.
+                          description: Space is the option space, for example dhcp4.
                           type: string
                       type: object
                     type: array
@@ -2217,41 +2232,42 @@ spec:
                               reservation, as Kea returns it.
                             properties:
                               alwaysSend:
-                                description: |-
-                                  AlwaysSend reports whether Kea sends the option to a device that does not
-                                  ask for it.
+                                description: AlwaysSend is true if Kea sends the option
+                                  even when the device does not request it.
                                 type: boolean
                               clientClasses:
-                                description: ClientClasses that the option is limited
-                                  to.
+                                description: ClientClasses restricts the option to
+                                  devices in these client classes.
                                 items:
                                   type: string
                                 type: array
                                 x-kubernetes-list-type: atomic
                               code:
-                                description: Code of the option.
+                                description: Code is the numeric option code.
                                 format: int32
                                 type: integer
                               csvFormat:
-                                description: CSVFormat reports whether data holds
-                                  values or hexadecimal digits.
+                                description: |-
+                                  CSVFormat is true if data contains comma-separated values, and false if it contains
+                                  hexadecimal digits.
                                 type: boolean
                               data:
                                 description: |-
-                                  Data of the option: values if csvFormat is true, else hexadecimal digits.
-                                  Kea returns nothing for an option whose definition has no data, such as
-                                  vendor-encapsulated-options (43), whatever it holds.
+                                  Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                                  digits. Kea never returns the data of an option whose definition has the type "empty", such
+                                  as vendor-encapsulated-options (43).
                                 type: string
                               name:
-                                description: Name of the option. Empty if Kea has
-                                  no definition of it.
+                                description: Name is the option name. Empty if Kea
+                                  has no definition for the option.
                                 type: string
                               neverSend:
-                                description: NeverSend reports whether Kea keeps the
-                                  option from the device.
+                                description: NeverSend is true if Kea never sends
+                                  the option to the device.
                                 type: boolean
                               space:
-                                description: Space that the option belongs to.
+                                description: Space is the option space, for example
+                                  dhcp4.
                                 type: string
                             type: object
                           type: array
@@ -2877,103 +2893,108 @@ spec:
                 x-kubernetes-list-type: map
               observedGeneration:
                 description: |-
-                  ObservedGeneration is the newest metadata.generation that the provider has applied;
-                  -1 until it has seen the configuration.
+                  ObservedGeneration is the latest metadata.generation that the provider has applied. It is -1
+                  until the provider first reconciles the configuration.
+                format: int64
+                type: integer
+              orphanSubnets:
+                description: |-
+                  OrphanSubnets is the number of subnets in Kea that carry this cluster's ownership marker
+                  although the owning KeaSubnet no longer exists. The provider does not remove orphaned subnets
+                  automatically.
                 format: int64
                 type: integer
               orphans:
                 description: |-
-                  Orphans is how many devices have reservations in Kea that are marked as those
-                  of KeaReservations of this cluster which do not exist. The provider removes
-                  none of them.
+                  Orphans is the number of devices whose reservation in Kea carries this cluster's ownership
+                  marker although the owning KeaReservation no longer exists. The provider does not remove
+                  orphaned reservations automatically.
                 format: int64
                 type: integer
               servers:
-                description: Servers as they were last found.
+                description: Servers lists the last observed state of each Kea server.
                 items:
-                  description: ServerStatus is what is known of a server beside what
-                    it holds.
+                  description: ServerStatus is the observed state of one Kea server.
                   properties:
                     ha:
                       description: |-
-                        HA are the high-availability relationships that the server takes part in: one
-                        as a rule, several for the hub of a hub-and-spoke setup.
+                        HA lists the server's high-availability relationships. Most servers have one, and the hub of
+                        a hub-and-spoke setup has several.
                       items:
-                        description: |-
-                          HAStatus is one high-availability relationship of a server, as the server
-                          itself reports it.
+                        description: HAStatus is one high-availability (HA) relationship
+                          of a server, as reported by that server.
                         properties:
                           mode:
-                            description: Mode is hot-standby, load-balancing or passive-backup.
+                            description: 'Mode is the HA mode: hot-standby, load-balancing
+                              or passive-backup.'
                             type: string
                           peerName:
-                            description: PeerName is the name of the other server
-                              of the relationship.
+                            description: PeerName is the name of the server's HA partner.
                             type: string
                           peerState:
-                            description: PeerState is the state that the server last
-                              heard of the other one.
+                            description: PeerState is the last known HA state of the
+                              partner.
                             type: string
                           role:
-                            description: 'Role of the server: primary, secondary,
-                              standby or backup.'
+                            description: 'Role is the HA role of the server: primary,
+                              secondary, standby or backup.'
                             type: string
                           serverName:
-                            description: ServerName is this-server-name in Kea's configuration.
+                            description: ServerName is the value of this-server-name
+                              in Kea's HA configuration.
                             type: string
                           state:
-                            description: State of the server, for example hot-standby
-                              or partner-down.
+                            description: State is the HA state of the server, for
+                              example hot-standby or partner-down.
                             type: string
                         type: object
                       type: array
                       x-kubernetes-list-type: atomic
                     haState:
                       description: |-
-                        HAState of the server in its first high-availability relationship, for example
-                        hot-standby. Empty without Kea's HA hook.
+                        HAState is the state of the server in its first high-availability relationship, for example
+                        hot-standby. Empty if Kea's HA hook is not loaded.
                       type: string
                     lastRead:
                       description: |-
-                        LastRead is when all that the server holds was last read, for one that does
-                        not serve. One that serves is read each snapshotInterval.
+                        LastRead is when the provider last read the server in full. It is set only while the server
+                        is not Up. A server that is Up is read every snapshotInterval.
                       format: date-time
                       type: string
                     message:
-                      description: Message says what is wrong with the server, and
-                        the remedy.
+                      description: Message describes the problem with the server and
+                        how to fix it.
                       type: string
                     name:
-                      description: Name of the server.
+                      description: Name is the name of the server in spec.servers.
                       type: string
                     reservations:
                       description: |-
-                        Reservations is how many host reservations the server had, of this cluster or
-                        not, when it was last read.
+                        Reservations is the number of host reservations on the server at the last read, including
+                        those that this cluster does not manage.
                       format: int64
                       type: integer
                     since:
-                      description: |-
-                        Since is when the server began to serve, or ceased to, as far as the provider has
-                        seen.
+                      description: Since is when the provider last saw the server
+                        become Up or stop being Up.
                       format: date-time
                       type: string
                     state:
                       description: |-
-                        State of the server: Up, Down, or Returning (it answers again, and what it holds
-                        is being read). One that is Up serves.
+                        State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
+                        or Returning (it responds again and the provider is reading its subnets and reservations).
                       type: string
                     storage:
-                      description: 'Storage where reservations are written: Memory
-                        or Database.'
+                      description: 'Storage is where the provider writes reservations
+                        on this server: Memory or Database.'
                       type: string
                     version:
-                      description: Version of Kea, for example 3.0.3.
+                      description: Version is the Kea version, for example 3.0.3.
                       type: string
                     warnings:
                       description: |-
-                        Warnings say which reservations the server is configured to ignore, and what
-                        could not be checked. The server is used all the same.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
+                        checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array
@@ -2986,8 +3007,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serving:
-                description: 'Serving is how many servers serve, of how many: for
-                  example 1/2.'
+                description: Serving is the number of servers that are Up out of the
+                  total, for example 1/2.
                 type: string
               users:
                 description: Users of this provider configuration.

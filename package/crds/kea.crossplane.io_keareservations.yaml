@@ -396,105 +396,109 @@ spec:
             default:
               observedGeneration: -1
             description: |-
-              A KeaReservationStatus is the observed state of a KeaReservation. Its
-              observedGeneration is -1 until the provider has seen the resource, so that Flux and
-              Helm wait for that.
+              A KeaReservationStatus is the observed state of a KeaReservation. Its observedGeneration is -1
+              until the provider first reconciles the resource, so that Flux and Helm wait for the first
+              status.
             properties:
               atProvider:
                 description: |-
-                  AtProvider is the host reservation as Kea last returned it. It stays while
-                  Kea cannot be reached.
+                  AtProvider is the host reservation as Kea last returned it. The values are kept while Kea is
+                  unreachable.
                 properties:
                   bootFileName:
                     description: BootFileName is the file that the device boots.
                     type: string
                   clientClasses:
-                    description: ClientClasses that the reservation puts the device
-                      into.
+                    description: ClientClasses lists the client classes that the reservation
+                      assigns to the device.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   dnsServers:
                     description: |-
-                      DNSServers are the name servers that Kea sends to the devices of the subnet.
-                      If the optionData of the reservation or of a pool has others, a device gets those.
+                      DNSServers lists the name servers that Kea sends to devices in the subnet. A
+                      domain-name-servers option on the reservation or on a pool overrides them and is not
+                      reflected here.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   gateway:
                     description: |-
-                      Gateway is the first router that Kea sends to the devices of the subnet.
-                      If the optionData of the reservation or of a pool has routers, a device gets those.
+                      Gateway is the first router that Kea sends to devices in the subnet. A routers option on the
+                      reservation or on a pool overrides it and is not reflected here.
                     type: string
                   hostname:
-                    description: Hostname that the reservation gives the device.
+                    description: Hostname is the host name that the reservation assigns
+                      to the device.
                     type: string
                   hwAddress:
-                    description: HWAddress of the device that the reservation is for.
+                    description: HWAddress is the hardware (MAC) address of the device.
                     type: string
                   ipAddress:
-                    description: IPAddress that Kea has reserved for the device.
+                    description: IPAddress is the IPv4 address that Kea has reserved
+                      for the device.
                     type: string
                   lease:
-                    description: Lease is the device's newest active lease inside
+                    description: Lease is the device's most recent active lease in
                       the subnet.
                     properties:
                       expires:
                         description: |-
-                          Expires is when the lease ends unless the device renews it. Omitted for
-                          infinite leases. Updated only after it has passed, not on every renewal.
+                          Expires is when the lease ends unless the device renews it. The provider updates this field
+                          only after the time has passed, not on every renewal. Omitted for infinite leases.
                         format: date-time
                         type: string
                       ipAddress:
-                        description: IPAddress that the device has.
+                        description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string
                   optionData:
-                    description: OptionData are the DHCPv4 options of the reservation.
+                    description: OptionData lists the DHCPv4 options of the reservation.
                     items:
                       description: OptionObservation is a DHCPv4 option of a reservation,
                         as Kea returns it.
                       properties:
                         alwaysSend:
-                          description: |-
-                            AlwaysSend reports whether Kea sends the option to a device that does not
-                            ask for it.
+                          description: AlwaysSend is true if Kea sends the option
+                            even when the device does not request it.
                           type: boolean
                         clientClasses:
-                          description: ClientClasses that the option is limited to.
+                          description: ClientClasses restricts the option to devices
+                            in these client classes.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         code:
-                          description: Code of the option.
+                          description: Code is the numeric option code.
                           format: int32
                           type: integer
                         csvFormat:
-                          description: CSVFormat reports whether data holds values
-                            or hexadecimal digits.
+                          description: |-
+                            CSVFormat is true if data contains comma-separated values, and false if it contains
+                            hexadecimal digits.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option: values if csvFormat is true, else hexadecimal digits.
-                            Kea returns nothing for an option whose definition has no data, such as
-                            vendor-encapsulated-options (43), whatever it holds.
+                            Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                            digits. Kea never returns the data of an option whose definition has the type "empty", such
+                            as vendor-encapsulated-options (43).
                           type: string
                         name:
-                          description: Name of the option. Empty if Kea has no definition
-                            of it.
+                          description: Name is the option name. Empty if Kea has no
+                            definition for the option.
                           type: string
                         neverSend:
-                          description: NeverSend reports whether Kea keeps the option
-                            from the device.
+                          description: NeverSend is true if Kea never sends the option
+                            to the device.
                           type: boolean
                         space:
-                          description: Space that the option belongs to.
+                          description: Space is the option space, for example dhcp4.
                           type: string
                       type: object
                     type: array
@@ -503,21 +507,25 @@ spec:
                     description: ServerHostname is the name of the device's boot server.
                     type: string
                   servers:
-                    description: Servers are the reservation's states on each Kea
-                      server.
+                    description: Servers lists the state of the reservation on each
+                      Kea server.
                     items:
-                      description: ServerObservation is the reservation as one Kea
-                        server has it.
+                      description: ServerObservation is the observed state of a reservation
+                        on one Kea server.
                       properties:
                         message:
-                          description: Message says why state is not Reserved, and
-                            the remedy.
+                          description: Message explains why the state is not Reserved
+                            and how to fix it.
                           type: string
                         name:
-                          description: Name of the server in the provider configuration.
+                          description: Name is the name of the server in the provider
+                            configuration.
                           type: string
                         state:
-                          description: State of the reservation on this server.
+                          description: |-
+                            State is the state of the reservation on this server: Reserved (matches the spec), OutOfDate
+                            (differs from the spec), Absent (missing), Blocked (cannot be written) or Unknown (the server
+                            does not respond).
                           enum:
                           - Reserved
                           - OutOfDate
@@ -526,7 +534,7 @@ spec:
                           - Unknown
                           type: string
                         subnetId:
-                          description: SubnetID of the subnet on this server.
+                          description: SubnetID is the ID of the subnet on this server.
                           format: int64
                           type: integer
                       required:
@@ -538,11 +546,12 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   subnet:
-                    description: Subnet of the reservation, as a prefix.
+                    description: Subnet is the prefix of the reservation's subnet,
+                      in CIDR notation.
                     type: string
                   subnetId:
-                    description: SubnetID is the subnet's id on the first server that
-                      has it.
+                    description: SubnetID is the ID of the subnet on the first server
+                      where the subnet exists.
                     format: int64
                     type: integer
                 type: object

@@ -584,40 +584,41 @@ spec:
                         as Kea returns it.
                       properties:
                         alwaysSend:
-                          description: |-
-                            AlwaysSend reports whether Kea sends the option to a device that does not
-                            ask for it.
+                          description: AlwaysSend is true if Kea sends the option
+                            even when the device does not request it.
                           type: boolean
                         clientClasses:
-                          description: ClientClasses that the option is limited to.
+                          description: ClientClasses restricts the option to devices
+                            in these client classes.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         code:
-                          description: Code of the option.
+                          description: Code is the numeric option code.
                           format: int32
                           type: integer
                         csvFormat:
-                          description: CSVFormat reports whether data holds values
-                            or hexadecimal digits.
+                          description: |-
+                            CSVFormat is true if data contains comma-separated values, and false if it contains
+                            hexadecimal digits.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option: values if csvFormat is true, else hexadecimal digits.
-                            Kea returns nothing for an option whose definition has no data, such as
-                            vendor-encapsulated-options (43), whatever it holds.
+                            Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                            digits. Kea never returns the data of an option whose definition has the type "empty", such
+                            as vendor-encapsulated-options (43).
                           type: string
                         name:
-                          description: Name of the option. Empty if Kea has no definition
-                            of it.
+                          description: Name is the option name. Empty if Kea has no
+                            definition for the option.
                           type: string
                         neverSend:
-                          description: NeverSend reports whether Kea keeps the option
-                            from the device.
+                          description: NeverSend is true if Kea never sends the option
+                            to the device.
                           type: boolean
                         space:
-                          description: Space that the option belongs to.
+                          description: Space is the option space, for example dhcp4.
                           type: string
                       type: object
                     type: array
@@ -665,41 +666,42 @@ spec:
                               reservation, as Kea returns it.
                             properties:
                               alwaysSend:
-                                description: |-
-                                  AlwaysSend reports whether Kea sends the option to a device that does not
-                                  ask for it.
+                                description: AlwaysSend is true if Kea sends the option
+                                  even when the device does not request it.
                                 type: boolean
                               clientClasses:
-                                description: ClientClasses that the option is limited
-                                  to.
+                                description: ClientClasses restricts the option to
+                                  devices in these client classes.
                                 items:
                                   type: string
                                 type: array
                                 x-kubernetes-list-type: atomic
                               code:
-                                description: Code of the option.
+                                description: Code is the numeric option code.
                                 format: int32
                                 type: integer
                               csvFormat:
-                                description: CSVFormat reports whether data holds
-                                  values or hexadecimal digits.
+                                description: |-
+                                  CSVFormat is true if data contains comma-separated values, and false if it contains
+                                  hexadecimal digits.
                                 type: boolean
                               data:
                                 description: |-
-                                  Data of the option: values if csvFormat is true, else hexadecimal digits.
-                                  Kea returns nothing for an option whose definition has no data, such as
-                                  vendor-encapsulated-options (43), whatever it holds.
+                                  Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                                  digits. Kea never returns the data of an option whose definition has the type "empty", such
+                                  as vendor-encapsulated-options (43).
                                 type: string
                               name:
-                                description: Name of the option. Empty if Kea has
-                                  no definition of it.
+                                description: Name is the option name. Empty if Kea
+                                  has no definition for the option.
                                 type: string
                               neverSend:
-                                description: NeverSend reports whether Kea keeps the
-                                  option from the device.
+                                description: NeverSend is true if Kea never sends
+                                  the option to the device.
                                 type: boolean
                               space:
-                                description: Space that the option belongs to.
+                                description: Space is the option space, for example
+                                  dhcp4.
                                 type: string
                             type: object
                           type: array

@@ -462,103 +462,108 @@ spec:
                 x-kubernetes-list-type: map
               observedGeneration:
                 description: |-
-                  ObservedGeneration is the newest metadata.generation that the provider has applied;
-                  -1 until it has seen the configuration.
+                  ObservedGeneration is the latest metadata.generation that the provider has applied. It is -1
+                  until the provider first reconciles the configuration.
+                format: int64
+                type: integer
+              orphanSubnets:
+                description: |-
+                  OrphanSubnets is the number of subnets in Kea that carry this cluster's ownership marker
+                  although the owning KeaSubnet no longer exists. The provider does not remove orphaned subnets
+                  automatically.
                 format: int64
                 type: integer
               orphans:
                 description: |-
-                  Orphans is how many devices have reservations in Kea that are marked as those
-                  of KeaReservations of this cluster which do not exist. The provider removes
-                  none of them.
+                  Orphans is the number of devices whose reservation in Kea carries this cluster's ownership
+                  marker although the owning KeaReservation no longer exists. The provider does not remove
+                  orphaned reservations automatically.
                 format: int64
                 type: integer
               servers:
-                description: Servers as they were last found.
+                description: Servers lists the last observed state of each Kea server.
                 items:
-                  description: ServerStatus is what is known of a server beside what
-                    it holds.
+                  description: ServerStatus is the observed state of one Kea server.
                   properties:
                     ha:
                       description: |-
-                        HA are the high-availability relationships that the server takes part in: one
-                        as a rule, several for the hub of a hub-and-spoke setup.
+                        HA lists the server's high-availability relationships. Most servers have one, and the hub of
+                        a hub-and-spoke setup has several.
                       items:
-                        description: |-
-                          HAStatus is one high-availability relationship of a server, as the server
-                          itself reports it.
+                        description: HAStatus is one high-availability (HA) relationship
+                          of a server, as reported by that server.
                         properties:
                           mode:
-                            description: Mode is hot-standby, load-balancing or passive-backup.
+                            description: 'Mode is the HA mode: hot-standby, load-balancing
+                              or passive-backup.'
                             type: string
                           peerName:
-                            description: PeerName is the name of the other server
-                              of the relationship.
+                            description: PeerName is the name of the server's HA partner.
                             type: string
                           peerState:
-                            description: PeerState is the state that the server last
-                              heard of the other one.
+                            description: PeerState is the last known HA state of the
+                              partner.
                             type: string
                           role:
-                            description: 'Role of the server: primary, secondary,
-                              standby or backup.'
+                            description: 'Role is the HA role of the server: primary,
+                              secondary, standby or backup.'
                             type: string
                           serverName:
-                            description: ServerName is this-server-name in Kea's configuration.
+                            description: ServerName is the value of this-server-name
+                              in Kea's HA configuration.
                             type: string
                           state:
-                            description: State of the server, for example hot-standby
-                              or partner-down.
+                            description: State is the HA state of the server, for
+                              example hot-standby or partner-down.
                             type: string
                         type: object
                       type: array
                       x-kubernetes-list-type: atomic
                     haState:
                       description: |-
-                        HAState of the server in its first high-availability relationship, for example
-                        hot-standby. Empty without Kea's HA hook.
+                        HAState is the state of the server in its first high-availability relationship, for example
+                        hot-standby. Empty if Kea's HA hook is not loaded.
                       type: string
                     lastRead:
                       description: |-
-                        LastRead is when all that the server holds was last read, for one that does
-                        not serve. One that serves is read each snapshotInterval.
+                        LastRead is when the provider last read the server in full. It is set only while the server
+                        is not Up. A server that is Up is read every snapshotInterval.
                       format: date-time
                       type: string
                     message:
-                      description: Message says what is wrong with the server, and
-                        the remedy.
+                      description: Message describes the problem with the server and
+                        how to fix it.
                       type: string
                     name:
-                      description: Name of the server.
+                      description: Name is the name of the server in spec.servers.
                       type: string
                     reservations:
                       description: |-
-                        Reservations is how many host reservations the server had, of this cluster or
-                        not, when it was last read.
+                        Reservations is the number of host reservations on the server at the last read, including
+                        those that this cluster does not manage.
                       format: int64
                       type: integer
                     since:
-                      description: |-
-                        Since is when the server began to serve, or ceased to, as far as the provider has
-                        seen.
+                      description: Since is when the provider last saw the server
+                        become Up or stop being Up.
                       format: date-time
                       type: string
                     state:
                       description: |-
-                        State of the server: Up, Down, or Returning (it answers again, and what it holds
-                        is being read). One that is Up serves.
+                        State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
+                        or Returning (it responds again and the provider is reading its subnets and reservations).
                       type: string
                     storage:
-                      description: 'Storage where reservations are written: Memory
-                        or Database.'
+                      description: 'Storage is where the provider writes reservations
+                        on this server: Memory or Database.'
                       type: string
                     version:
-                      description: Version of Kea, for example 3.0.3.
+                      description: Version is the Kea version, for example 3.0.3.
                       type: string
                     warnings:
                       description: |-
-                        Warnings say which reservations the server is configured to ignore, and what
-                        could not be checked. The server is used all the same.
+                        Warnings lists the kinds of reservation that the server is configured to ignore, and any
+                        checks that the provider could not run. The provider still uses the server.
                       items:
                         type: string
                       type: array
@@ -571,8 +576,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serving:
-                description: 'Serving is how many servers serve, of how many: for
-                  example 1/2.'
+                description: Serving is the number of servers that are Up out of the
+                  total, for example 1/2.
                 type: string
               users:
                 description: Users of this provider configuration.

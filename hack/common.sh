@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# What the scripts in hack/ share: messages, the cache, a lock, building, an API server's
-# credentials, and processes in the background. Sourced, never run. It keeps to what bash 3.2 has,
+# Shared functions for the scripts in hack/: messages, the cache, locking, Go builds, API server
+# credentials and background processes. Source this file; do not run it. It is limited to bash 3.2
 # for macOS.
 
 # absolute PATH
@@ -17,7 +17,7 @@ CACHE=$(absolute "${PROVIDER_KEA_CACHE:-${XDG_CACHE_HOME:-${HOME:?neither PROVID
 STATE_DIR=$(absolute "${STATE_DIR:-$CACHE/run}")
 ME=hack/$(basename "$0")
 
-# Only results go to stdout: everything said to a person goes to stderr.
+# Messages go to stderr, so that stdout contains only results.
 say() { echo "$ME: $*" >&2; }
 die() {
   say "$*"
@@ -30,11 +30,11 @@ usage() {
   exit 2
 }
 
-# alive PID: /proc is asked too, since kill may not signal another user's process.
+# alive PID: also checks /proc, because kill fails for another user's process.
 alive() { kill -0 "$1" 2>/dev/null || [ -d "/proc/$1" ]; }
 
-# lock FILE: waits until no other process holds FILE. A symbolic link is made and carries the
-# holder's pid in one atomic step, everywhere; flock is not on macOS.
+# lock FILE: waits for the lock FILE and takes it. The lock is a symbolic link to the holder's PID,
+# which is created atomically on every platform. macOS has no flock.
 lock() {
   local holder waited=
   mkdir -p "$(dirname "$1")"
@@ -42,7 +42,7 @@ lock() {
     holder=$(readlink "$1" || true)
     [ -n "$holder" ] || continue
     alive "$holder" || { break_lock "$1"; continue; }
-    [ -n "$waited" ] || say "waiting for process $holder, which is at the same work"
+    [ -n "$waited" ] || say "waiting for process $holder, which holds the lock $1"
     waited=yes
     sleep 0.2
   done
@@ -50,8 +50,8 @@ lock() {
   trap unlock EXIT
 }
 
-# break_lock FILE: removes the lock of a holder that died. One process at a time looks again and
-# removes, or a slow one could remove the lock that a fast one has just taken.
+# break_lock FILE: removes the lock of a dead holder. The check and the removal are serialized,
+# because a slow process could otherwise remove a lock that a faster one has just taken.
 break_lock() {
   mkdir "$1.break" 2>/dev/null || { sleep 0.2; return 0; }
   alive "$(readlink "$1" || echo $$)" || rm -f "$1"
@@ -63,12 +63,11 @@ unlock() {
   LOCKED=
 }
 
-need_go() { command -v go >/dev/null || die "Go is not on the PATH: install it, it builds the programs"; }
+need_go() { command -v go >/dev/null || die "Go is not on the PATH: install Go, which is needed to build the programs"; }
 
-# go_build FOLDER MODULE LDFLAGS PACKAGE...: builds the packages' programs, under the names that Go
-# gives them, from the module in the folder MODULE. All in one go, so that nothing is compiled
-# twice. The flags are those of `make build`, so that what Go has compiled for one program serves
-# the others.
+# go_build FOLDER MODULE LDFLAGS PACKAGE...: builds the packages from the module directory MODULE
+# into FOLDER. It uses one go command and the flags of `make build`, so that shared dependencies are
+# compiled only once.
 go_build() {
   local out=$1 module=$2 ldflags=$3
   shift 3
@@ -82,14 +81,14 @@ go_build() {
   rm -r "$out.tmp" "$out.log"
 }
 
-# make_credentials FOLDER NAMES URL: what an API server needs, and a kubeconfig of its administrator
-# for URL. One self-signed pair for NAMES (separated by commas) serves TLS and signs service
-# accounts' tokens. Go's own generator makes it, so that openssl is not needed.
+# make_credentials FOLDER NAMES URL: creates an API server's credentials and an administrator's
+# kubeconfig for URL. One self-signed key pair for the comma-separated NAMES serves TLS and signs
+# service account tokens. Go's generate_cert.go creates it, so openssl is not required.
 make_credentials() {
   local token
   (cd "$1" && umask 077 &&
     CGO_ENABLED=0 go run -trimpath "$(go env GOROOT)/src/crypto/tls/generate_cert.go" --host "$2" --rsa-bits 2048 --ca 2>/dev/null) ||
-    die "cannot make a certificate with Go's generate_cert.go"
+    die "cannot create a certificate with Go's generate_cert.go"
   token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
   (umask 077 && echo "$token,admin,admin,system:masters" >"$1/tokens.csv")
   (umask 077 && cat >"$1/kubeconfig") <<C
@@ -102,7 +101,7 @@ current-context: local
 C
 }
 
-# free_port WANTED: prints WANTED where nothing listens there, else some free port.
+# free_port WANTED: prints WANTED if that port is free, otherwise a random free port.
 free_port() {
   local port=$1
   while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
@@ -122,7 +121,7 @@ start() {
 # running DIR NAME
 running() { [ -f "$1/$2.pid" ] && alive "$(cat "$1/$2.pid")"; }
 
-# stop DIR NAME: asks it to end, and makes it end after ten seconds.
+# stop DIR NAME: sends SIGTERM, then SIGKILL after ten seconds.
 stop() {
   local pid
   [ -f "$1/$2.pid" ] || return 0
@@ -136,7 +135,7 @@ stop() {
   rm -f "$1/$2.pid"
 }
 
-# await SECONDS DIR NAME COMMAND...: until COMMAND succeeds. Gives up early when NAME has died.
+# await SECONDS DIR NAME COMMAND...: retries COMMAND until it succeeds. Fails early if NAME exits.
 await() {
   local limit=$1 dir=$2 name=$3
   shift 3
@@ -146,5 +145,5 @@ await() {
     sleep 0.2
   done
   tail -n 20 "$dir/$name.log" >&2
-  die "$name did not get ready in ${limit}s; its whole log is $dir/$name.log"
+  die "$name did not become ready within ${limit}s; see $dir/$name.log"
 }

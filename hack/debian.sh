@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Programs from Debian's packages, unpacked into the cache without root and without installing them.
-# Sourced after common.sh, never run.
+# Unpacks programs from Debian packages into the cache, without root and without installing them.
+# Source this file after common.sh; do not run it.
 
 is_debian() {
   command -v apt-get >/dev/null && command -v dpkg-deb >/dev/null && grep -qsx 'ID=debian' /etc/os-release
 }
 
-# own_apt runs apt-get on lists and folders of its own, so that it needs no root and leaves the
-# machine's alone. The empty status file says that nothing is installed: `install` then brings every
-# library along, in the release's version.
+# own_apt runs apt-get with private lists and directories, so it needs no root and does not change
+# the system. The empty status file makes `install` download every dependency from the same release.
 own_apt() {
   (cd "$WORK/archives" &&
     apt-get -q -o Dir::Etc::sourcelist="$WORK/sources.list" -o Dir::Etc::sourceparts=- \
@@ -19,14 +18,14 @@ own_apt() {
       -o APT::Sandbox::User= -o Acquire::Languages=none "$@") >>"$WORK/log" 2>&1
 }
 
-# mirrors prints the mirrors that this machine's apt is set up with. `update --print-uris` lists
-# them in either format of its sources, and before any `apt-get update`.
+# mirrors prints the mirrors that apt is configured with. `update --print-uris` handles both source
+# file formats and works before the first `apt-get update`.
 mirrors() {
   apt-get update --print-uris -o Dir::State::lists="$WORK/none" 2>>"$WORK/log" |
     sed -n "s#^'\(.*/\)dists/[^/']*/.*#\1#p" | grep -v -- -security | awk '!seen[$0]++'
 }
 
-# use_mirror MIRROR SUITE...: reads the suites' lists of packages.
+# use_mirror MIRROR SUITE...: downloads the suites' package lists.
 use_mirror() {
   local mirror=$1 suite
   shift
@@ -36,9 +35,9 @@ use_mirror() {
   own_apt update -o APT::Update::Error-Mode=any
 }
 
-# unpack_packages FOLDER "SUITE..." COMMAND...: gets packages of the suites with apt-get's COMMAND,
-# as in `download NAME` or `install -y --download-only NAME`, and unpacks them into FOLDER. Returns
-# an error, after saying what is wrong, where that is not possible.
+# unpack_packages FOLDER "SUITE..." COMMAND...: downloads packages with an apt-get COMMAND, such as
+# `download NAME` or `install -y --download-only NAME`, and unpacks them into FOLDER. On failure it
+# prints a message and returns 1.
 unpack_packages() {
   local folder=$1 suites=$2 mirror found deb
   shift 2
@@ -50,7 +49,7 @@ unpack_packages() {
     # shellcheck disable=SC2086 # Several suites are several words.
     use_mirror "$mirror" $suites && found=yes && break
   done
-  [ -n "${found:-}" ] || { say "no mirror of this machine's apt has Debian $suites; see $WORK/log"; return 1; }
+  [ -n "${found:-}" ] || { say "none of the configured apt mirrors provides Debian $suites; see $WORK/log"; return 1; }
   own_apt "$@" || { say "cannot download Debian's packages; see $WORK/log"; return 1; }
   for deb in "$WORK"/archives/*.deb; do
     dpkg-deb -x "$deb" "$WORK/root" || { say "cannot unpack $deb"; return 1; }
@@ -59,9 +58,9 @@ unpack_packages() {
   rm -rf "$WORK"
 }
 
-# wrap FOLDER PROGRAM [LIBRARIES]: replaces an unpacked program by a script that runs it through the
-# loader of its own release, whose C library may be newer than the machine's. In place, because a
-# program may look for its files from where it believes itself to be.
+# wrap FOLDER PROGRAM [LIBRARIES]: replaces an unpacked program with a script that runs it through
+# its own release's dynamic loader, because it may need a newer C library than the host's. The
+# script takes the program's path, because some programs locate their files relative to it.
 wrap() {
   local loader
   loader=$(echo "$1"/usr/lib/*-linux-*/ld-linux-*.so.*)

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Container images without Docker. Sourced, never run.
+# Builds container images without Docker. Source this file; do not run it.
 
 # digest FILE: macOS has no sha256sum.
 digest() { (sha256sum "$1" 2>/dev/null || shasum -a 256 "$1") | cut -d' ' -f1; }
 
-# save_image FILE REF ENTRYPOINT FOLDER ARCHITECTURE: writes to FILE an image that holds nothing but
-# what is in FOLDER, in the form that `docker save` has: a layer, and a configuration that names it
-# by its digest. Everybody may read the files, as the image runs as a user of its own.
+# save_image FILE REF ENTRYPOINT FOLDER ARCHITECTURE: writes a single-layer image with the contents
+# of FOLDER to FILE, in `docker save` format. The files are made world-readable because the image
+# runs as a non-root user.
 save_image() {
   local work
   work=$(mktemp -d)

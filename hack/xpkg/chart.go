@@ -37,8 +37,8 @@ func (c chart) file() string { return chartName + "-" + c.version + ".tgz" }
 
 var versions = regexp.MustCompile(`(?m)^(version|appVersion): .*$`)
 
-// packChart packs the chart in dir for a version of the provider. `helm package`
-// would put the time into the archive, and so make another one each time.
+// packChart packs the chart in dir for a version of the provider. Unlike `helm package`, it writes
+// no timestamps, so the archive is reproducible.
 func packChart(dir fs.FS, appVersion string) (chart, error) {
 	c := chart{version: chartVersion(appVersion)}
 	var archive bytes.Buffer
@@ -73,7 +73,7 @@ func packChart(dir fs.FS, appVersion string) (chart, error) {
 		return chart{}, fmt.Errorf("cannot pack the chart: %w", err)
 	}
 	if err := files.Close(); err != nil {
-		return chart{}, fmt.Errorf("cannot end the chart's archive: %w", err)
+		return chart{}, fmt.Errorf("cannot finish the chart's archive: %w", err)
 	}
 	if err := zipped.Close(); err != nil {
 		return chart{}, fmt.Errorf("cannot compress the chart: %w", err)
@@ -82,8 +82,8 @@ func packChart(dir fs.FS, appVersion string) (chart, error) {
 	return c, nil
 }
 
-// chartVersion returns the provider's version as Helm takes it: without the v. A
-// commit that has no version comes before every release.
+// chartVersion returns the provider's version without the leading v, as Helm requires. An untagged
+// commit sorts before every release.
 func chartVersion(appVersion string) string {
 	if semver.IsValid(appVersion) {
 		return appVersion[1:]
@@ -91,8 +91,7 @@ func chartVersion(appVersion string) string {
 	return "0.0.0-g" + appVersion
 }
 
-// pushChart pushes a chart to a repository, in the form that `helm push` gives
-// it, and returns its reference with its digest.
+// pushChart pushes a chart in the format of `helm push`, and returns its reference with the digest.
 func pushChart(ctx context.Context, c chart, repository string) (string, error) {
 	tag, err := name.NewTag(repository+":"+c.version, name.StrictValidation)
 	if err != nil {
@@ -116,19 +115,19 @@ func pushChart(ctx context.Context, c chart, repository string) (string, error) 
 	}
 	m, err := json.Marshal(v1.Manifest{SchemaVersion: 2, MediaType: types.OCIManifestSchema1, Config: descriptors[0], Layers: descriptors[1:]})
 	if err != nil {
-		return "", fmt.Errorf("cannot make the chart's manifest: %w", err)
+		return "", fmt.Errorf("cannot encode the chart's manifest: %w", err)
 	}
 	if err := remote.Put(tag, manifest(m), options...); err != nil {
 		return "", fmt.Errorf("cannot push the chart to %s: %w", tag, err)
 	}
 	digest, _, err := v1.SHA256(bytes.NewReader(m))
 	if err != nil {
-		return "", fmt.Errorf("cannot tell the chart's digest: %w", err)
+		return "", fmt.Errorf("cannot compute the chart's digest: %w", err)
 	}
 	return tag.Name() + "@" + digest.String(), nil
 }
 
-// A manifest is one of the OCI image specification, in JSON.
+// A manifest is an OCI image manifest in JSON.
 type manifest []byte
 
 func (m manifest) RawManifest() ([]byte, error)        { return m, nil }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command xpkg makes the Crossplane package of provider-kea out of the programs
-// in _output/xpkg, without Docker, and pushes it. It does the same for the Helm
-// chart. The Makefile runs it.
+// Command xpkg builds and pushes provider-kea's Crossplane package and Helm chart without Docker.
+// It takes the provider binaries from _output/xpkg. The Makefile runs it.
 //
-//	xpkg build TREE VERSION REVISION ARCH...   make a package for each architecture, and their index, in TREE/_output/xpkg
-//	xpkg push TREE REF                         push what was made, and print REF with its digest
+//	xpkg build TREE VERSION REVISION ARCH...   build one package per architecture, and their index
+//	xpkg push TREE REF                         push the built packages and print REF with its digest
 //	xpkg chart TREE VERSION FOLDER             pack TREE's chart into FOLDER
-//	xpkg push-chart TREE VERSION REPOSITORY    push TREE's chart, and print its reference with its digest
+//	xpkg push-chart TREE VERSION REPOSITORY    push the chart and print its reference and digest
 package main
 
 import (
@@ -47,7 +46,7 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		if err != nil {
 			return err
 		}
-		return os.WriteFile(filepath.Join(args[3], c.file()), c.archive, 0o644) //nolint:gosec // It is for everybody.
+		return os.WriteFile(filepath.Join(args[3], c.file()), c.archive, 0o644) //nolint:gosec // The chart is public.
 	case len(args) == 4 && args[0] == "push-chart":
 		c, err := packChart(chartIn(args[1]), args[2])
 		if err != nil {
@@ -67,8 +66,8 @@ func outputIn(tree string) string   { return filepath.Join(tree, "_output", "xpk
 func layoutIn(output string) string { return filepath.Join(output, "index") }
 func chartIn(tree string) fs.FS     { return os.DirFS(filepath.Join(tree, "charts", chartName)) }
 
-// labels are those of the OCI image specification that say what an image is, and
-// what of. There is none with a time: what is the same has the same digest.
+// labels returns the standard OCI image labels. The creation time is omitted so that identical
+// builds have the same digest.
 func labels(version, revision string) map[string]string {
 	return map[string]string{
 		"org.opencontainers.image.title":       "provider-kea",

@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/afero"
 )
 
-// build makes a package for each architecture, and the index of them all.
+// build writes one package per architecture, and their index, to _output/xpkg in tree.
 func build(ctx context.Context, out io.Writer, tree string, labels map[string]string, archs []string) error {
 	output := outputIn(tree)
 	packages := make([]v1.Image, 0, len(archs))
@@ -62,7 +62,7 @@ func build(ctx context.Context, out io.Writer, tree string, labels map[string]st
 	return nil
 }
 
-// size is what of an image a node downloads.
+// size returns the download size of an image.
 func size(img v1.Image) (int64, error) {
 	m, err := img.Manifest()
 	if err != nil {
@@ -75,7 +75,7 @@ func size(img v1.Image) (int64, error) {
 	return n, nil
 }
 
-// writeTarball writes what `crossplane xpkg push` reads.
+// writeTarball writes a package in the format that `crossplane xpkg push` reads.
 func writeTarball(file string, pkg v1.Image) (err error) {
 	f, err := os.Create(file) //nolint:gosec // The Makefile names the tree.
 	if err != nil {
@@ -88,10 +88,9 @@ func writeTarball(file string, pkg v1.Image) (err error) {
 	return nil
 }
 
-// writeLayout writes an OCI layout with one entry, the index, which is what
-// other tools can copy from there too.
+// writeLayout writes an OCI layout whose only entry is the index, so that other tools can copy it.
 func writeLayout(dir string, index v1.ImageIndex) (v1.Hash, error) {
-	// What an earlier build has left would never be read, but kept.
+	// Remove the blobs of earlier builds, which would otherwise accumulate.
 	if err := os.RemoveAll(dir); err != nil {
 		return v1.Hash{}, fmt.Errorf("cannot remove the earlier index: %w", err)
 	}
@@ -104,14 +103,13 @@ func writeLayout(dir string, index v1.ImageIndex) (v1.Hash, error) {
 	}
 	digest, err := index.Digest()
 	if err != nil {
-		return v1.Hash{}, fmt.Errorf("cannot tell the digest of the index: %w", err)
+		return v1.Hash{}, fmt.Errorf("cannot compute the digest of the index: %w", err)
 	}
 	return digest, nil
 }
 
-// push writes the index in a layout, and its images, to a registry, with the
-// credentials of ~/.docker/config.json. A private address is talked to without
-// TLS.
+// push uploads the index in an OCI layout, and its images, using the credentials in
+// ~/.docker/config.json. Registries at private addresses are contacted without TLS.
 func push(ctx context.Context, dir, ref string) (string, error) {
 	tag, err := name.NewTag(ref, name.StrictValidation)
 	if err != nil {
@@ -126,7 +124,7 @@ func push(ctx context.Context, dir, ref string) (string, error) {
 		return "", fmt.Errorf("cannot read %s: %w", dir, err)
 	}
 	if len(entries.Manifests) != 1 {
-		return "", fmt.Errorf("cannot tell what to push: %s has %d entries, and should have one", dir, len(entries.Manifests))
+		return "", fmt.Errorf("cannot push: %s has %d entries instead of one; build the package again", dir, len(entries.Manifests))
 	}
 	digest := entries.Manifests[0].Digest
 	index, err := root.ImageIndex(digest)

@@ -16,12 +16,12 @@ import (
 	"github.com/spf13/afero"
 )
 
-// pack puts the package's YAML and the examples of a tree on top of a runtime
-// image, as `crossplane xpkg build` does, with the same builder and linter.
+// pack adds a tree's package YAML and examples to a runtime image, using the same builder and
+// linter as `crossplane xpkg build`.
 func pack(ctx context.Context, tree afero.Fs, runtime v1.Image) (v1.Image, error) {
 	p, err := yaml.New()
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the parser of packages: %w", err)
+		return nil, fmt.Errorf("cannot create the package parser: %w", err)
 	}
 	img, _, err := xpkg.New(yamlIn(tree, "package"), yamlIn(tree, "examples"), p, examples.New()).Build(ctx, xpkg.WithBase(runtime))
 	if err != nil {
@@ -30,15 +30,14 @@ func pack(ctx context.Context, tree afero.Fs, runtime v1.Image) (v1.Image, error
 	return img, nil
 }
 
-// yamlIn reads the YAML below a folder, in the order of its paths.
+// yamlIn reads the YAML files below a directory, in path order.
 func yamlIn(tree afero.Fs, dir string) parser.Backend {
 	return parser.NewFsBackend(tree, parser.FsDir(dir), parser.FsFilters(parser.SkipDirs(), parser.SkipNotYAML(), parser.SkipEmpty()))
 }
 
-// indexOf makes one package of those for several platforms, as `crossplane xpkg
-// push` does: the digest is the same, whichever of the two pushes. Crossplane
-// finds the layer it is after by its annotation, which a tarball cannot hold and
-// the image therefore carries as a label.
+// indexOf combines per-platform packages into one index with the same digest as `crossplane xpkg
+// push` would produce. Crossplane finds the package layer by an annotation. A tarball cannot store
+// annotations, so the image carries them as labels until AnnotateLayers restores them.
 func indexOf(packages []v1.Image) (v1.ImageIndex, error) {
 	adds := make([]mutate.IndexAddendum, 0, len(packages))
 	for _, p := range packages {
@@ -52,7 +51,7 @@ func indexOf(packages []v1.Image) (v1.ImageIndex, error) {
 		}
 		mediaType, err := img.MediaType()
 		if err != nil {
-			return nil, fmt.Errorf("cannot tell the package's media type: %w", err)
+			return nil, fmt.Errorf("cannot read the package's media type: %w", err)
 		}
 		adds = append(adds, mutate.IndexAddendum{
 			Add:        img,

@@ -22,20 +22,17 @@ import (
 const (
 	programPath = "provider"
 
-	// rootsPath is where Go looks first for the certificate authorities of the
-	// system.
+	// rootsPath is the first place where Go looks for the system's CA certificates.
 	rootsPath = "etc/ssl/certs/ca-certificates.crt"
 
-	// nobody is a number, since a kubelet that is to run an image as non-root
-	// cannot tell from a name whether it is.
+	// nobody is numeric because the kubelet cannot verify runAsNonRoot for a user name.
 	nobody = "65532:65532"
 )
 
-// runtimeImage is what the provider runs in: the program and the certificate
-// authorities, and nothing else. It writes no files.
+// runtimeImage returns an image that contains only the provider binary and the CA certificates. The
+// provider writes no files.
 func runtimeImage(p v1.Platform, program []byte, labels map[string]string) (v1.Image, error) {
-	// The authorities come first: a new version of the provider leaves that layer
-	// where it is.
+	// The CA layer comes first so that it can be reused across provider versions.
 	roots, err := layer(rootsPath, 0o644, caRoots())
 	if err != nil {
 		return nil, err
@@ -46,7 +43,7 @@ func runtimeImage(p v1.Platform, program []byte, labels map[string]string) (v1.I
 	}
 	img, err := mutate.AppendLayers(empty.Image, roots, exe)
 	if err != nil {
-		return nil, fmt.Errorf("cannot put layers together: %w", err)
+		return nil, fmt.Errorf("cannot append the layers: %w", err)
 	}
 	cfg, err := img.ConfigFile()
 	if err != nil {
@@ -62,23 +59,21 @@ func runtimeImage(p v1.Platform, program []byte, labels map[string]string) (v1.I
 	return img, nil
 }
 
-// caRoots gives Mozilla's certificate authorities, as the module that go.mod pins
-// has them: those of the machine would make another image on another machine. An
-// authority that is trusted within limits is left out, because a file of
-// certificates cannot tell them.
+// caRoots returns Mozilla's CA certificates from the module pinned in go.mod, because the host's
+// certificates would make the image irreproducible. CAs with trust constraints are omitted, because
+// a PEM bundle cannot express the constraints.
 func caRoots() []byte {
 	var out bytes.Buffer
 	for root := range bundle.Roots() {
 		if root.Constraint == nil {
-			_ = pem.Encode(&out, &pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}) // A buffer takes everything.
+			_ = pem.Encode(&out, &pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}) // Writes to a buffer cannot fail.
 		}
 	}
 	return out.Bytes()
 }
 
-// layer holds one file and the folders that it is in, which not every container
-// runtime would make accessible to all by itself. It has no times, and no owner
-// but root.
+// layer returns a layer with one file, owned by root and without timestamps. It includes the parent
+// directories, because not every container runtime creates them world-accessible.
 func layer(name string, mode int64, content []byte) (v1.Layer, error) {
 	var buf bytes.Buffer
 	w := tar.NewWriter(&buf)
@@ -95,14 +90,14 @@ func layer(name string, mode int64, content []byte) (v1.Layer, error) {
 		return nil, fmt.Errorf("cannot write %s: %w", name, err)
 	}
 	if err := w.Close(); err != nil {
-		return nil, fmt.Errorf("cannot end the layer of %s: %w", name, err)
+		return nil, fmt.Errorf("cannot finish the layer of %s: %w", name, err)
 	}
 	l, err := tarball.LayerFromOpener(
 		func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(buf.Bytes())), nil },
-		// It is asked for several times over, and is large.
+		// The layer is large and is read several times.
 		tarball.WithCompressedCaching, tarball.WithCompressionLevel(gzip.BestCompression))
 	if err != nil {
-		return nil, fmt.Errorf("cannot make the layer of %s: %w", name, err)
+		return nil, fmt.Errorf("cannot create the layer of %s: %w", name, err)
 	}
 	return l, nil
 }

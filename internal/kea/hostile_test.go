@@ -67,7 +67,7 @@ func TestHostile(t *testing.T) {
 		"ConfigPools":   {"Of one subnet.", repeat(arguments+`"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/8", "pools": [{"pool":"10.0.0.0/9"}`, `,{"pool":"10.0.0.0/9"}`), "Configuration", "more than 200000 pools"},
 		"ConfigHosts":   {"They are not kept.", repeat(arguments+`"Dhcp4": {"reservations": [{}`, `,{"hostname": "`+strings.Repeat("x", 4000)+`"}`), "Configuration", "larger than 64 MiB"},
 		"Blanks":        {"After the answer.", repeat(`[{"result": 0, "arguments": []}]`, " "), "Probe", "larger than 256 KiB"},
-		"Deep":          {"Nested without an end.", repeat(arguments+`"x": [`, "["), "Subnets", "not the JSON"},
+		"Deep":          {"Nested without an end.", repeat(arguments+`"x": [`, "["), "Subnets", "not valid Kea JSON"},
 		"Endless": {"The listing goes on: it gets ahead, and comes to no end.", func(n int) io.Reader {
 			return strings.NewReader(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [{}], "next": {"from": %d, "source-index": 0}}}]`, n))
 		}, "AllPages", "more than 30000 pages"},

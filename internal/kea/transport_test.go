@@ -201,7 +201,7 @@ func (page) RoundTrip(*http.Request) (*http.Response, error) {
 }
 
 func TestPorts(t *testing.T) {
-	const rest = ": if Kea's control socket has another, add it, as in :8000"
+	const rest = ": add the port of Kea's control socket, such as :8000"
 	wantReason(t, "no port", kea.Config{URL: "http://kea.example", Transport: refuse{}}, "connection refused", "which means 80"+rest)
 	wantReason(t, "no port, with TLS", kea.Config{URL: "https://kea.example", Transport: refuse{}}, "connection refused", "which means 443"+rest)
 	if _, err := newClient(t, kea.Config{URL: "http://kea.example", Transport: page{}}).Version(t.Context()); err == nil || !strings.Contains(err.Error(), "which means 80"+rest) {

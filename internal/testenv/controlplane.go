@@ -17,11 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// A ControlPlane is a real Kubernetes API server with etcd, and the controllers
-// that collect garbage, empty deleted namespaces and aggregate roles. It has no nodes.
+// A ControlPlane is a real Kubernetes API server with etcd and the controllers for garbage
+// collection, namespace deletion and role aggregation. It has no nodes.
 type ControlPlane struct {
-	Config     *rest.Config // of an administrator
-	Kubeconfig []byte       // the same, for programs
+	Config     *rest.Config // with administrator rights
+	Kubeconfig []byte       // the same credentials, for child processes
 	Env        *envtest.Environment
 }
 
@@ -46,7 +46,7 @@ func NewControlPlane(crdPaths ...string) (*ControlPlane, func(), error) {
 	}
 	dir, err := os.MkdirTemp("", "controlplane")
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot make a folder for the control plane: %w", err)
+		return nil, nil, fmt.Errorf("cannot create a directory for the control plane: %w", err)
 	}
 	removeDir := func() { _ = os.RemoveAll(dir) }
 	env, err := startAPIServer(bin, dir, crdPaths)
@@ -82,8 +82,8 @@ func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, e
 		ControlPlaneStopTimeout:  stopLimit,
 	}
 	if _, err := env.Start(); err != nil {
-		// Start leaves what it had started before it failed.
-		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up and see what it says: %w", errors.Join(err, env.Stop()))
+		// A failed Start leaves the processes that it had already started running.
+		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up to see the cause: %w", errors.Join(err, env.Stop()))
 	}
 	return env, nil
 }
@@ -91,11 +91,11 @@ func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, e
 func administrator(env *envtest.Environment) (*ControlPlane, error) {
 	user, err := env.AddUser(envtest.User{Name: "administrator", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
-		return nil, fmt.Errorf("cannot make an administrator: %w", err)
+		return nil, fmt.Errorf("cannot create an administrator: %w", err)
 	}
 	kubeconfig, err := user.KubeConfig()
 	if err != nil {
-		return nil, fmt.Errorf("cannot make a kubeconfig: %w", err)
+		return nil, fmt.Errorf("cannot create a kubeconfig: %w", err)
 	}
 	return &ControlPlane{Config: user.Config(), Kubeconfig: kubeconfig, Env: env}, nil
 }
@@ -112,8 +112,8 @@ func startControllers(env *envtest.Environment, bin, dir string) (*ControlPlane,
 	return c, p, nil
 }
 
-// startManager runs the controllers whose work tests can see. They need not
-// save requests: nothing else uses this API server.
+// startManager runs the controllers whose effects tests can observe. Their rate limit is raised
+// because nothing else uses this API server.
 func startManager(bin, dir string, kubeconfig []byte) (*process, error) {
 	file := filepath.Join(dir, "kubeconfig")
 	if err := os.WriteFile(file, kubeconfig, 0o600); err != nil {
@@ -148,15 +148,15 @@ func healthy(ctx context.Context, port int) error {
 	}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+loopback(port)+"/healthz", nil)
 	if err != nil {
-		return fmt.Errorf("cannot make a request: %w", err)
+		return fmt.Errorf("cannot create a request: %w", err)
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		return fmt.Errorf("its health cannot be asked: %w", err)
+		return fmt.Errorf("the health check failed: %w", err)
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("its health is %s", resp.Status)
+		return fmt.Errorf("the health check returned %s", resp.Status)
 	}
 	return nil
 }

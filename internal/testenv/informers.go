@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Informers returns informers of one kind whose cache has some objects, without an API server.
+// Informers returns informers of one kind whose cache contains objects. No API server is needed.
 func Informers(objects ...client.Object) cache.Informers {
 	i := informer{toolscache.NewSharedIndexInformer(nil, nil, 0, toolscache.Indexers{toolscache.NamespaceIndex: toolscache.MetaNamespaceIndexFunc})}
 	for _, o := range objects {
@@ -30,7 +30,7 @@ func (i informers) GetInformer(context.Context, client.Object, ...cache.Informer
 	return i.of, nil
 }
 
-// informer tells handlers about the objects at once.
+// informer passes all objects to a handler synchronously when it is added.
 type informer struct{ toolscache.SharedIndexInformer }
 
 // AddEventHandler implements cache.Informer.
@@ -41,7 +41,7 @@ func (i informer) AddEventHandler(h toolscache.ResourceEventHandler) (toolscache
 	return told{}, nil
 }
 
-// told is the registration of a handler that has been told about all objects.
+// told is the registration of a handler that has already received all objects.
 type told struct {
 	toolscache.ResourceEventHandlerRegistration
 }

@@ -21,7 +21,7 @@ import (
 type Kea struct {
 	URL    string // of its API
 	Port   int    // of its API
-	Dir    string // what it reads and writes
+	Dir    string // contains its configuration, state and log
 	Config string // its configuration file, in Dir
 
 	options KeaOptions
@@ -43,7 +43,7 @@ func StartKea(tb testing.TB, o KeaOptions) *Kea {
 // NewKea starts a Kea that keeps its files in dir, and returns it with the
 // function that stops it.
 func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
-	if _, err := hackBin("kea"); err != nil { // apart from the start, which has a time limit
+	if _, err := hackBin("kea"); err != nil { // Install first, outside the start timeout.
 		return nil, nil, err
 	}
 	k := &Kea{Port: o.Port, Dir: dir, Config: filepath.Join(dir, "kea-dhcp4.json"), options: o}
@@ -67,8 +67,7 @@ func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
 	return k, k.Stop, nil
 }
 
-// Start starts a Kea that was stopped or killed, with the configuration file as
-// it is now and on the same port.
+// Start restarts a stopped or killed Kea on the same port, with the current configuration file.
 func (k *Kea) Start(tb testing.TB) {
 	tb.Helper()
 	if err := k.start(); err != nil {
@@ -76,13 +75,13 @@ func (k *Kea) Start(tb testing.TB) {
 	}
 }
 
-// TryStart is Start, and returns its error.
+// TryStart is like Start but returns the error.
 func (k *Kea) TryStart() error { return k.start() }
 
-// Ended reports whether Kea does not run, as it was stopped or killed, or has ended by itself.
+// Ended reports whether Kea's process has exited.
 func (k *Kea) Ended() bool { return k.process.ended() }
 
-// Stop has Kea end in good order, also one that hangs.
+// Stop shuts Kea down gracefully, even if it is hanging.
 func (k *Kea) Stop() {
 	if k.hung {
 		_ = k.process.cmd.Process.Signal(syscall.SIGCONT) // it may have ended already
@@ -91,16 +90,16 @@ func (k *Kea) Stop() {
 	k.process.stop()
 }
 
-// Kill ends Kea at once, as a crash would.
+// Kill terminates Kea immediately, like a crash.
 func (k *Kea) Kill() {
 	k.process.kill()
 	k.hung = false
 }
 
-// Hang stops Kea where it is: its sockets accept connections, and nothing answers.
+// Hang suspends Kea. Its sockets still accept connections, but nothing responds.
 func (k *Kea) Hang(tb testing.TB) { tb.Helper(); k.hang(tb, true) }
 
-// Resume has a Kea that hangs go on, with all that it had in memory.
+// Resume continues a suspended Kea with its memory intact.
 func (k *Kea) Resume(tb testing.TB) { tb.Helper(); k.hang(tb, false) }
 
 func (k *Kea) hang(tb testing.TB, hang bool) {
@@ -115,17 +114,17 @@ func (k *Kea) hang(tb testing.TB, hang bool) {
 	k.hung = hang
 }
 
-// Restart kills Kea and starts it again. Hosts in memory are gone then.
+// Restart kills Kea and starts it again, which loses the hosts in memory.
 func (k *Kea) Restart(tb testing.TB) {
 	tb.Helper()
 	k.Kill()
 	k.Start(tb)
 }
 
-// PID is Kea's process, the same that its status-get tells.
+// PID returns Kea's process ID, which is also the one that status-get reports.
 func (k *Kea) PID() int { return k.process.cmd.Process.Pid }
 
-// Log returns what Kea has written so far, over all starts.
+// Log returns Kea's output so far, across restarts.
 func (k *Kea) Log() string { return readLog(k.logFile()) }
 
 func (k *Kea) logFile() string { return filepath.Join(k.Dir, "kea.log") }
@@ -135,9 +134,9 @@ func (k *Kea) hostport() string {
 }
 
 func (k *Kea) start() error {
-	// A killed Kea leaves its pid file. Kea would refuse to start if some other
-	// process had that pid by now.
-	stale, _ := filepath.Glob(filepath.Join(k.Dir, "*.pid")) // the pattern is a good one
+	// A killed Kea leaves its PID file behind, and would refuse to start if the PID has been
+	// reused.
+	stale, _ := filepath.Glob(filepath.Join(k.Dir, "*.pid")) // the pattern is valid
 	for _, file := range stale {
 		_ = os.Remove(file) // if that fails, Kea says so
 	}
@@ -146,14 +145,14 @@ func (k *Kea) start() error {
 		return err
 	}
 	if err := p.ready(k.answers); err != nil {
-		return fmt.Errorf("cannot start Kea: %w\nIf Kea itself is at fault, run hack/kea up and see what it says", err)
+		return fmt.Errorf("cannot start Kea: %w\nIf Kea itself is at fault, run hack/kea up to see the cause", err)
 	}
 	k.process = p
 	return nil
 }
 
-// answers asks the API for anything. With TLS a handshake is enough: the test
-// has the client certificate that a request may need.
+// answers checks that the API responds. With TLS it only completes a handshake, because a request
+// may need a client certificate that only the test has.
 func (k *Kea) answers(ctx context.Context) error {
 	if k.options.TLS != nil {
 		d := &tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true}}
@@ -166,7 +165,7 @@ func (k *Kea) answers(ctx context.Context) error {
 	body := bytes.NewReader([]byte(`{"command": "version-get", "service": ["dhcp4"]}`))
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, k.URL, body)
 	if err != nil {
-		return fmt.Errorf("cannot make a request: %w", err)
+		return fmt.Errorf("cannot create a request: %w", err)
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Close = true // an idle connection would keep Kea busy when it stops

@@ -21,8 +21,8 @@ const (
 	HookMySQL      = "libdhcp_mysql.so"
 )
 
-// KeaOptions say how a Kea differs from the default: memory hosts, plain HTTP
-// without authentication, one subnet, no DHCP traffic.
+// KeaOptions configures a Kea. The zero value means hosts in memory, plain HTTP without
+// authentication, one subnet and no DHCP traffic.
 type KeaOptions struct {
 	// Subnets replace the default one, DefaultSubnet.
 	Subnets []Subnet
@@ -34,42 +34,43 @@ type KeaOptions struct {
 	// HookParameters are the parameters of hooks, by library.
 	HookParameters map[string]any
 
-	// WaitsForPartner keeps a server of a pair from giving up its partner within
-	// seconds, as it may on a busy machine.
+	// WaitsForPartner gives a server of a pair Kea's default max-response-delay, so that it does
+	// not declare its partner down on a busy machine.
 	WaitsForPartner bool
 
 	// Username and Password turn basic authentication on.
 	Username, Password string
 
-	// TLS has the API served by HTTPS.
+	// TLS enables HTTPS for the API.
 	TLS *KeaTLS
 
 	// Postgres or MariaDB is the hosts-database. Without one, hosts are in memory.
 	Postgres *Postgres
 	MariaDB  *MariaDB
 
-	// HostsUnique sets ip-reservations-unique, which Kea takes for true.
+	// HostsUnique sets ip-reservations-unique, which defaults to true.
 	HostsUnique *bool
 
 	// Interfaces to serve DHCP on.
 	Interfaces []string
 
-	// DHCPPort and RelayPort replace port 67 for requests and for answers to relays. Zero leaves it.
+	// DHCPPort and RelayPort replace port 67 for requests and for responses to relays. Zero keeps
+	// the default.
 	DHCPPort, RelayPort int
 
-	// SharedNetworks has what is merged into shared networks, by name.
+	// SharedNetworks contains extra settings for shared networks, by name.
 	SharedNetworks map[string]map[string]any
 
-	// PersistLeases keeps leases in a file, over a restart.
+	// PersistLeases stores leases in a file, so that they survive a restart.
 	PersistLeases bool
 
-	// Address of the API, 127.0.0.1 where it is empty.
+	// Address is the listen address of the API. The default is 127.0.0.1.
 	Address string
 
 	// Port of the API. Zero picks a free one.
 	Port int
 
-	// Extra is merged into Dhcp4 at last: its keys replace the others.
+	// Extra is merged into Dhcp4 last and overrides other settings.
 	Extra map[string]any
 }
 
@@ -87,20 +88,20 @@ type Subnet struct {
 type KeaTLS struct {
 	CA, Cert, Key string
 
-	// RequireClientCertificate refuses clients without a certificate of CA.
+	// RequireClientCertificate rejects clients without a certificate signed by CA.
 	RequireClientCertificate bool
 }
 
 const hostsDatabase = "hosts-database"
 
-// hostsDatabaseOf returns hosts-database of a Kea's configuration. What extra has is merged in.
+// hostsDatabaseOf returns a hosts-database configuration, with extra merged in.
 func hostsDatabaseOf(kind, host string, port int, name, user string, extra map[string]any) map[string]any {
 	out := map[string]any{"type": kind, "host": host, "port": port, "name": name, "user": user}
 	maps.Copy(out, extra)
 	return out
 }
 
-// DefaultSubnet is what a Kea serves that is not told otherwise.
+// DefaultSubnet returns the subnet that a Kea serves unless KeaOptions.Subnets is set.
 func DefaultSubnet() Subnet {
 	return Subnet{ID: 1, Prefix: "10.123.0.0/24", Pools: []string{"10.123.0.100 - 10.123.0.200"}}
 }
@@ -167,7 +168,7 @@ func (o KeaOptions) address() string {
 	return o.Address
 }
 
-// arguments are those that kea-dhcp4 gets beside its configuration.
+// arguments returns the extra command-line arguments for kea-dhcp4.
 func (o KeaOptions) arguments() (out []string) {
 	if o.DHCPPort != 0 {
 		out = append(out, "-p", strconv.Itoa(o.DHCPPort))
@@ -180,7 +181,7 @@ func (o KeaOptions) arguments() (out []string) {
 
 func defaultHooks() []string { return []string{HookHostCmds, HookSubnetCmds, HookLeaseCmds} }
 
-// hooks are named without a folder: Kea looks for them in its own.
+// hooks returns hooks-libraries. The names have no path, so Kea uses its own hooks directory.
 func hooks(o KeaOptions) []any {
 	libraries := o.Hooks
 	if libraries == nil {
@@ -203,8 +204,7 @@ func hooks(o KeaOptions) []any {
 	return out
 }
 
-// subnets returns the subnets that are in no shared network, and the shared
-// networks with theirs.
+// subnets returns the standalone subnets, and the shared networks with their subnets.
 func subnets(in []Subnet, extra map[string]map[string]any) (subnets, networks []any) {
 	if in == nil {
 		in = []Subnet{DefaultSubnet()}

@@ -15,18 +15,16 @@ const (
 	LoadBalancing = "load-balancing"
 )
 
-// StartKeaPair starts two Keas that replicate leases to each other in a mode of
-// high availability, and stops them when the test ends. In Kea's configuration
-// they are kea1 and kea2; in hot standby kea1 is the primary. Each has its own
-// options, to which it adds the hook library. A server that does not hear from its
-// partner serves alone within seconds.
+// StartKeaPair starts a high-availability pair of Kea servers and stops them when the test ends.
+// The servers are named kea1 (the primary) and kea2, and the HA hook is added to each one's
+// options. A server that loses contact with its partner takes over within seconds.
 func StartKeaPair(tb testing.TB, mode string, kea1, kea2 KeaOptions) [2]*Kea {
 	tb.Helper()
 	return StartKeaPairBy(tb, mode, kea1, kea2, func(_, _, address string) string { return address })
 }
 
-// StartKeaPairBy is StartKeaPair with the addresses that lead each server (from) to
-// its partner (to), which listens at an address.
+// StartKeaPairBy is like StartKeaPair but lets the test route the traffic between the partners. by
+// returns the address at which the server from reaches the server to, which listens on address.
 func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, by func(from, to, address string) string) [2]*Kea {
 	tb.Helper()
 	var listens [2]string
@@ -63,9 +61,8 @@ func peerRole(mode string, i int) string {
 	}
 }
 
-// withHA returns options with the hook library of high availability. The times are
-// in milliseconds, and much shorter than Kea's, so that a test need not wait for a
-// minute until a server takes its partner for dead.
+// withHA adds the high-availability hook to o. The delays are in milliseconds and much shorter than
+// Kea's defaults, so that a test does not wait a minute for a failover.
 func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 	if o.Hooks == nil {
 		o.Hooks = defaultHooks()

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// MariaDB is a database with Kea's schema on a real MariaDB, which Kea uses as it does MySQL.
+// MariaDB is a real MariaDB server with Kea's schema. Kea uses it through its MySQL backend.
 type MariaDB struct {
 	Host     string
 	Port     int
@@ -38,7 +38,7 @@ func StartMariaDB(tb testing.TB) *MariaDB {
 	return m
 }
 
-// HostsDatabase is the hosts-database of a Kea that uses it. What extra has is merged in.
+// HostsDatabase returns the hosts-database configuration for this database, with extra merged in.
 func (m *MariaDB) HostsDatabase(extra map[string]any) map[string]any {
 	return hostsDatabaseOf("mysql", m.Host, m.Port, m.Database, m.User, extra)
 }
@@ -53,23 +53,23 @@ func (m *MariaDB) Start(tb testing.TB) {
 	m.process = proc
 }
 
-// Stop stops the server, and cuts its clients off.
+// Stop stops the server and disconnects its clients.
 func (m *MariaDB) Stop() {
-	m.Resume() // Else it could not end.
+	m.Resume() // A suspended process cannot exit.
 	m.process.stop()
 }
 
 // Kill kills the server. What was committed stays.
 func (m *MariaDB) Kill() { m.process.kill() }
 
-// Hang has the server answer nothing more until Resume.
+// Hang suspends the server until Resume is called.
 func (m *MariaDB) Hang() { _ = m.process.cmd.Process.Signal(syscall.SIGSTOP) }
 
-// Resume has it answer again.
+// Resume continues a suspended server.
 func (m *MariaDB) Resume() { _ = m.process.cmd.Process.Signal(syscall.SIGCONT) }
 
-// Empty removes all reservations, for the next Kea that has the database: to make another one takes
-// a second.
+// Empty deletes all reservations so that another Kea can reuse the database. Starting a new server
+// would take a second.
 func (m *MariaDB) Empty(tb testing.TB) {
 	tb.Helper()
 	m.Exec(tb, "DELETE FROM hosts; ALTER TABLE hosts AUTO_INCREMENT = 1")

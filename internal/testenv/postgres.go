@@ -62,12 +62,12 @@ func NewPostgres(dir string) (*Postgres, func(), error) {
 	return p, p.Stop, nil
 }
 
-// HostsDatabase is the hosts-database of a Kea that uses it. What extra has is merged in.
+// HostsDatabase returns the hosts-database configuration for this database, with extra merged in.
 func (p *Postgres) HostsDatabase(extra map[string]any) map[string]any {
 	return hostsDatabaseOf("postgresql", p.Host, p.Port, p.Database, p.User, extra)
 }
 
-// NewDatabase makes another empty database on the same server.
+// NewDatabase creates another empty database on the same server.
 func (p *Postgres) NewDatabase(tb testing.TB) *Postgres {
 	tb.Helper()
 	out, err := p.server.newDatabase()
@@ -77,7 +77,7 @@ func (p *Postgres) NewDatabase(tb testing.TB) *Postgres {
 	return out
 }
 
-// Stop stops the server under all of its databases, and cuts their clients off.
+// Stop stops the server, with all of its databases, and disconnects their clients.
 func (p *Postgres) Stop() { p.server.process.interrupt() }
 
 // Start starts a server that was stopped, with all of its databases.
@@ -91,15 +91,15 @@ func (p *Postgres) Start(tb testing.TB) {
 func (s *postgresServer) start() error {
 	proc, err := startDatabase("postgres", s.dir, s.env())
 	if err != nil {
-		return fmt.Errorf("cannot start PostgreSQL: %w\nIf PostgreSQL itself is at fault, run hack/kea up --postgres and see what it says", err)
+		return fmt.Errorf("cannot start PostgreSQL: %w\nIf PostgreSQL itself is at fault, run hack/kea up --postgres to see the cause", err)
 	}
 	s.process = proc
 	return nil
 }
 
-// startDatabase has hack/kea start a database server, and waits until it is ready.
+// startDatabase starts a database server with hack/kea and waits until it is ready.
 func startDatabase(command, dir string, env []string) (*process, error) {
-	// The script removes a stale one too, but maybe not before we look.
+	// The script also removes a stale ready file, but possibly only after the first check below.
 	ready := filepath.Join(dir, "ready")
 	if err := os.RemoveAll(ready); err != nil {
 		return nil, fmt.Errorf("cannot remove %s: %w", ready, err)
@@ -114,12 +114,12 @@ func startDatabase(command, dir string, env []string) (*process, error) {
 	})
 }
 
-// newDatabase copies the database `kea`, which no client connects to and which
-// therefore can be copied at any time.
+// newDatabase copies the template database `kea`. This works at any time because no client connects
+// to the template.
 func (s *postgresServer) newDatabase() (*Postgres, error) {
 	name := fmt.Sprintf("test%d", s.databases.Add(1))
 	if err := s.psql("postgres", "CREATE DATABASE "+name+" TEMPLATE kea"); err != nil {
-		return nil, fmt.Errorf("cannot make database %s: %w", name, err)
+		return nil, fmt.Errorf("cannot create database %s: %w", name, err)
 	}
 	return &Postgres{Host: "127.0.0.1", Port: s.port, Database: name, User: "kea", server: s}, nil
 }

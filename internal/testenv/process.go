@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// stopLimit is how long a process may take to end by itself.
+// stopLimit is how long a process may take to exit before it is killed.
 const stopLimit = 20 * time.Second
 
-// errGone says that a process ended before it was ready.
-var errGone = errors.New("it has ended")
+// errGone means that a process exited before it was ready.
+var errGone = errors.New("the process exited")
 
 // A process is a running program whose output goes to a file.
 type process struct {
@@ -26,14 +26,14 @@ type process struct {
 	done chan struct{} // closed once it has ended
 }
 
-// startProcess starts a program that ends with this one, even when this one is
-// killed. Output is appended, so that a log tells of all starts.
+// startProcess starts a program that exits with the test process, even if that is killed. Output is
+// appended, so the log covers all restarts.
 func startProcess(log string, env []string, name string, args ...string) (*process, error) {
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the log of %s: %w", name, err)
 	}
-	defer func() { _ = out.Close() }() // the process has its own
+	defer func() { _ = out.Close() }() // the child has its own descriptor
 
 	cmd := exec.Command(name, args...)
 	cmd.Env = append(os.Environ(), env...)
@@ -50,8 +50,8 @@ func startProcess(log string, env []string, name string, args ...string) (*proce
 	return p, nil
 }
 
-// ready waits until check succeeds. When the process ends before that, or time
-// is up, the process is killed and the error carries the end of its log.
+// ready waits until check succeeds. If the process exits first or the wait times out, the process
+// is killed and the error includes the end of its log.
 func (p *process) ready(check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
@@ -77,7 +77,7 @@ func (p *process) ended() bool {
 	}
 }
 
-// signal sends s and waits for the end of the process.
+// signal sends s and waits for the process to exit. It kills the process after within.
 func (p *process) signal(s os.Signal, within time.Duration) {
 	if p == nil {
 		return

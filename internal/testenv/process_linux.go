@@ -10,20 +10,18 @@ import (
 	"syscall"
 )
 
-// DieWithParent has the kernel kill the process when this one ends, however
-// that happens.
+// DieWithParent makes the kernel kill cmd's process when this process exits for any reason.
 func DieWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 }
 
-// mortalAssets makes a folder that envtest can take its programs from, in which
-// each is a script that asks for the same and then becomes the program: envtest
-// starts them itself, so that DieWithParent has no hold on them. Where setpriv
-// is missing it returns the programs' own folder.
+// mortalAssets fills dir with wrapper scripts that give envtest's programs the same parent-death
+// signal. DieWithParent cannot be used because envtest starts the programs itself. Without setpriv,
+// it returns bin.
 func mortalAssets(bin, dir string) (string, error) {
 	setpriv, err := exec.LookPath("setpriv")
 	if err != nil {
-		return bin, nil // A killed test leaves servers behind then: no reason not to test.
+		return bin, nil // Tests still work, but a killed test leaves its servers running.
 	}
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl"} {
 		script := fmt.Sprintf("#!/bin/sh\nexec %q --pdeathsig KILL %q \"$@\"\n", setpriv, filepath.Join(bin, name))

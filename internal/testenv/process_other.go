@@ -6,8 +6,7 @@ package testenv
 
 import "os/exec"
 
-// DieWithParent can only be done on Linux: elsewhere a killed test leaves its
-// servers behind.
+// DieWithParent does nothing outside Linux, so a killed test leaves its servers running.
 func DieWithParent(*exec.Cmd) {}
 
 func mortalAssets(bin, _ string) (string, error) { return bin, nil }

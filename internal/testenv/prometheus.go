@@ -12,8 +12,7 @@ import (
 	"testing"
 )
 
-// Promtool runs Prometheus' promtool in a folder, and fails the test with its output where it finds
-// a fault.
+// Promtool runs promtool in dir, and fails the test with its output if it reports an error.
 func Promtool(tb testing.TB, dir string, args ...string) {
 	tb.Helper()
 	bin, err := hackBin("prometheus")
@@ -27,8 +26,8 @@ func Promtool(tb testing.TB, dir string, args ...string) {
 	}
 }
 
-// StartPrometheus starts a Prometheus with a configuration file, which is stopped when the test ends,
-// and returns its URL.
+// StartPrometheus starts Prometheus with a configuration file and returns its URL. The server is
+// stopped when the test ends.
 func StartPrometheus(tb testing.TB, config string) string {
 	tb.Helper()
 	bin, err := hackBin("prometheus")

@@ -9,8 +9,9 @@ import (
 	"path/filepath"
 )
 
-// BuildProvider builds the provider into a folder and returns the program: as it is released, or with Go's race
-// detector, which needs a C compiler. Its version is dev, whatever the commit: it need not be linked anew for each.
+// BuildProvider builds the provider into dir and returns the binary's path. It uses the release
+// flags, or the race detector, which needs a C compiler. The version is always dev, so that a new
+// commit does not force a relink.
 func BuildProvider(dir string, race bool) (string, error) {
 	program := filepath.Join(dir, "provider")
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", program, "./cmd/provider")

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Exec runs SQL statements in the database, all or none of them, and returns the rows of their
-// results: one line a row, columns separated by "|". It fails the test if a statement fails.
+// Exec runs SQL statements in one transaction and returns the result rows, one per line with
+// columns separated by "|". It fails the test if a statement fails.
 func (p *Postgres) Exec(tb testing.TB, sql string) string {
 	tb.Helper()
 	cmd := exec.Command(hack("kea"), "psql", "-q", "-A", "-t", "-1", "-v", "ON_ERROR_STOP=1", "-d", p.Database, "-f", "-")

@@ -14,19 +14,19 @@ import (
 	"time"
 )
 
-// A Relay is a DHCP relay with devices behind it, on the loopback interface, which takes no root. Its methods may be called by
-// several goroutines at once.
+// A Relay simulates a DHCP relay agent and the devices behind it. It uses the loopback interface
+// and needs no root. It is safe for concurrent use.
 type Relay struct {
 	conn    *net.UDPConn
 	servers []*net.UDPAddr
 
-	mu   sync.Mutex // guards what follows
-	last uint32     // the number of the last message
-	// asked has for each message that waits, by its number, where the answer goes.
+	mu   sync.Mutex // guards last and asked
+	last uint32     // the last transaction ID
+	// asked maps the transaction ID of each pending message to the channel for its response.
 	asked map[uint32]chan []byte
 }
 
-// Errors of a device.
+// Errors that a simulated device can get.
 var (
 	ErrNoAnswer = errors.New("no DHCP server answers")
 	ErrNAK      = errors.New("a DHCP server answers with a NAK")
@@ -39,7 +39,7 @@ const (
 	optionSubnet                                          = 118 // RFC 3011
 )
 
-// NewRelay returns a relay to a number of Keas.
+// NewRelay returns a relay that forwards to the given number of Kea servers.
 func NewRelay(tb testing.TB, servers int) *Relay {
 	tb.Helper()
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
@@ -55,7 +55,8 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 		if err != nil {
 			tb.Fatal(err)
 		}
-		// The claim holds the UDP port itself. Its twin below that range is no other test's, also while Kea restarts.
+		// freePort holds the UDP port itself, so use the matching port one range below. No other
+		// test can take that port, even while Kea restarts.
 		address := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - portRange}
 		if free, err := net.ListenUDP("udp4", address); err == nil { // Another program may have it.
 			_ = free.Close()
@@ -65,7 +66,7 @@ func NewRelay(tb testing.TB, servers int) *Relay {
 	return r
 }
 
-// Configure has the n-th Kea, from 0, serve the relay.
+// Configure sets the options that make the n-th Kea (counting from 0) serve the relay.
 func (r *Relay) Configure(n int, o *KeaOptions) {
 	own, _ := r.conn.LocalAddr().(*net.UDPAddr)
 	o.DHCPPort, o.RelayPort = r.servers[n].Port, own.Port
@@ -75,24 +76,25 @@ func (r *Relay) Configure(n int, o *KeaOptions) {
 	o.Extra["interfaces-config"] = map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
 }
 
-// A DHCPAnswer is what a server has answered.
+// A DHCPAnswer is a server's response.
 type DHCPAnswer struct {
 	Address netip.Addr
 	// Options by code.
 	Options map[byte][]byte
 }
 
-// Offer returns the first offer for a device that asks for some options. Any address of its subnet names that. ErrNoAnswer if
-// there is none within a time.
+// Offer sends a DHCPDISCOVER that requests options, and returns the first offer. subnet is any
+// address in the device's subnet. It returns ErrNoAnswer after within.
 func (r *Relay) Offer(hw string, subnet netip.Addr, within time.Duration, options ...byte) (DHCPAnswer, error) {
-	var list []byte // One without a code is malformed.
+	var list []byte // An empty parameter request list is malformed.
 	if len(options) > 0 {
 		list = option(optionList, options...)
 	}
 	return r.ask(hw, subnet, netip.Addr{}, within, dhcpDiscover, list)
 }
 
-// Lease returns the address that a device gets: it requests the one that it is offered. ErrNoAnswer, or ErrNAK, if it gets none.
+// Lease obtains a lease for a device and returns the address. It returns ErrNoAnswer or ErrNAK on
+// failure.
 func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration) (netip.Addr, error) {
 	offer, err := r.Offer(hw, subnet, within)
 	if err != nil {
@@ -103,7 +105,7 @@ func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration) (netip
 	return got.Address, err
 }
 
-// Renew renews the lease of a device. ErrNoAnswer, or ErrNAK, if no server does.
+// Renew renews a device's lease. It returns ErrNoAnswer or ErrNAK on failure.
 func (r *Relay) Renew(hw string, address netip.Addr, within time.Duration) error {
 	_, err := r.ask(hw, address, address, within, dhcpRequest)
 	return err
@@ -111,13 +113,13 @@ func (r *Relay) Renew(hw string, address netip.Addr, within time.Duration) error
 
 func option(code byte, data ...byte) []byte { return append([]byte{code, byte(len(data))}, data...) }
 
-// Where the fields of a message begin (RFC 2131).
+// Field offsets in a DHCP message (RFC 2131).
 const atNumber, atClient, atOffered, atRelay, atHardware, atCookie, atOptions = 4, 12, 16, 24, 28, 236, 240
 
 // ask sends a message to all servers, and returns the first answer.
 func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kind byte, options ...[]byte) (DHCPAnswer, error) {
 	m := make([]byte, atOptions)
-	copy(m, []byte{1, 1, 6, 1}) // A request of a device with six bytes of hardware address, relayed once.
+	copy(m, []byte{1, 1, 6, 1}) // BOOTREQUEST, Ethernet, 6-byte address, 1 hop
 	if has.IsValid() {
 		copy(m[atClient:], has.AsSlice())
 	}
@@ -149,7 +151,7 @@ func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kin
 	}
 }
 
-// read passes answers on until the relay is closed.
+// read dispatches responses until the relay is closed.
 func (r *Relay) read() {
 	for buffer := make([]byte, 1500); ; {
 		n, err := r.conn.Read(buffer)

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package testenv gives tests real servers: ISC Kea, PostgreSQL with Kea's
-// schema, and a Kubernetes control plane. The programs come from hack/kea and
-// hack/kubernetes, which get what the machine lacks.
+// Package testenv provides real servers for tests: ISC Kea, PostgreSQL and MariaDB with Kea's
+// schema, Prometheus, and a Kubernetes control plane. The scripts in hack/ install any missing
+// programs.
 //
-// A test that cannot get its server fails, with the remedy in the message. It
-// is not skipped: a suite that skips what it cannot test passes on a broken
-// machine.
+// A test that cannot start its server fails, with the remedy in the message. It is not skipped,
+// because the suite would then pass on a broken machine.
 //
-// Each server has a Start function for tests, which stops it when the test
-// ends, and a New function for TestMain, which returns the function that stops
-// it.
+// The Start functions are for tests, and stop the server when the test ends. The New functions are
+// for TestMain, and return a function that stops the server.
 package testenv
 
 import (
@@ -29,12 +27,12 @@ import (
 	"time"
 )
 
-// Patience is how long tests wait for anything, the start of a server too. There is no other limit: how busy
-// the machine is must fail no test.
+// Patience is the only timeout for tests, including server startup. It is generous so that a busy
+// machine does not fail a test.
 const Patience = 5 * time.Minute
 
-// Root returns the folder of the repository, which has the scripts that get servers. Go runs a test in the
-// folder of its package; some of these are in modules of their own.
+// Root returns the repository's root directory. It searches upwards for hack/kea rather than
+// go.mod, because some tests are in nested modules.
 func Root() string {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -61,9 +59,9 @@ func Eventually(tb testing.TB, what string, check func(context.Context) error) {
 	}
 }
 
-// until calls check until it returns nil or ctx ends, then it returns check's last error. One that
-// is due to the end of ctx says nothing: then it is the one before. It asks less and less often:
-// what many tests ask at a time costs the machine more than what they wait for.
+// until calls check until it returns nil or ctx ends, and then returns check's last error. An error
+// caused by the end of ctx is ignored in favour of the previous one. The interval grows, because
+// polling by many parallel tests would slow down the work that they wait for.
 func until(ctx context.Context, check func(context.Context) error) error {
 	const first, longest = 50 * time.Millisecond, 500 * time.Millisecond
 	var last error
@@ -83,14 +81,14 @@ func until(ctx context.Context, check func(context.Context) error) error {
 	}
 }
 
-// hackBin returns the folder that `hack/<script> bin` prints. Its progress goes
-// to stderr, because the first call on a machine takes minutes.
+// hackBin returns the directory that `hack/<script> bin` prints. The script's progress is passed to
+// stderr, because the first call on a machine takes minutes.
 func hackBin(script string) (string, error) {
 	var out bytes.Buffer
 	cmd := exec.Command(hack(script), "bin")
 	cmd.Stdout, cmd.Stderr = &out, os.Stderr
 	if err := cmd.Run(); err != nil {
-		return "", fmt.Errorf("cannot get the programs: run hack/%s bin and see what it says: %w", script, err)
+		return "", fmt.Errorf("cannot get the programs: run hack/%s bin to see the cause: %w", script, err)
 	}
 	return strings.TrimSpace(out.String()), nil
 }
@@ -99,7 +97,7 @@ func hack(script string) string {
 	return filepath.Join(Root(), "hack", script)
 }
 
-// FreeAddress returns an address on 127.0.0.1 where nothing listens; see freePort.
+// FreeAddress returns an unused address on 127.0.0.1; see freePort.
 func FreeAddress() (string, error) {
 	port, err := freePort()
 	return loopback(port), err
@@ -111,11 +109,10 @@ const portRange = 12000
 // claims are the sockets that hold the ports which freePort has returned.
 var claims sync.Map
 
-// freePort returns a port on 127.0.0.1 where nothing listens. It is picked at
-// random below the range that the kernel gives to outgoing connections, so that
-// they do not take it before its server does. Nor do other tests, also those of
-// another process: a port is claimed by its UDP socket, which servers do not use,
-// until the process ends. Two Keas on one port would each be taken for the other.
+// freePort returns an unused TCP port on 127.0.0.1. It picks the port at random below the kernel's
+// ephemeral range, so that an outgoing connection cannot take it first. It also binds the same UDP
+// port until the process exits, which keeps tests in other processes from picking it. Otherwise a
+// test could end up talking to another test's Kea.
 func freePort() (int, error) {
 	for range 100 {
 		port := 20000 + rand.IntN(portRange)
@@ -129,7 +126,7 @@ func freePort() (int, error) {
 			continue
 		}
 		if err := l.Close(); err != nil {
-			return 0, fmt.Errorf("cannot give back port %d: %w", port, err)
+			return 0, fmt.Errorf("cannot release port %d: %w", port, err)
 		}
 		return port, nil
 	}

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// VitiStackCRDs returns the folder of the CRDs that github.com/vitistack/crds comes with. It
-// downloads the module if it is not there: the provider is not built of it.
+// VitiStackCRDs returns the directory of the CRDs in the module github.com/vitistack/crds. It
+// downloads the module if necessary, because the provider does not import it.
 func VitiStackCRDs() (string, error) {
 	cmd := exec.Command("go", "mod", "download", "-json", "github.com/vitistack/crds")
 	cmd.Dir = Root()
@@ -22,7 +22,7 @@ func VitiStackCRDs() (string, error) {
 		Dir string `json:"Dir"`
 	}
 	if err := json.Unmarshal(out, &m); err != nil {
-		return "", fmt.Errorf("cannot read what go says of github.com/vitistack/crds: %w", err)
+		return "", fmt.Errorf("cannot parse the output of go mod download for github.com/vitistack/crds: %w", err)
 	}
 	return filepath.Join(m.Dir, "crds"), nil
 }

@@ -12,7 +12,7 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
-// answer is what Kea answers to a command.
+// answer is Kea's response to a command.
 type answer struct {
 	Arguments any    `json:"arguments,omitempty"`
 	Result    int    `json:"result"`
@@ -40,9 +40,8 @@ func empty(text string, arguments any) answer {
 	return answer{Result: resultEmpty, Text: text, Arguments: arguments}
 }
 
-// encode writes an answer as Kea does: in an array, and with each byte above 0x7f escaped as if it
-// were a character. (Kea does not escape the keys of an object. That makes no difference to a
-// reader.)
+// encode encodes a response as Kea does: inside an array, with each byte above 0x7f escaped as a
+// separate character. Unlike Kea it also escapes object keys, which decodes to the same result.
 func (a answer) encode() []byte {
 	a.Arguments, a.Text = characters(a.Arguments), charactersOf(a.Text)
 	var b bytes.Buffer
@@ -62,8 +61,8 @@ func (a answer) encode() []byte {
 	return out.Bytes()
 }
 
-// characters turns each byte of all strings in a value into a character, so that encoding/json
-// leaves what is not UTF-8 as it is.
+// characters converts each byte of every string in v to one character, so that encoding/json does
+// not replace invalid UTF-8.
 func characters(v any) any {
 	switch t := v.(type) {
 	case string:

@@ -18,7 +18,7 @@ type request struct {
 	Arguments json.RawMessage `json:"arguments"`
 }
 
-// command runs a command, with the server's lock held.
+// command describes one Kea command. run is called with the server's lock held.
 type command struct {
 	hook string
 	run  func(*Server, json.RawMessage) answer
@@ -61,7 +61,7 @@ func commands() map[string]command {
 	}
 }
 
-// execute runs a command.
+// execute runs a command, or reports it as unsupported if its hook library is not loaded.
 func (s *Server) execute(req request) answer {
 	c, known := commands()[req.Command]
 	if !known || !s.options.loads(c.hook) {

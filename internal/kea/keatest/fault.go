@@ -2,18 +2,18 @@
 
 package keatest
 
-// FaultKind is a way to fail.
+// FaultKind is a way in which a command can fail.
 type FaultKind string
 
-// Ways to fail.
+// The kinds of fault.
 const (
-	// Refuse drops the connection and does nothing. (Over a socket, net/http repeats a read on a
-	// connection that was used before on its own, which meets the fault again, or not: see
-	// Fault.Times.)
+	// Refuse drops the connection without running the command. Over a socket, net/http retries a
+	// read command on a reused connection, and the retry counts towards Fault.Times.
 	Refuse FaultKind = "Refuse"
-	// Hang does nothing and does not answer until the client gives up, or ClearFaults.
+	// Hang neither runs the command nor responds, until the client gives up or ClearFaults is
+	// called.
 	Hang FaultKind = "Hang"
-	// LoseAnswer does what was asked and then drops the connection.
+	// LoseAnswer runs the command and then drops the connection.
 	LoseAnswer FaultKind = "LoseAnswer"
 	// Unauthorized answers 401.
 	Unauthorized FaultKind = "Unauthorized"
@@ -22,39 +22,39 @@ const (
 	Forbidden FaultKind = "Forbidden"
 	// ServerError answers 500.
 	ServerError FaultKind = "ServerError"
-	// CutJSON does what was asked and answers with half of the answer, in a whole HTTP message.
+	// CutJSON runs the command and returns half of the JSON in a complete HTTP response.
 	CutJSON FaultKind = "CutJSON"
-	// Reject does nothing and answers result 1.
+	// Reject returns result code 1 without running the command.
 	Reject FaultKind = "Reject"
-	// RejectDone executes the command but answers result 1, as Kea does with changes of subnets
-	// while its lease database is unavailable.
+	// RejectDone runs the command but returns result code 1, as Kea does for subnet changes while
+	// its lease database is unavailable.
 	RejectDone FaultKind = "RejectDone"
 )
 
 // Fault makes commands fail.
 type Fault struct {
-	// Command that fails; empty means any.
+	// Command is the command that fails. Empty means every command.
 	Command string
 	Kind    FaultKind
-	// Times is how often; 0 means until ClearFaults.
+	// Times is the number of failures. Zero means until ClearFaults is called.
 	Times int
 }
 
-// armed is a fault that waits for its commands.
+// armed is an active fault.
 type armed struct {
 	Fault
 
 	cleared chan struct{}
 }
 
-// Fail arms a fault. Of several that fit a command, the one that was armed first meets it.
+// Fail injects a fault. If several faults match a command, the oldest applies.
 func (s *Server) Fail(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.faults = append(s.faults, &armed{Fault: f, cleared: make(chan struct{})})
 }
 
-// ClearFaults removes all faults. What hangs ends without an answer.
+// ClearFaults removes all faults. Hanging commands end without a response.
 func (s *Server) ClearFaults() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,8 +64,8 @@ func (s *Server) ClearFaults() {
 	s.faults = nil
 }
 
-// count counts a command and returns the fault that meets it, if any. A fault that is used up stays
-// listed, so that ClearFaults ends what hangs on it.
+// count counts a command and returns the fault that applies to it, if any. An exhausted fault stays
+// in the list so that ClearFaults can release the commands that hang on it.
 func (s *Server) count(command string) *armed {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -30,9 +30,9 @@ const (
 	memberSubnets    = "subnet4"
 )
 
-// canonicalIdentifier gives an identifier the form in which Kea answers: hardware address and DUID
-// in lower case with colons, the others in upper case without. It reads colons, no colons, and
-// 'text', of any length.
+// canonicalIdentifier converts an identifier to the format that Kea returns: lower case with colons
+// for hardware addresses and DUIDs, upper case without separators for other types. It accepts
+// hexadecimal with or without colons, and 'quoted text', of any length.
 func canonicalIdentifier(kind, value string) (string, error) {
 	raw, err := identifierBytes(value)
 	if err != nil || len(raw) == 0 {
@@ -69,7 +69,7 @@ func identifierBytes(s string) ([]byte, error) {
 	return out, nil
 }
 
-// canonical gives a host the form in which Kea keeps it.
+// canonical normalizes a host as Kea does when it stores it.
 func (o *Options) canonical(r *kea.Reservation) error {
 	if !r.Identifier.IsZero() {
 		value, err := canonicalIdentifier(r.Identifier.Type.String(), r.Identifier.Value)
@@ -82,7 +82,7 @@ func (o *Options) canonical(r *kea.Reservation) error {
 	r.OptionData = slices.Clone(r.OptionData)
 	for i := range r.OptionData {
 		if err := o.canonicalOption(&r.OptionData[i]); err != nil {
-			return fmt.Errorf("%w (<string>:1:146)", err) // Where in the command it is.
+			return fmt.Errorf("%w (<string>:1:146)", err) // Kea appends the error's position.
 		}
 	}
 	return nil
@@ -118,7 +118,7 @@ func (o *Options) parseHost(raw json.RawMessage) (r kea.Reservation, hasSubnet b
 	return r, hasSubnet, o.canonical(&r)
 }
 
-// hostObject is a host as Kea answers it, with all defaults.
+// hostObject returns a host as Kea does, with all defaults filled in.
 func (o *Options) hostObject(h host) object {
 	r := h.Reservation
 	options := make([]object, 0, len(r.OptionData))

@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Version is the version of Kea that a Server reports, and is made after.
+// Version is the Kea version that a Server imitates and reports.
 const Version = "3.0.3"
 
 // The hook libraries whose commands a Server knows.
@@ -29,25 +29,25 @@ const (
 	HookLeaseCmds  = kea.HookLeaseCmds
 )
 
-// Server is an in-memory Kea. Its methods may be used by several goroutines at once.
+// Server is an in-memory Kea. It is safe for concurrent use.
 type Server struct {
-	// URL of the API. That of a server without sockets resolves nowhere.
+	// URL is the URL of the API. For a server from NewOffline, the host name does not resolve.
 	URL string
 
 	http    *httptest.Server // nil without sockets
 	closing chan struct{}
 
-	mu        sync.Mutex // guards what follows, but not what is in a store
+	mu        sync.Mutex // guards the fields below, but not the contents of the stores
 	options   Options
 	pid       int
 	started   time.Time
-	instance  string // the time of the start with microseconds that no other start has
+	instance  string // the start time, unique across all servers and restarts
 	loaded    time.Time
 	subnets   []subnet        // by id
 	networks  map[string]bool // the names of the shared networks
-	written   *written        // the subnets that config-write has put in the place of those of the options; nil for none
+	written   *written        // replaces options.Subnets after config-write; may be nil
 	subnetsAt string          // when the subnets were last set; "" for the start
-	// disabledUntil is when DHCP is served again; zero if it was not disabled.
+	// disabledUntil is when dhcp-disable expires, or zero if DHCP is enabled.
 	disabledUntil time.Time
 	memory        *store
 	persisted     *store
@@ -61,20 +61,20 @@ type Server struct {
 	log           []string
 }
 
-// written are the subnets and shared networks of a configuration file that Kea has written.
+// written contains the subnets and shared networks that config-write saved.
 type written struct {
 	subnets  []subnet
 	networks map[string]bool
 }
 
-// lease is a lease, and whether it is answered so that it cannot be parsed.
+// lease is a stored lease. If unreadable is set, it is returned in a form that cannot be parsed.
 type lease struct {
 	kea.Lease
 
 	unreadable bool
 }
 
-// Subnet makes a subnet for Options and SetSubnets.
+// Subnet returns a minimal subnet for Options and SetSubnets.
 func Subnet(id uint32, prefix string) SubnetConfig {
 	return SubnetConfig{Subnet: kea.Subnet{ID: id, Prefix: netip.MustParsePrefix(prefix)}}
 }
@@ -84,7 +84,7 @@ func New(tb testing.TB, o Options) *Server {
 	tb.Helper()
 	s := newServer(o)
 	s.http = httptest.NewUnstartedServer(s)
-	s.http.Config.ErrorLog = log.New(io.Discard, "", 0) // Refused handshakes are what some tests are about.
+	s.http.Config.ErrorLog = log.New(io.Discard, "", 0) // Some tests cause handshake errors.
 	if o.TLS != nil {
 		s.http.TLS = o.TLS.Clone()
 		s.http.StartTLS()
@@ -93,15 +93,15 @@ func New(tb testing.TB, o Options) *Server {
 	}
 	s.URL = s.http.URL
 	tb.Cleanup(func() {
-		close(s.closing) // ends what hangs
+		close(s.closing) // releases hanging commands
 		s.http.Close()
 	})
 	return s
 }
 
-// NewOffline returns a server without sockets and goroutines, for a testing/synctest bubble: it is
-// an http.RoundTripper, and ClientConfig has it as Transport. What hangs ends with the context of
-// its request, with ClearFaults, or with the test.
+// NewOffline returns a server without sockets or goroutines, for use in a testing/synctest bubble.
+// The server is an http.RoundTripper, which ClientConfig sets as the Transport. A hanging command
+// ends when its context is cancelled, ClearFaults is called or the test ends.
 func NewOffline(tb testing.TB, o Options) *Server {
 	tb.Helper()
 	s := newServer(o)
@@ -136,8 +136,8 @@ func newServer(o Options) *Server {
 	return s
 }
 
-// ClientConfig returns how a client reaches the server: URL, credentials, with TLS the CA of its
-// certificate, and without sockets the Transport.
+// ClientConfig returns a client configuration for the server: the URL, the credentials, and the CA
+// certificate or the offline Transport where needed.
 func (s *Server) ClientConfig() kea.Config {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,9 +156,9 @@ func (s *Server) ClientConfig() kea.Config {
 
 var _ http.RoundTripper = (*Server)(nil)
 
-// Restart does what a restart of kea-dhcp4 does: a new pid, an uptime of 0, open connections cut,
-// host reservations in memory lost except those that config-write kept. The database and the leases
-// stay.
+// Restart simulates a restart of kea-dhcp4. The PID changes, the uptime is reset and open
+// connections are closed. Host reservations in memory are lost unless config-write saved them. The
+// database and the leases are kept.
 func (s *Server) Restart() {
 	s.mu.Lock()
 	s.pid++
@@ -174,7 +174,7 @@ func (s *Server) Restart() {
 	}
 }
 
-// MoveClock sets the server's clock forward; back if by is less than 0.
+// MoveClock moves the server's clock forward, or back if by is negative.
 func (s *Server) MoveClock(by time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,8 +191,8 @@ func (s *Server) Now() time.Time {
 
 func (s *Server) date() string { return s.Now().UTC().Format(http.TimeFormat) }
 
-// Reload does what config-reload does: host reservations in memory are lost except those that
-// config-write kept.
+// Reload simulates config-reload. Host reservations in memory are lost unless config-write saved
+// them.
 func (s *Server) Reload() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -210,8 +210,8 @@ func (s *Server) reload() {
 	s.subnets, s.networks = slices.Clone(s.written.subnets), maps.Clone(s.written.networks)
 }
 
-// Configure changes the options and reloads, as a configuration file that was edited does.
-// Database, Now and TLS stay as they are.
+// Configure simulates editing the configuration file and reloading it. It cannot change Database,
+// Now or TLS.
 func (s *Server) Configure(change func(*Options)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -220,7 +220,8 @@ func (s *Server) Configure(change func(*Options)) {
 	s.reload()
 }
 
-// SetSubnets replaces the subnets, those of the configuration file included. Host reservations in memory go with their subnet.
+// SetSubnets replaces the subnets, both in memory and in the configuration file. Host reservations
+// in memory are deleted with their subnet.
 func (s *Server) SetSubnets(subnets ...SubnetConfig) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -237,10 +238,10 @@ func (s *Server) SetHA(ha ...kea.HAStatus) {
 	s.ha = slices.Clone(ha)
 }
 
-// AddLease sets the lease of its address.
+// AddLease adds a lease, replacing any lease for the same address.
 func (s *Server) AddLease(l kea.Lease) { s.setLease(lease{Lease: l}) }
 
-// AddUnreadableLease sets the lease of its address, answered so that it cannot be parsed.
+// AddUnreadableLease is like AddLease, but the lease is returned in a form that cannot be parsed.
 func (s *Server) AddUnreadableLease(l kea.Lease) { s.setLease(lease{l, true}) }
 
 func (s *Server) setLease(l lease) {
@@ -258,14 +259,14 @@ func (s *Server) RemoveLease(ip netip.Addr) {
 	delete(s.leases, ip)
 }
 
-// Commands counts the commands that arrived, those that a fault met included.
+// Commands returns how often each command was received, including commands that a fault affected.
 func (s *Server) Commands() map[string]int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return maps.Clone(s.commands)
 }
 
-// ResetCommands starts counting from zero.
+// ResetCommands resets the command counts.
 func (s *Server) ResetCommands() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

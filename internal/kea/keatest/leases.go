@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// leaseAdd is lease4-add, as far as tests use it.
+// leaseAdd implements the parts of lease4-add that tests use.
 func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	var args struct {
 		IPAddress string `json:"ip-address"`
@@ -54,7 +54,7 @@ func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	return success(fmt.Sprintf("Lease for address %s, subnet-id %d added.", ip, subnet.ID), nil)
 }
 
-// defaultLifetime is Kea's valid-lifetime.
+// defaultLifetime is Kea's default valid-lifetime.
 const defaultLifetime = 2 * time.Hour
 
 func (s *Server) leaseGetByHWAddress(raw json.RawMessage) answer {

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Log returns one line for each command in the order in which they were executed, with its main
-// arguments and its outcome: a result code, the fault that it met, or both.
+// Log returns one line per command in execution order, with the main arguments and the outcome: a
+// result code, an injected fault, or both.
 //
 //	reservation-add memory 1 02:00:00:01:00:01 10.64.0.50 -> 0
 //	reservation-get-page from 1:1503 -> 3
@@ -35,7 +35,7 @@ func (s *Server) record(req request, outcome string) {
 	s.log = append(s.log, logLine(req, outcome))
 }
 
-// logged are the arguments of all commands that the log shows.
+// logged contains the arguments that appear in the log.
 type logged struct {
 	Target   string          `json:"operation-target"`
 	SubnetID json.Number     `json:"subnet-id"`
@@ -57,7 +57,7 @@ type logged struct {
 
 func logLine(req request, outcome string) string {
 	var args logged
-	_ = json.Unmarshal(req.Arguments, &args) // Arguments of another shape are not shown.
+	_ = json.Unmarshal(req.Arguments, &args) // Unparsable arguments are omitted.
 	return strings.Join(append(append([]string{req.Command}, args.words()...), "->", outcome), " ")
 }
 

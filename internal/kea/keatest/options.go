@@ -11,13 +11,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Options are how a Server differs from the default: host reservations in memory, plain HTTP
-// without authentication, the subnet 10.123.0.0/24 with id 1, and Kea's defaults for the rest.
+// Options configures a Server. The zero value means host reservations in memory, plain HTTP without
+// authentication, the subnet 10.123.0.0/24 with ID 1, and Kea's defaults for the rest.
 type Options struct {
-	// Subnets replace the default one; empty and not nil means none, as with a Kea whose
-	// configuration has not arrived.
+	// Subnets replaces the default subnet. An empty, non-nil slice means no subnets, as on a Kea
+	// that has not received its configuration yet.
 	Subnets []SubnetConfig
-	// SharedNetworks and Global are what is set above the subnets, by name of the shared network.
+	// SharedNetworks (by name) and Global contain the settings that subnets inherit.
 	SharedNetworks map[string]Level
 	Global         Level
 	// ClientClasses are the options of client classes, by name.
@@ -36,24 +36,25 @@ type Options struct {
 	Database *Database
 	// DatabaseReadOnly is readonly of the database.
 	DatabaseReadOnly bool
-	// ReadOnlyBehind adds a second hosts-database with readonly: writes to the first are answered with its error.
+	// ReadOnlyBehind adds a second, read-only hosts-database. Writes to the first database succeed
+	// but return the second one's error.
 	ReadOnlyBehind bool
-	// HostBackend loads a database back end for hosts also without a Database.
+	// HostBackend loads a host database backend even without a Database.
 	HostBackend bool
 	// HostCache loads libdhcp_host_cache.
 	HostCache bool
-	// DHCPv6 is a kea-dhcp6 in the place of kea-dhcp4.
+	// DHCPv6 makes the server identify itself as kea-dhcp6.
 	DHCPv6 bool
 	// MissingHooks are the hook libraries that are not loaded.
 	MissingHooks []string
 
 	// Username and Password turn basic authentication on.
 	Username, Password string
-	// ReadOnly is an account that may only read: every command that writes is answered with 403.
+	// ReadOnly makes every write command fail with HTTP 403.
 	ReadOnly bool
 	// Forbidden are commands that are answered with 403.
 	Forbidden []string
-	// TLS is for an API by HTTPS; set in it whether client certificates are required.
+	// TLS enables HTTPS, and determines whether client certificates are required.
 	TLS *tls.Config
 
 	// Now is the clock; nil is time.Now.
@@ -68,7 +69,7 @@ type SubnetConfig struct {
 	Pools []kea.Pool
 }
 
-// Level is what a subnet sets, or a shared network or the global level for the subnets below it; nil
+// Level contains the inheritable settings of a subnet, a shared network or the global scope. Nil
 // means not set.
 type Level struct {
 	ReservationsGlobal    *bool
@@ -83,7 +84,7 @@ type OptionDef struct {
 	Code uint16
 	// Space is the option space; "" is dhcp4.
 	Space string
-	// Type is Kea's name of it, such as string, uint8, empty.
+	// Type is the option type in Kea, such as string, uint8 or empty.
 	Type        string
 	Encapsulate string
 }

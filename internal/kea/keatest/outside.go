@@ -4,33 +4,33 @@ package keatest
 
 import "github.com/vitistack/provider-kea/internal/kea"
 
-// This file has what a test does to the stores directly, as other users of Kea would.
+// This file lets tests change the stores directly, as another client of Kea would.
 
 // databaseState is a server's connection to its database.
 type databaseState struct {
 	of *Database
-	// breaking: gone, and not noticed yet. lost: noticed, and removed from the list of back ends
-	// (on-fail: serve-retry-continue).
+	// breaking means that the database is down but the server has not noticed yet. lost means that
+	// the server has noticed and dropped the backend (on-fail: serve-retry-continue).
 	breaking, lost bool
 }
 
-// LoseDatabase cuts the server off its database, as an outage does with a Kea that is configured to
-// go on (on-fail: serve-retry-continue): the next command that needs it is answered "connectivity
-// lost". From then on reads of it are answered "not found", and writes that there is none.
+// LoseDatabase simulates a database outage with on-fail: serve-retry-continue. The next command
+// that needs the database fails with "connectivity lost". After that, reads return "not found" and
+// writes report that no database is configured.
 func (s *Server) LoseDatabase() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.database.breaking = true
 }
 
-// RestoreDatabase ends the outage. Nothing is lost.
+// RestoreDatabase ends the outage. No data is lost.
 func (s *Server) RestoreDatabase() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.database.breaking, s.database.lost = false, false
 }
 
-// Reservations returns what is kept in one store, the content of opaque options included.
+// Reservations returns the hosts in one store, including the content of opaque options.
 func (s *Server) Reservations(target kea.Target) []kea.Reservation {
 	hosts := s.place(target).find(func(kea.Reservation) bool { return true })
 	out := make([]kea.Reservation, 0, len(hosts))
@@ -40,28 +40,27 @@ func (s *Server) Reservations(target kea.Target) []kea.Reservation {
 	return out
 }
 
-// PutReservation adds or replaces a host, without any check. It is kept in the form in which Kea
-// keeps it.
+// PutReservation adds or replaces a host without checking for conflicts. The host is normalized as
+// Kea would store it.
 func (s *Server) PutReservation(target kea.Target, r kea.Reservation) {
 	s.put(target, host{Reservation: r})
 }
 
-// KeepInFile has the hosts that are in memory now survive restarts and reloads, as those do that a
-// person writes into the configuration file. Unlike config-write it keeps all of them.
+// KeepInFile makes the hosts now in memory survive restarts and reloads, as if an administrator had
+// written them into the configuration file. Unlike config-write, it keeps opaque options intact.
 func (s *Server) KeepInFile() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.persisted = s.memory.clone()
 }
 
-// PutUnreadable adds or replaces a host like PutReservation. It is answered so that it cannot be
-// parsed.
+// PutUnreadable is like PutReservation, but the host is returned in a form that cannot be parsed.
 func (s *Server) PutUnreadable(target kea.Target, r kea.Reservation) {
 	s.put(target, host{Reservation: r, unreadable: true})
 }
 
-// PutRefused adds or replaces a host like PutReservation. Kea refuses to read it, as one with an option
-// that has got another type since.
+// PutRefused adds or replaces a database host that Kea refuses to read, as happens when the type of
+// one of its options has changed.
 func (s *Server) PutRefused(r kea.Reservation) {
 	s.put(kea.TargetDatabase, host{Reservation: r, refusal: "unable to convert the value 'x' to integer data type"})
 }
@@ -87,7 +86,7 @@ func (s *Server) canonical(r kea.Reservation) kea.Reservation {
 	return r
 }
 
-// place returns a store to use from outside of commands.
+// place returns the store for a target. It takes the server's lock, so commands must not call it.
 func (s *Server) place(target kea.Target) *store {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Texts of Kea.
+// Kea's own error texts.
 const (
 	textNoDatabase   = "Unable to %s because there is no hosts-database configured."
 	textConnectivity = "fatal database error or connectivity lost"
@@ -41,7 +41,7 @@ func (s *Server) reservationAdd(raw json.RawMessage) answer {
 	if err := s.checkSubnet(r); err != nil {
 		return failure("%s", err)
 	}
-	// One place after the other, and no way back.
+	// Like Kea, write to the stores in turn, with no rollback.
 	for _, p := range places {
 		if err := s.addTo(p, r); err != nil {
 			return failure("%s", err)
@@ -53,8 +53,8 @@ func (s *Server) reservationAdd(raw json.RawMessage) answer {
 	return success("Host added.", nil)
 }
 
-// reservationUpdate deletes and adds, as Kea does: a host whose new version clashes with another is
-// lost.
+// reservationUpdate deletes the host and adds it again, as Kea does. If the new version conflicts
+// with another host, the host is lost.
 func (s *Server) reservationUpdate(raw json.RawMessage) answer {
 	r, args, hasSubnet, err := s.options.parseWrite(raw)
 	switch {
@@ -71,7 +71,7 @@ func (s *Server) reservationUpdate(raw json.RawMessage) answer {
 		return failure("%s", err)
 	}
 	for _, p := range places {
-		if p == s.cache && p.empty() { // It looks for the id 0, which all of its hosts have.
+		if p == s.cache && p.empty() { // Kea looks for ID 0, which all cached hosts have.
 			return failure("host ID 0 not found")
 		}
 		n := p.remove(func(h kea.Reservation) bool { return h.SubnetID == r.SubnetID && h.Identifier == r.Identifier })
@@ -109,7 +109,7 @@ func (o *Options) parseWrite(raw json.RawMessage) (kea.Reservation, writeArgumen
 	return r, args, hasSubnet, err
 }
 
-// checkSubnet does what Kea checks before it touches any host.
+// checkSubnet performs the subnet checks that Kea runs before it changes any host.
 func (s *Server) checkSubnet(r kea.Reservation) error {
 	if r.SubnetID == 0 {
 		return nil // global
@@ -128,7 +128,7 @@ func errNoSubnet(id uint32) error {
 	return fmt.Errorf("IPv4 subnet with ID of '%d' is not configured", id)
 }
 
-// clashed returns the text of the store that refused.
+// clashed returns the error that the store p reports for a conflict.
 func (s *Server) clashed(c clash, p *store, r kea.Reservation) error {
 	switch {
 	case c == noClash:
@@ -146,7 +146,7 @@ func (s *Server) clashed(c clash, p *store, r kea.Reservation) error {
 	}
 }
 
-// selector names hosts in one of the ways that commands do.
+// selector contains the arguments with which a command selects hosts.
 type selector struct {
 	Target    string  `json:"operation-target"`
 	SubnetID  *uint32 `json:"subnet-id"`
@@ -155,7 +155,7 @@ type selector struct {
 	Value     string  `json:"identifier"`
 }
 
-// parseSelector returns the selector and a function that reports whether a host is meant.
+// parseSelector returns the selector and a function that reports whether a host matches it.
 func parseSelector(raw json.RawMessage) (selector, func(kea.Reservation) bool, error) {
 	var a selector
 	if err := json.Unmarshal(raw, &a); err != nil {
@@ -206,9 +206,9 @@ func (s *Server) reservationDel(raw json.RawMessage) answer {
 	return success("Host deleted.", nil)
 }
 
-// places returns the stores that a command is for, memory first. Writes (doing is not empty) to a
-// database that is not there fail, unless they are for memory too. A host cache without a database
-// takes its place.
+// places returns the stores that a command applies to, memory first. doing is empty for a read. A
+// write to a missing database fails unless it also targets memory. Without a database, the host
+// cache acts as one.
 func (s *Server) places(target string, byDefault kea.Target, doing string) ([]*store, error) {
 	if target == "" || target == "default" {
 		target = string(byDefault)
@@ -236,7 +236,7 @@ func (s *Server) places(target string, byDefault kea.Target, doing string) ([]*s
 	return append(out, database...), nil
 }
 
-// databasePlace returns what a command for the database works on; empty if there is none.
+// databasePlace returns the store that acts as the database, if any.
 func (s *Server) databasePlace(doing string) ([]*store, error) {
 	d := &s.database
 	switch {
@@ -258,8 +258,8 @@ func (s *Server) databasePlace(doing string) ([]*store, error) {
 
 const targetAll = "all"
 
-// readFrom returns the hosts that fit, over the places of a read. A database that is not there
-// reads as an empty one.
+// readFrom returns the matching hosts of each store that a read applies to. A missing database
+// reads as empty.
 func (s *Server) readFrom(target string, fits func(kea.Reservation) bool) ([][]host, error) {
 	places, err := s.places(target, targetAll, "")
 	if err != nil {
@@ -330,7 +330,7 @@ func (s *Server) reservationGetByID(raw json.RawMessage) answer {
 	return s.hostList(args.Target, fits)
 }
 
-// hostList answers with all hosts that fit.
+// hostList responds with all matching hosts.
 func (s *Server) hostList(target string, fits func(kea.Reservation) bool) answer {
 	places, err := s.places(target, targetAll, "")
 	if err != nil {
@@ -356,8 +356,7 @@ func (s *Server) hostList(target string, fits func(kea.Reservation) bool) answer
 	return success(text, object{memberHosts: list})
 }
 
-// reservationGetPage moves to the next source when one has nothing left. It ignores
-// operation-target.
+// reservationGetPage moves to the next source when one is exhausted. It ignores operation-target.
 func (s *Server) reservationGetPage(raw json.RawMessage) answer {
 	var args struct {
 		Limit  int    `json:"limit"`
@@ -388,7 +387,8 @@ func (s *Server) reservationGetPage(raw json.RawMessage) answer {
 
 var noHosts = empty("0 IPv4 host(s) found.", object{memberHosts: []object{}, memberCount: 0})
 
-// hostPage leaves out hosts without an IPv4 subnet after they were counted, as Kea does.
+// hostPage omits hosts without an IPv4 subnet after they have counted towards the page size, as Kea
+// does.
 func (o *Options) hostPage(page []host, source int) answer {
 	list := make([]object, 0, len(page))
 	var last uint64

@@ -70,8 +70,8 @@ func (s *Server) configReload(json.RawMessage) answer {
 	return success("Configuration successful.", nil)
 }
 
-// configWrite keeps the subnets, and the hosts in memory, over a restart, without what config-get does not return:
-// the content of opaque options.
+// configWrite saves the subnets and the hosts in memory so that they survive a restart. Like Kea,
+// it loses the content of opaque options.
 func (s *Server) configWrite(json.RawMessage) answer {
 	s.persisted = s.memory.clone()
 	for _, h := range s.persisted.hosts {

@@ -14,14 +14,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// store is one place that keeps hosts, in the order in which they came.
+// store holds the hosts of one source in insertion order.
 type store struct {
 	mu    sync.Mutex
 	last  uint64
 	hosts []host
 }
 
-// host is a reservation with the id that Kea counts it by; an updated one gets a new id.
+// host is a reservation with its row ID. An update assigns a new ID.
 type host struct {
 	id uint64
 	kea.Reservation
@@ -71,7 +71,7 @@ func (t *store) add(h host, unique bool) clash {
 	return noClash
 }
 
-// remove removes the hosts that fit, and returns how many there were.
+// remove deletes the matching hosts and returns their number.
 func (t *store) remove(fits func(kea.Reservation) bool) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -86,12 +86,12 @@ func (t *store) empty() bool {
 	return len(t.hosts) == 0
 }
 
-// find returns the hosts that fit.
+// find returns the matching hosts.
 func (t *store) find(fits func(kea.Reservation) bool) []host {
 	return t.page(0, math.MaxInt, func(h host) bool { return !h.dhcpv6 && fits(h.Reservation) })
 }
 
-// page returns the hosts that fit, up to limit, with an id above from.
+// page returns up to limit matching hosts with an ID above from.
 func (t *store) page(from uint64, limit int, fits func(host) bool) []host {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -105,29 +105,29 @@ func (t *store) page(from uint64, limit int, fits func(host) bool) []host {
 	return out
 }
 
-// Database is a hosts-database, as PostgreSQL is one. It outlives the servers in front of it, and
-// several can share it.
+// Database is a hosts-database that behaves like PostgreSQL. It survives server restarts, and
+// several servers can share it.
 type Database struct{ store }
 
-// NewDatabase makes an empty one.
+// NewDatabase returns an empty database.
 func NewDatabase() *Database { return &Database{} }
 
-// AddDHCPv6Hosts adds n hosts without an IPv4 subnet, as kea-dhcp6 does in a database that both
-// use.
+// AddDHCPv6Hosts adds n hosts without an IPv4 subnet, as kea-dhcp6 does in a shared database.
 func (d *Database) AddDHCPv6Hosts(n int) {
 	for range n {
 		d.add(host{dhcpv6: true}, false)
 	}
 }
 
-// Limits of a database: of a column (dhcpdb_create.pgsql), and of an option that is written as it is sent.
+// Database limits: the width of the client classes column (dhcpdb_create.pgsql), and the length of
+// an option with csv-format false.
 const (
 	maxClientClasses = 255
 	maxRawOption     = 253
 )
 
-// checkColumns refuses what PostgreSQL does: Kea has accepted it by then, and an update has already
-// deleted the old host.
+// checkColumns rejects the values that PostgreSQL rejects. By then Kea has accepted the host, and
+// an update has already deleted the old one.
 func checkColumns(r kea.Reservation) error {
 	classes := strings.Join(r.ClientClasses, ",")
 	if len(classes) > maxClientClasses {

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// httpAnswer is an HTTP answer. A status of 0 is none: the connection is closed.
+// httpAnswer is an HTTP response. Status 0 means that the connection is closed without one.
 type httpAnswer struct {
 	status int
 	body   []byte
@@ -24,7 +24,7 @@ type httpAnswer struct {
 // dropped is a connection that is closed without an answer.
 var dropped = httpAnswer{}
 
-// ServeHTTP does what Kea's HTTP layer does.
+// ServeHTTP implements Kea's HTTP layer.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a := s.answer(r)
 	if a.status == 0 {
@@ -37,8 +37,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(a.body) // A client that went away is no concern of the server.
 }
 
-// RoundTrip does what a connection to the server does: a closed connection is io.EOF, and a request
-// ends with its context. Unlike net/http it never repeats a request.
+// RoundTrip simulates a connection to the server. A dropped connection returns io.EOF, and a
+// request ends when its context does. Unlike net/http, it never retries.
 func (s *Server) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
@@ -60,10 +60,10 @@ func (s *Server) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-// wideEscape is what Kea's reader of JSON refuses.
+// wideEscape matches an escape above \u00ff, which Kea's JSON parser rejects.
 var wideEscape = regexp.MustCompile(`(^|[^\\])(\\\\)*\\u([1-9a-fA-F]|0[1-9a-fA-F])`)
 
-// answer answers an HTTP request.
+// answer handles an HTTP request.
 func (s *Server) answer(r *http.Request) httpAnswer {
 	var body []byte
 	if r.Body != nil {
@@ -91,7 +91,7 @@ func (s *Server) answer(r *http.Request) httpAnswer {
 	return s.do(req, "")
 }
 
-// do runs a command. The fault that meets its answer goes into the log, if there is one.
+// do runs a command and logs it, together with the fault that affects its response, if any.
 func (s *Server) do(req request, fault FaultKind) httpAnswer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -120,7 +120,7 @@ func (s *Server) forbids(command string) bool {
 	return s.options.forbids(command)
 }
 
-// httpError answers with a bare object, as Kea does when a request does not get to the command
+// httpError responds with a bare object, as Kea does when a request does not reach its command
 // manager.
 func httpError(status int) httpAnswer {
 	raw, err := json.Marshal(answer{Result: status, Text: http.StatusText(status)})
@@ -130,7 +130,7 @@ func httpError(status int) httpAnswer {
 	return httpAnswer{status, raw}
 }
 
-// fail answers a command that met a fault.
+// fail responds to a command according to an injected fault.
 func (s *Server) fail(ctx context.Context, f *armed, req request) httpAnswer {
 	switch f.Kind {
 	case LoseAnswer:
@@ -149,7 +149,7 @@ func (s *Server) fail(ctx context.Context, f *armed, req request) httpAnswer {
 	}
 }
 
-// refuse answers a command that is not executed.
+// refuse handles the faults that keep a command from running.
 func (s *Server) refuse(ctx context.Context, f *armed) httpAnswer {
 	switch f.Kind {
 	case Refuse:

@@ -38,7 +38,7 @@ func messagesPassedUp(fx *fixture) {
 	fx.change(child, func() {
 		child.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("connection refused")))
 	})
-	fx.phase(nc, vitistack.PhaseReconciling, "see its condition Synced")
+	fx.phase(nc, vitistack.PhaseReconciling, "see its Synced condition")
 	want := fx.pending("eth0", "02:00:00:00:0d:01", "10.13.0.0/24")
 	want.IPv4Addresses = []string{"10.13.0.5"}
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)

@@ -172,7 +172,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 		return nil
 	})
 	one := held()[0]
-	fx.event(one, string(reasonRemovalsHeld), "by its NetworkNamespace")
+	fx.event(one, string(reasonRemovalsHeld), "the NetworkNamespace no longer uses Kea")
 	fx.same("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 

@@ -184,9 +184,6 @@ type ResourceCondition struct {
 	Reason xpv2.ConditionReason
 }
 
-// ReservationCondition is the former name of ResourceCondition.
-type ReservationCondition = ResourceCondition
-
 // SetConditions replaces the counts of one kind in the conditions metrics.
 func (sets *Sets) SetConditions(kind string, counts map[ResourceCondition]int) {
 	sets.mu.Lock()

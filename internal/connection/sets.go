@@ -13,22 +13,26 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	reservations "github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
+	subnets "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 // Sets holds the set of Kea servers of each provider configuration. Its methods may be called by
 // several goroutines at once, except Resolve, Open, Fail, Close and Release of the same provider
 // configuration.
 type Sets struct {
-	mu      sync.Mutex // guards all fields except running
+	mu      sync.Mutex // guards all fields except running and lock
 	entries map[Ref]entry
 	secrets map[Ref]usedSecrets
 	// changed is closed, and replaced, when an entry is added, replaced or removed.
 	changed   chan struct{}
 	listeners []func(Ref, mirror.Changes)
-	// conditions counts KeaReservations by condition, for the metrics.
-	conditions map[ReservationCondition]int
+	// conditions counts resources by condition, for the metrics.
+	conditions map[ResourceCondition]int
 	running    sync.WaitGroup
+	// lock is shared by all sets, because several provider configurations may connect to one Kea.
+	lock *servers.Lock
 }
 
 // entry is a running set, or the reason why there is none.
@@ -54,7 +58,7 @@ type usedSecrets struct {
 
 // NewSets returns an empty Sets.
 func NewSets() *Sets {
-	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{})}
+	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{}), lock: servers.NewLock()}
 }
 
 // Wait blocks until all sets have stopped. A set stops some time after its context ends, since it
@@ -218,6 +222,8 @@ func checkSecrets(servers []servers.ServerConfig) error {
 
 // start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
+	// Subnets come first, because Kea refuses reservations in a subnet that it does not have.
+	cfg.Restorers, cfg.Lock = []servers.NewRestorer{subnets.NewRestorer, reservations.NewRestorer}, sets.lock
 	made, err := servers.New(cfg)
 	if err != nil {
 		return nil, err

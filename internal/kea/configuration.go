@@ -32,6 +32,8 @@ type Configuration struct {
 	Globals Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]SubnetPolicy
+	// SubnetDigests contains the digest of every subnet by ID.
+	SubnetDigests map[uint32]SubnetDigest
 	// Selectors contains the subnets that have relay addresses or an interface, their own or their
 	// shared network's, by ID.
 	Selectors map[uint32]Selector
@@ -214,6 +216,8 @@ type wireSubnet struct {
 	Subnet
 
 	Pools []wirePool `json:"pools"`
+
+	digest SubnetDigest
 }
 
 type wirePool struct {
@@ -295,6 +299,7 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 		out.Globals.Classes[c.Name] = c.class()
 		out.addOpaque("class "+c.Name, c.Options)
 	}
+	out.SubnetDigests = w.digests()
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
 }

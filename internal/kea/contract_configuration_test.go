@@ -65,7 +65,7 @@ func contractConfiguration(t *testing.T, st stand) {
 	pools := []kea.Pool{{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}, {First: ip("10.123.0.100"), Last: ip("10.123.0.200")}}
 
 	// TestInheritedValues covers these members.
-	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools")}, compare...)
+	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools", "SubnetDigests")}, compare...)
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{

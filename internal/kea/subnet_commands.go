@@ -85,13 +85,19 @@ func inNetwork(name string, subnetID uint32) map[string]any {
 // other time, a client has ended in between, and devices of one member get addresses of another: dissolve it.
 const TemporaryNetwork = "provider-kea-temporary"
 
+// pauseOrigin is the origin-id under which AddSubnets disables DHCP. Kea tracks each origin
+// separately, so neither dhcp-enable nor the max-period timer lifts an administrator's
+// dhcp-disable. The range from 2000 to 2999 is the only one that a reload clears and that status-get
+// shows. High-availability partners use it from 2000 upwards (TestPauseKeepsDHCPDisabled).
+const pauseOrigin = 2999
+
 // AddSubnets adds many subnets at once, as members of a temporary shared network that it dissolves. One after the other,
 // each would cost Kea the time to count all subnets and leases: 1,000 take 8.5 s, and 0.2 s in this way. Meanwhile DHCP is
 // disabled, as the members would share their addresses; Kea enables it by itself if the client ends in between.
 //
 // After a *RejectedError, some of them can be there. Kea refuses all of them for a subnet that it cannot read, and for an id
 // or a prefix that is in use it leaves out those with a higher id. Once DHCP is disabled, the end of ctx ends only the
-// command that is under way. DHCP that somebody else has disabled is enabled, too.
+// command that is under way. DHCP that somebody else has disabled stays disabled.
 func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	members := make([]SubnetConfig, 0, len(subnets))
 	for _, s := range subnets {
@@ -100,7 +106,7 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	network := map[string]any{memberName: TemporaryNetwork, "subnet4": members}
 	add := request{Command: "network4-add", Arguments: map[string]any{"shared-networks": []any{network}}, effect: once}
 	period := int(math.Ceil((2 * c.timeout).Seconds())) // That is for two commands.
-	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period}, effect: once}
+	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period, "origin-id": pauseOrigin}, effect: once}
 	return c.admitted(ctx, disable, func() error {
 		// What was begun is ended also where the caller has given up, or where it is not known whether a command arrived.
 		ending := context.WithoutCancel(ctx)
@@ -111,7 +117,7 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 				err = errors.Join(err, dissolved)
 			}
 		}
-		if enabled := c.send(ending, request{Command: "dhcp-enable"}, nil); enabled != nil {
+		if enabled := c.send(ending, request{Command: "dhcp-enable", Arguments: map[string]int{"origin-id": pauseOrigin}}, nil); enabled != nil {
 			err = errors.Join(err, fmt.Errorf("DHCP may be disabled for up to %d s: %w", period, enabled))
 		}
 		return err

@@ -16,6 +16,16 @@ func (s *Server) EnqueueOnReturn(topics ...mirror.Topic) {
 	s.notifyOnReturn(mirror.TopicsChanged(topics...))
 }
 
+// EnqueueWhenUsable enqueues resources during a snapshot. If the server is returning, they wait for
+// the end of the snapshot, because a reconcile would still get the error of the outage.
+func (s *Server) EnqueueWhenUsable(topics ...mirror.Topic) {
+	if s.CheckUsable() != nil {
+		s.EnqueueOnReturn(topics...)
+		return
+	}
+	s.Notify(mirror.TopicsChanged(topics...))
+}
+
 // notifyOnReturn is EnqueueOnReturn for any changes.
 func (s *Server) notifyOnReturn(c mirror.Changes) {
 	s.mu.Lock()

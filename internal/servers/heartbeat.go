@@ -32,10 +32,15 @@ func processOf(st kea.Status, asked, answered time.Time) process {
 	}
 }
 
-// isBeside reports whether a process was there already when another one answered, so that it has not replaced it.
+// differs reports whether two heartbeats certainly found different processes.
+func (p process) differs(o process) bool {
+	return p.pid != o.pid || p.boot.after(o.boot, clockSlack) || o.boot.after(p.boot, clockSlack)
+}
+
+// isBeside reports whether p is a different process that was already running when the previous
+// process answered. In that case p did not replace the previous process.
 func (p process) isBeside(last process) bool {
-	different := p.pid != last.pid || p.boot.after(last.boot, clockSlack) || last.boot.after(p.boot, clockSlack)
-	return last.pid != 0 && different && p.boot.latest.Before(last.asked)
+	return last.pid != 0 && p.differs(last) && p.boot.latest.Before(last.asked)
 }
 
 // span is when something happened, as far as that is known.

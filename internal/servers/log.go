@@ -67,6 +67,11 @@ func (set *Set) LogChange(c Change) {
 	set.log.Info(msg, c.fields()...)
 }
 
+// Log logs a message about the server.
+func (s *Server) Log(msg string, keysAndValues ...any) {
+	s.set.log.Info(msg, append([]any{"server", s.Name}, keysAndValues...)...)
+}
+
 // LogUnmarkedAdoption logs an adoption that wrote nothing to Kea.
 func (set *Set) LogUnmarkedAdoption(c Change) {
 	set.log.Info("Adopted without an ownership marker", c.fields()...)

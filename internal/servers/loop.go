@@ -110,6 +110,9 @@ func (s *Server) act(ctx context.Context, what action) error {
 		}
 		return s.takeSnapshot(ctx)
 	case readSnapshot:
+		if err := s.checkSingleProcess(ctx, snapshotConnections); err != nil {
+			return err
+		}
 		err := s.takeSnapshot(ctx)
 		if err == nil || s.snapshotFailed {
 			return err
@@ -181,7 +184,7 @@ func (s *Server) answered() (unsteady bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var unreachable *kea.UnreachableError
-	if s.health.state == Suspect || errors.As(s.status.Err, &unreachable) || errors.Is(s.status.Err, errSeveralProcesses) {
+	if s.health.state == Suspect || errors.As(s.status.Err, &unreachable) || errors.Is(s.status.Err, errSeveralProcesses) && !s.balanced {
 		s.health.answered(now)
 	}
 	return s.health.unsteady(now, s.interval())

@@ -28,6 +28,9 @@ func (s *Server) probe(ctx context.Context) error {
 	if err := s.checkDistinct(); err != nil {
 		return err
 	}
+	if err := s.checkSingleProcess(ctx, probeConnections); err != nil {
+		return err
+	}
 	c, err := s.Client().Probe(ctx)
 	if err != nil {
 		return err
@@ -85,12 +88,16 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 	if err != nil || !s.inspection.due && now.changed == s.inspection.subnets.changed && slices.Equal(now.list, s.inspection.subnets.list) {
 		return err
 	}
-	s.subnetsChanged(s.inspection.due)
+	reloaded := s.inspection.due
+	announce := func(c *kea.Configuration) {
+		s.eachObserver(func(o ConfigurationObserver) { o.ConfigurationChanged(c, reloaded) })
+	}
 	var c kea.Configuration
 	err = errTooManyToInspect
 	few := snapshot.Count(kea.TargetMemory) <= inspectLimit
 	if !few && !s.inspection.due && s.inspection.configuration != nil {
 		s.inspection.subnets, s.inspection.configuration = now, withSubnets(*s.inspection.configuration, now.list)
+		announce(nil)
 		return nil
 	}
 	if few {
@@ -109,6 +116,7 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 		s.inspection.configuration = &c
 	}
 	s.addressesUnique.Store(c.AddressesUnique)
+	announce(s.inspection.configuration)
 	return nil
 }
 

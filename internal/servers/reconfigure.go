@@ -11,7 +11,7 @@ import (
 // Reconfigure has the servers used with another configuration. The mirror keeps the content of
 // servers that remain, under the same name and URL. Adding a server enqueues all resources, and
 // removing a server enqueues the resources that waited for it. An error if a server cannot be used
-// at all; they are used as before then. Cluster, Notify and Log cannot be changed. It returns the
+// at all; they are used as before then. Cluster, Restorers, Lock, Notify and Log cannot be changed. It returns the
 // servers that are no longer used.
 func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	departed, changes, err := set.reconfigure(c)

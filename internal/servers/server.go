@@ -16,15 +16,17 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // settings are how a server is used. They are replaced as a whole.
 type settings struct {
 	url string
 	// endpoint is the URL's host, port and path, in one spelling.
-	endpoint  string
-	client    *kea.Client
+	endpoint string
+	client   *kea.Client
+	// unpooled opens a new connection for each command. It is nil if the caller supplies the
+	// transport, and with it the connections.
+	unpooled  *kea.Client
 	storage   Storage
 	dhcp4Only bool
 	persist   bool
@@ -48,6 +50,8 @@ type Server struct {
 	set     *Set
 	mirror  *mirror.Mirror
 	current atomic.Pointer[settings]
+	// restorers are in the order of Config.Restorers, and never change.
+	restorers []Restorer
 
 	// stop ends the loop, and background has the goroutine that catches the server up.
 	stop       context.CancelFunc
@@ -98,7 +102,6 @@ type Server struct {
 	instance      string
 	capabilities  kea.Capabilities
 	unsaved       unsaved
-	subnets       managedSubnets
 	databaseCheck databaseCheck
 
 	loopState
@@ -124,6 +127,8 @@ type loopState struct {
 	refusalsTried time.Time
 	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
 	memoryLost bool
+	// balanced is set while new connections reach several kea-dhcp4 processes.
+	balanced bool
 	// snapshotFailed is set if the last snapshot has failed.
 	snapshotFailed bool
 	// unreadable counts the hosts and leases of the last snapshot that cannot be parsed, and
@@ -137,11 +142,13 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 		Name: cfg.Name, set: set, mirror: set.Mirror, semaphore: make(chan struct{}, callerCommands),
 		tickNow: make(chan struct{}, 1), probed: make(chan struct{}),
 		status: ServerStatus{Name: cfg.Name, Initial: true}, announced: ServerStatus{Name: cfg.Name}, announcements: newAnnouncements(),
-		unsaved: unsaved{removals: map[mirror.Key]ownership.Owner{}, savedRemovals: map[mirror.Key]ownership.Owner{}},
-		subnets: managedSubnets{byID: map[uint32]ManagedSubnet{}, unsaved: map[uint32]bool{}, deleted: map[uint32]bool{}}, lookups: newLookups(1),
-		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
+		lookups: newLookups(1), awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
 	}
 	s.inspection.due = true
+	s.unsaved.reset()
+	for _, newRestorer := range set.newRestorers {
+		s.restorers = append(s.restorers, newRestorer(s))
+	}
 	return s, s.configure(cfg, c)
 }
 
@@ -152,12 +159,23 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 	if err != nil {
 		return fmt.Errorf("cannot use server %s: %w", cfg.Name, err)
 	}
+	var unpooled *kea.Client
+	if cfg.Kea.Transport == nil {
+		cfg.Kea.DisableKeepAlives = true
+		unpooled, _ = kea.NewClient(cfg.Kea) // The URL was accepted above.
+	}
 	last := s.current.Swap(&settings{
-		url: cfg.Kea.URL, endpoint: endpointOf(cfg.Kea.URL), client: client, storage: c.Storage, dhcp4Only: c.DHCP4Only, persist: c.Persist,
-		interval: c.Interval, memory: cmp.Or(c.Memory, OwnMemory), err: cfg.Err,
+		url: cfg.Kea.URL, endpoint: endpointOf(cfg.Kea.URL), client: client, unpooled: unpooled, storage: c.Storage, dhcp4Only: c.DHCP4Only,
+		persist: c.Persist && len(s.restorers) > 0, interval: c.Interval, memory: cmp.Or(c.Memory, OwnMemory), err: cfg.Err,
 	})
 	if last != nil {
 		last.client.Close()
+	}
+	if !s.Persists() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.unsaved.reset()
+		s.status.SaveErr = nil // The next heartbeat announces the status.
 	}
 	return nil
 }
@@ -165,6 +183,9 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 // Client returns the client of the server. It sends a few commands of callers at a time, and none while the server
 // does not answer.
 func (s *Server) Client() *kea.Client { return s.current.Load().client }
+
+// Set returns the set that the server belongs to.
+func (s *Server) Set() *Set { return s.set }
 
 func (s *Server) interval() time.Duration { return s.current.Load().interval }
 

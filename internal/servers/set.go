@@ -55,6 +55,11 @@ type Config struct {
 	Memory int
 	// Cluster is the UID in the marks of ownership.
 	Cluster string
+	// Restorers create the restorers of each server, in the order in which they are called. A set
+	// without restorers only reads: its loops change nothing in Kea, and Persist is ignored.
+	Restorers []NewRestorer
+	// Lock is shared by all sets that may connect to the same Kea server. It may be nil.
+	Lock *Lock
 	// Notify is called with changes in Kea, by several goroutines at once. It must not block.
 	Notify func(mirror.Changes)
 	// Log receives the changes that the provider makes in Kea. It may be nil.
@@ -68,8 +73,8 @@ type Set struct {
 	Cluster string
 	Mirror  *mirror.Mirror
 
-	// changingSubnets is held while subnets are changed: see ChangeSubnets.
-	changingSubnets sync.Mutex
+	newRestorers []NewRestorer
+	lock         *Lock
 
 	notify   func(mirror.Changes)
 	log      logs.Logger
@@ -89,6 +94,10 @@ type Set struct {
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
 	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), notify: c.Notify, shared: c.Shared, begun: time.Now()}
+	set.newRestorers = c.Restorers
+	if set.lock = c.Lock; c.Lock == nil {
+		set.lock = NewLock()
+	}
 	if set.log = c.Log; c.Log == nil {
 		set.log = slog.New(slog.DiscardHandler)
 	}

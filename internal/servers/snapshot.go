@@ -50,6 +50,7 @@ func (s *Server) takeSnapshot(ctx context.Context) error {
 	s.updateStatus(func(st *ServerStatus) {
 		st.Storage, st.Warnings, st.SubnetsErr = settings.Primary, warnings, subnetsErr
 	})
+	s.saveUnrecorded(ctx)
 	s.reportUnsaveable(settings)
 	returned := s.recovered()
 	s.afterSnapshot(ctx, returned, changes)
@@ -77,8 +78,10 @@ func (s *Server) readAll(ctx context.Context, snapshot *mirror.Snapshot) (mirror
 		return mirror.Settings{}, err
 	}
 	if s.memoryLost {
-		if err := s.removeAgain(ctx, snapshot); err != nil {
-			return mirror.Settings{}, err
+		for _, r := range s.restorers {
+			if err := r.AfterRestart(ctx, snapshot); err != nil {
+				return mirror.Settings{}, err
+			}
 		}
 	}
 	if settings.LeasesKnown {
@@ -100,7 +103,6 @@ func (s *Server) readSubnets(ctx context.Context, snapshot *mirror.Snapshot) err
 	if s.Lacks(kea.HookSubnetCmds) {
 		return nil
 	}
-	expected := s.keptSubnetIDs() // One that is added while the list is on its way is not in it, and not lost.
 	subnets, err := s.Client().Subnets(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list subnets: %w", err)
@@ -108,8 +110,10 @@ func (s *Server) readSubnets(ctx context.Context, snapshot *mirror.Snapshot) err
 	if len(subnets) == 0 && s.mirror.LastSnapshot(s.Name).IsZero() && s.process.uptime < mirror.SubnetGrace {
 		return ErrNoSubnets
 	}
-	if subnets, err = s.restoreSubnets(ctx, expected, subnets); err != nil {
-		return err
+	for _, r := range s.restorers {
+		if subnets, err = r.BeforeSnapshot(ctx, subnets, s.memoryLost); err != nil {
+			return err
+		}
 	}
 	snapshot.SetSubnets(subnets)
 	// Of a few, so that the cost does not grow with their number; of none, where the configuration is known.

@@ -39,6 +39,12 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 	add(func(p kea.SubnetPolicy) bool {
 		return p.ReservationsInSubnet && p.ReservationsOutOfPool && len(p.Pools) > 0
 	}, "reservations-out-of-pool is true for %s: Kea ignores reservations of addresses inside pools there")
+	if warning := haServerNameWarning(s.HA(), settings.Policies); warning != "" {
+		out = append(out, warning)
+	}
+	if c := s.inspection.configuration; c != nil && c.Backend && s.Persists() {
+		out = append(out, "hosts.persist: ConfigWrite has no effect: "+errBackend.Error()+"; set hosts.persist to Never")
+	}
 	if s.sharedDatabase.Load() && !s.set.IsShared() {
 		out = append(out, "its hosts-database is that of another server, too: set hosts.shared to true, so that each reservation is written once")
 	}
@@ -56,6 +62,28 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 		out = append(out, fmt.Sprintf("Kea does not list %s any more: its configuration may not have arrived yet", firstFew(missing, netip.Prefix.Compare)))
 	}
 	return out
+}
+
+// haServerNameWarning returns a warning if only some subnets of a high-availability server have an
+// ha-server-name, and "" otherwise. Once any subnet has the name, a returning server synchronizes
+// only the leases of the subnets that have it.
+func haServerNameWarning(ha []kea.HAStatus, policies map[uint32]kea.SubnetPolicy) string {
+	if len(ha) == 0 {
+		return ""
+	}
+	with := subnetsWith(policies, func(p kea.SubnetPolicy) bool { return p.HAServerName != "" })
+	without := subnetsWith(policies, func(p kea.SubnetPolicy) bool { return p.HAServerName == "" })
+	switch {
+	case with == "" || without == "":
+		return ""
+	case len(ha) > 1:
+		return fmt.Sprintf("ha-server-name is missing for %s: a server with several high-availability relationships "+
+			"serves no clients in such a subnet; set ha-server-name (haServerName in a KeaSubnet) on every subnet", without)
+	default:
+		return fmt.Sprintf("ha-server-name is set for %s but not for %s: after an outage, the server does not fetch the leases of "+
+			"subnets without the name from its partner, and assigns addresses that are already in use; "+
+			"set ha-server-name (haServerName in a KeaSubnet) on every subnet or on none", with, without)
+	}
 }
 
 func subnetsWith(policies map[uint32]kea.SubnetPolicy, is func(kea.SubnetPolicy) bool) string {

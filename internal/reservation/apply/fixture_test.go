@@ -104,7 +104,7 @@ func newFixture(t testing.TB) *fixture {
 		options: keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.64.0.0/16")}},
 		config:  servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
 	}
-	fx.config.Notify = fx.notify
+	fx.config.Notify, fx.config.Restorers = fx.notify, []servers.NewRestorer{apply.NewRestorer}
 	fx.fail = t.Errorf
 	return fx
 }

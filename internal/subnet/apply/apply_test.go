@@ -114,6 +114,7 @@ func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pai
 		defer p.mu.Unlock()
 		p.changes.Merge(c)
 	}}
+	config.Restorers = []servers.NewRestorer{apply.NewRestorer}
 	for i := range p.keas {
 		p.keas[i] = keatest.NewOffline(t, keatest.Options{})
 		client := p.keas[i].ClientConfig()

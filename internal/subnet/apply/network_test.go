@@ -10,7 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 // TestRestoreIntoNetworks: of two subnets that are restored, one was in a shared network that is gone. The other one gets back
@@ -24,7 +24,7 @@ func TestRestoreIntoNetworks(t *testing.T) {
 		p.keas[0].SetSubnets(there)
 		for id, network := range map[uint32]string{5: "gone", 6: "lan"} {
 			config := kea.SubnetConfig{ID: id, Prefix: netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(id), 0, 0}), 24)}
-			p.set.All()[0].KeepSubnet(servers.ManagedSubnet{Config: config, SharedNetwork: network}, false)
+			apply.KeepSubnet(p.set.All()[0], config, network)
 		}
 		p.pass(2 * interval)
 		client, err := kea.NewClient(p.keas[0].ClientConfig())

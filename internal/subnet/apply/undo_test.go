@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 // TestUndoLeavesOthers: somebody else has added a subnet under the id since the provider listed them. Kea refuses the
@@ -45,7 +46,7 @@ func TestChangedWhileRestored(t *testing.T) {
 		defer stop()
 		p.boots("a")
 		p.reconcile()
-		kept, _ := p.set.All()[0].KeptSubnet(id)
+		kept, _ := apply.KeptSubnet(p.set.All()[0], id)
 		for _, k := range p.keas {
 			k.Restart()
 		}

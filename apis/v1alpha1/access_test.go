@@ -56,7 +56,8 @@ func TestClusterProviderConfigAccess(t *testing.T) {
 	}
 }
 
-// TestProviderConfigHasNoAccess: it is for its own namespace, which has its credentials.
+// TestProviderConfigHasNoAccess checks that a ProviderConfig has no spec.access. It serves only its
+// own namespace, which already has the credentials.
 func TestProviderConfigHasNoAccess(t *testing.T) {
 	u := fromYAML(t, v1alpha1.ProviderConfigKind, `
   servers: [{name: kea1, url: "http://kea1:8000"}]

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// apply writes a spec as one of several managers of an object.
+// apply applies a spec as one of several field managers.
 func apply(t *testing.T, manager, kind, name, spec string, o ...client.ApplyOption) (*unstructured.Unstructured, error) {
 	t.Helper()
 	u := fromYAML(t, kind, spec)
@@ -24,7 +24,7 @@ func apply(t *testing.T, manager, kind, name, spec string, o ...client.ApplyOpti
 	return u, err
 }
 
-// A step is what one manager applies, and what the object then has.
+// A step is one manager's apply and the expected result.
 type step struct {
 	reason  string
 	manager string
@@ -74,7 +74,7 @@ func TestManagersShareServers(t *testing.T) {
 	})
 }
 
-// TestNotSeenYet: Flux and Helm wait for the provider, also where there is none.
+// TestNotSeenYet checks that Flux and Helm wait for the first reconcile, even if no provider runs.
 func TestNotSeenYet(t *testing.T) {
 	const config = `servers: [{name: kea1, url: "http://kea1:8000"}]`
 	for kind, spec := range map[string]string{
@@ -126,7 +126,7 @@ func TestManagersShareForProvider(t *testing.T) {
 	}
 	play(t, v1alpha1.KeaReservationKind, "shared", steps, forProvider(t))
 
-	// Kea's order of classes is one thing: nobody adds to another's list.
+	// The list of classes is atomic, because its order matters to Kea.
 	const classes = `forProvider: {clientClasses: [gold]}`
 	if _, err := apply(t, "three", v1alpha1.KeaReservationKind, "shared", classes); !apierrors.IsConflict(err) {
 		t.Errorf("another's list: want a conflict, got %v", err)

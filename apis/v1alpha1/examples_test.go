@@ -23,8 +23,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestExamplesApply makes sure that nobody starts with an error: the API server
-// takes every example as it is, and no two of them get into each other's way.
+// TestExamplesApply checks that the API server accepts every example unchanged, and that the
+// examples do not conflict with each other.
 func TestExamplesApply(t *testing.T) {
 	// The examples' Secrets are in Crossplane's namespace, which a cluster with
 	// Crossplane has.
@@ -58,7 +58,7 @@ func TestExamplesApply(t *testing.T) {
 	}
 }
 
-// TestDesignApplies keeps what the design promises: these are its own words.
+// TestDesignApplies checks that the manifests from the original design are still accepted verbatim.
 func TestDesignApplies(t *testing.T) {
 	cases := map[string]check{
 		v1alpha1.ClusterProviderConfigKind: {reason: "A ClusterProviderConfig with everything.", object: `
@@ -99,7 +99,7 @@ func TestDesignApplies(t *testing.T) {
 	}
 }
 
-// documents reads the objects of a file, however many they are.
+// documents parses all objects in a YAML file.
 func documents(t *testing.T, data []byte) []*unstructured.Unstructured {
 	t.Helper()
 	var out []*unstructured.Unstructured

@@ -15,10 +15,11 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// This file uses everything that this package exported in the released version, dd64a65, so that a program
-// written for it still compiles. The list was made of that version with go/types. What is newer is not added.
+// This file uses every identifier that the released version (dd64a65) exported, to prove that
+// programs written for it still compile. The list was generated with go/types. Do not add newer
+// identifiers.
 
-// copied needs the methods that every released struct has.
+// copied requires the methods that every released struct has.
 func copied[T any, P interface {
 	*T
 	DeepCopy() *T
@@ -130,7 +131,7 @@ var (
 	_                             = []schema.GroupVersionKind{v1alpha1.KeaReservationGroupVersionKind, v1alpha1.ProviderConfigGroupVersionKind, v1alpha1.ClusterProviderConfigGroupVersionKind}
 )
 
-// TestReleasedConstants: their values are in manifests, in statuses, and in alerts that people have written.
+// TestReleasedConstants checks the values that users' manifests, statuses and alerts depend on.
 func TestReleasedConstants(t *testing.T) {
 	same(t, map[string]string{
 		v1alpha1.Group:                     "kea.crossplane.io",
@@ -190,7 +191,7 @@ func TestReleasedConstants(t *testing.T) {
 	})
 }
 
-// same fails for each constant that has another value than the one beside it.
+// same fails for each constant that differs from its expected value.
 func same[T ~string](t *testing.T, constants map[T]T) {
 	t.Helper()
 	for got, want := range constants {

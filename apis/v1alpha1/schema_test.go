@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestEveryFieldIsExplained makes sure that `kubectl explain` has something to
-// say about every field, and that every refusal of ours says what is wrong.
+// TestEveryFieldIsExplained checks that every field has a `kubectl explain` description, and that
+// every validation rule has a message.
 func TestEveryFieldIsExplained(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(crdsDir(), "*.yaml"))
 	if err != nil || len(files) != 4 {
@@ -51,7 +51,7 @@ func readCRD(t *testing.T, file string) *apiextensionsv1.CustomResourceDefinitio
 	return crd
 }
 
-// explained checks a field and all below it, and returns how many they are.
+// explained checks a field and its descendants, and returns their number.
 func explained(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) int {
 	t.Helper()
 	if strings.TrimSpace(schema.Description) == "" {
@@ -81,15 +81,16 @@ func rulesAreUsable(t *testing.T, path string, schema *apiextensionsv1.JSONSchem
 		if rule.Message == "" {
 			t.Errorf("%s: want a message for the rule %s", path, rule.Rule)
 		}
-		// Kubernetes 1.31 takes the cost of comparing two of them for unlimited, and refuses the CRD.
+		// Kubernetes 1.31 estimates the cost of comparing two networks as unlimited, and rejects
+		// the CRD.
 		if comparesNetworks.MatchString(rule.Rule) {
 			t.Errorf("%s: want networks and addresses compared as strings, got the rule %s", path, rule.Rule)
 		}
 	}
 }
 
-// TestStatusTakesWhatKeaReturns: Kea accepts what our API does not, from other
-// hands, and a status that is refused is a status that is lost.
+// TestStatusTakesWhatKeaReturns checks that the status has no validation. Other tools can store
+// values in Kea that the spec would reject, and the whole status would then be lost.
 func TestStatusTakesWhatKeaReturns(t *testing.T) {
 	for _, resource := range []string{"keareservations", "keasubnets"} {
 		t.Run(resource, func(t *testing.T) {
@@ -103,7 +104,7 @@ func TestStatusTakesWhatKeaReturns(t *testing.T) {
 	}
 }
 
-// TestStatusHasEveryField: whoever imports a reservation copies its fields from the status.
+// TestStatusHasEveryField checks that a spec can be copied from the status when importing.
 func TestStatusHasEveryField(t *testing.T) {
 	at := properties(t, "keareservations", "status")["atProvider"]
 	for name := range properties(t, "keareservations", "spec")["forProvider"].Properties {
@@ -120,7 +121,7 @@ func properties(t *testing.T, resource, part string) map[string]apiextensionsv1.
 	return crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[part].Properties
 }
 
-// unrestricted checks that a field and all below it take any value of their type.
+// unrestricted checks that a field and its descendants accept any value of their type.
 func unrestricted(t *testing.T, path string, schema *apiextensionsv1.JSONSchemaProps) {
 	t.Helper()
 	free := apiextensionsv1.JSONSchemaProps{

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// What the smallest objects of the typed client have filled in.
+// The defaults of minimal objects created with the typed client.
 func TestDefaults(t *testing.T) {
 	name := metav1.ObjectMeta{GenerateName: "test-", Namespace: metav1.NamespaceDefault}
 	servers := []v1alpha1.Server{{Name: "kea1", URL: "http://kea1:8000"}}
@@ -72,9 +72,8 @@ func TestDefaults(t *testing.T) {
 	})
 }
 
-// A list that is empty says "none", one that is left out says nothing. The
-// controller reads and writes whole objects, and must not turn one into the
-// other.
+// An empty list means "none", and an omitted list means "not managed". The controller reads and
+// writes whole objects, and must preserve the difference.
 func TestEmptyListsSurviveTheTypedClient(t *testing.T) {
 	cases := map[string]struct {
 		reason string

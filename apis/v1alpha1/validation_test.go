@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The tests of this package ask a real API server: only it tells what the
-// validation rules say, what is filled in, and how two managers' fields merge.
+// These tests use a real API server, which is the only way to verify validation rules, defaults and
+// the merging of fields from several managers.
 package v1alpha1_test
 
 import (
@@ -26,8 +26,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// kube is an administrator of the one control plane of all tests. It is as
-// strict as kubectl about fields that do not exist.
+// kube is an administrator's client for the control plane that all tests share. Like kubectl, it
+// rejects unknown fields.
 var kube client.Client
 
 func TestMain(m *testing.M) {
@@ -74,12 +74,12 @@ func crossplaneCRDs() (string, error) {
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("cannot find Crossplane's CRDs: run hack/crossplane crds and see what it says: %w", err)
+		return "", fmt.Errorf("cannot find Crossplane's CRDs: run hack/crossplane crds to see the cause: %w", err)
 	}
 	return strings.TrimSpace(string(out)), nil
 }
 
-// fromYAML makes an object of one kind of ours out of the YAML of its spec.
+// fromYAML returns an object of the given kind with a spec in YAML.
 func fromYAML(t *testing.T, kind, spec string) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: map[string]any{}}
@@ -101,42 +101,40 @@ func setSpec(t *testing.T, u *unstructured.Unstructured, spec string) {
 	u.Object["spec"] = content
 }
 
-// reservation makes a KeaReservation out of the YAML of its forProvider.
+// reservation returns a KeaReservation with forProvider in YAML.
 func reservation(t *testing.T, forProvider string) *unstructured.Unstructured {
 	t.Helper()
 	return fromYAML(t, v1alpha1.KeaReservationKind, "forProvider: "+forProvider)
 }
 
-// inSubnet1 makes a KeaReservation with some more fields, in YAML.
+// inSubnet1 returns a KeaReservation in subnet 1 with additional fields in YAML.
 func inSubnet1(t *testing.T, fields string) *unstructured.Unstructured {
 	t.Helper()
 	return reservation(t, `{subnetId: 1, hwAddress: "00:02:12:34:56:78", `+fields+"}")
 }
 
-// A check is an object that the API server has to take or refuse.
+// A check is an object that the API server must accept or reject.
 type check struct {
 	reason string
 
 	// object is the YAML of its spec, or of spec.forProvider.
 	object string
 
-	// want is the one message of the refusal, in part. Empty where the object is
-	// taken.
+	// want is part of the expected error message, or empty if the object is valid.
 	want string
 
-	// more is for what is wrong in two ways, so that there are two messages.
+	// more allows a second message, for objects that break two rules.
 	more bool
 }
 
-// try creates an object without keeping it.
+// try creates an object in dry-run mode.
 func try(t *testing.T, u *unstructured.Unstructured, c check) {
 	t.Helper()
 	judge(t, kube.Create(t.Context(), u, client.DryRunAll), c)
 }
 
-// judge compares the API server's answer with what was wanted. A refusal has to
-// be one message, about what is wrong and nothing else, in words that a user
-// can act on.
+// judge compares the API server's response with the check. A rejection must consist of one
+// actionable message about the actual mistake.
 func judge(t *testing.T, err error, c check) {
 	t.Helper()
 	if c.want == "" {
@@ -161,9 +159,8 @@ func judge(t *testing.T, err error, c check) {
 	}
 }
 
-// causes returns the different messages of a refusal, but for the API server's
-// own remark, which goes with every length that is too long and every field that
-// is missing, that it looked no further.
+// causes returns the distinct messages of a rejection. It omits the API server's note that it
+// skipped further rules, which accompanies every length or required-field error.
 func causes(err error) []string {
 	status := &apierrors.StatusError{}
 	if !errors.As(err, &status) || status.ErrStatus.Details == nil {

@@ -43,7 +43,7 @@ func TestPackChart(t *testing.T) {
 	}
 }
 
-// The end-to-end test has Helm install what is pushed.
+// The end-to-end test installs the pushed chart with Helm.
 func TestPushChart(t *testing.T) {
 	srv := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	defer srv.Close()

@@ -29,7 +29,7 @@ var program = []byte("not really a program")
 
 var platforms = []v1.Platform{{OS: "linux", Architecture: "amd64"}, {OS: "linux", Architecture: "arm64"}}
 
-// tree is the project's own, with other files over it.
+// tree returns the repository's file system with files overlaid.
 func tree(t *testing.T, files map[string]string) afero.Fs {
 	t.Helper()
 	project := afero.NewReadOnlyFs(afero.NewBasePathFs(afero.NewOsFs(), filepath.Join("..", "..")))
@@ -155,8 +155,7 @@ func checkConfig(t *testing.T, img v1.Image, p v1.Platform) {
 	}
 }
 
-// checkLayers looks at the files of an image, and at which layers Crossplane
-// finds them in.
+// checkLayers checks an image's files, and the layers in which Crossplane looks for them.
 func checkLayers(t *testing.T, img v1.Image) {
 	t.Helper()
 	m, err := img.Manifest()
@@ -203,7 +202,7 @@ func checkLayers(t *testing.T, img v1.Image) {
 	}
 }
 
-// What `crossplane xpkg push -f` would push is what we push.
+// The pushed index is identical to what `crossplane xpkg push -f` would push.
 func TestTarballs(t *testing.T) {
 	packages, err := packAll(t, tree(t, nil))
 	if err != nil {

@@ -11,8 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// pageSize is how many entries the pages of these benchmarks have, as those that are read from a
-// server do.
+// pageSize is the number of entries per page, as in production.
 const pageSize = 1000
 
 // pageOf returns an answer with a page of entries.
@@ -53,7 +52,7 @@ func first[T any](t testing.TB, pages iter.Seq2[T, error]) T {
 	panic("unreachable")
 }
 
-// BenchmarkHostPage is a page of hosts that is read, with what HTTP takes.
+// BenchmarkHostPage measures reading one page of hosts, including HTTP.
 func BenchmarkHostPage(b *testing.B) {
 	c, err := kea.NewClient(answering(pageOf("hosts", hostJSON)))
 	if err != nil {
@@ -67,7 +66,7 @@ func BenchmarkHostPage(b *testing.B) {
 	}
 }
 
-// BenchmarkLeasePage is the same with leases.
+// BenchmarkLeasePage measures reading one page of leases, including HTTP.
 func BenchmarkLeasePage(b *testing.B) {
 	c, err := kea.NewClient(answering(pageOf("leases", leaseJSON)))
 	if err != nil {
@@ -81,8 +80,8 @@ func BenchmarkLeasePage(b *testing.B) {
 	}
 }
 
-// TestPageAllocations: a host of a page takes one allocation, a lease one for each text and its address, and a few for
-// the page are all that is beside that.
+// TestPageAllocations checks the allocation budget: one per host, one per string and address of a
+// lease, and a few per page.
 func TestPageAllocations(t *testing.T) {
 	const perPage = 200
 	for name, read := range map[string]func(*kea.Client) int{

@@ -48,7 +48,7 @@ func TestNewClient(t *testing.T) {
 	}
 }
 
-// What goes over the wire: Kea answers HTTP 400 to anything else.
+// The exact request format. Kea responds to anything else with HTTP 400.
 func TestRequest(t *testing.T) {
 	var got *http.Request
 	var body string
@@ -151,7 +151,7 @@ func TestObserve(t *testing.T) {
 	}
 }
 
-// TestMayWrite: a client that may not write sends the commands that only read.
+// TestMayWrite checks that a client that may not write still sends read commands.
 func TestMayWrite(t *testing.T) {
 	t.Parallel()
 	k := keatest.New(t, keatest.Options{})
@@ -195,8 +195,8 @@ func TestMayWrite(t *testing.T) {
 	}
 }
 
-// TestCheckAddress: an address is refused when the connection is made, whatever the name led to when it
-// was first looked up.
+// TestCheckAddress checks that the address is checked when connecting, regardless of earlier DNS
+// results.
 func TestCheckAddress(t *testing.T) {
 	var requests atomic.Int64
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -232,7 +232,7 @@ func TestCheckAddress(t *testing.T) {
 	}
 }
 
-// TestProxy: the environment's proxy is used where that is wanted, and not otherwise.
+// TestProxy checks that the environment's proxy is used only if Config.Proxy is set.
 func TestProxy(t *testing.T) {
 	var requests atomic.Int64
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// withBytes has the single byte E9, which is not UTF-8, in every text, and next to it a character
-// that is.
+// withBytes returns a reservation whose texts all contain the invalid UTF-8 byte E9 next to a valid
+// multi-byte character.
 func withBytes() kea.Reservation {
 	const text = "a\xe9\u00fcb"
 	r := host(hw1, "10.123.0.51")
@@ -25,7 +25,7 @@ func withBytes() kea.Reservation {
 	return r
 }
 
-// Bytes that are not UTF-8 come back as they were. PostgreSQL refuses them, in an update after Kea
+// Invalid UTF-8 round-trips unchanged. PostgreSQL rejects it, and in an update does so after Kea
 // has deleted the host.
 func contractBytes(t *testing.T, st stand) {
 	s := st.start(t, setup{})
@@ -42,7 +42,7 @@ func contractBytes(t *testing.T, st stand) {
 		if diff := cmp.Diff([]kea.Reservation{want}, s.all(t), compare); diff != "" {
 			t.Errorf("ReservationPages: -want +got:\n%s", diff)
 		}
-		// As another client writes it.
+		// The same bytes, as another client would escape them.
 		wantResult(t, "the add", s.raw(t, "reservation-add",
 			`{"operation-target": "memory", "reservation": {"subnet-id": 1, "hw-address": "`+hw2.Value+`", "boot-file-name": "\u00e9"}}`), 0)
 		got, err := s.Reservation(t.Context(), s.target, subnetA, hw2)
@@ -58,9 +58,9 @@ func contractBytes(t *testing.T, st stand) {
 	wantClass(t, "the host after it", err, "not found")
 }
 
-// A database takes client classes of 255 bytes in all, commas included, and an update to more loses
-// the host. Of 255 that are in MySQL, Kea reads the last one as a zero byte. Memory takes any
-// number.
+// A database accepts up to 255 bytes of client classes, including commas, and an update beyond that
+// loses the host. With exactly 255 bytes in MySQL, Kea reads the last byte back as zero. Memory has
+// no limit.
 func contractColumns(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	r := host(hw1, "10.123.0.51")
@@ -88,8 +88,8 @@ func contractColumns(t *testing.T, st stand) {
 	wantClass(t, "the host after it", err, wantAfter)
 }
 
-// Kea keeps each client class of a reservation once, without the blanks around its name. It leaves those of an
-// option as they are, so that a blank keeps the option from every device.
+// Kea trims and deduplicates a reservation's client classes. It does neither for an option's
+// classes, so a stray space keeps the option from reaching any device.
 func contractClassNames(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	r := host(hw1, "10.123.0.51")
@@ -105,8 +105,8 @@ func contractClassNames(t *testing.T, st stand) {
 	}
 }
 
-// A database takes options without a definition, and such with csv-format false, of 253 bytes. An update to more
-// loses the host. Memory takes them.
+// A database accepts up to 253 bytes for an option without a definition or with csv-format false.
+// An update beyond that loses the host. Memory accepts longer options.
 func contractLongOption(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	wantAdd, wantUpdate, wantAfter := "ok", "ok", "ok"

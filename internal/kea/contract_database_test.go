@@ -15,8 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A database that is read-only refuses every write, also the delete that only asks. Memory takes
-// writes as always.
+// A read-only database rejects every write, including the probe. Memory still accepts writes.
 func contractReadOnlyDatabase(t *testing.T, st stand) {
 	if st.target == kea.TargetMemory {
 		return
@@ -41,8 +40,8 @@ func contractReadOnlyDatabase(t *testing.T, st stand) {
 	}
 }
 
-// The host cache is taken for a database where there is none: what is added is read back by its
-// identifier, and listed nowhere.
+// Without a database, Kea uses the host cache as one. An added host can be read by identifier but
+// is never listed.
 func contractHostCache(t *testing.T, st stand) {
 	if st.target == kea.TargetDatabase {
 		hostCacheBeforeDatabase(t, st)
@@ -72,7 +71,7 @@ func contractHostCache(t *testing.T, st stand) {
 		t.Errorf("ReservationPages: got %v, want none", got)
 	}
 	wantClass(t, "an update", s.UpdateReservation(ctx, kea.TargetDatabase, host(hw1, "10.123.0.52")), "ok")
-	// The cache looks for the id of the host, which is 0 for all hosts that commands send.
+	// The cache looks up the host's ID, which is 0 for every host that a command sends.
 	wantClass(t, "an update of another", s.UpdateReservation(ctx, kea.TargetDatabase, host(hw2, "10.123.0.53")), "ok")
 	for _, hw := range []kea.Identifier{hw1, hw2} {
 		wantClass(t, "a delete works, and reads as if not", s.DeleteReservation(ctx, kea.TargetDatabase, subnetA, hw), "not found")
@@ -82,9 +81,9 @@ func contractHostCache(t *testing.T, st stand) {
 	wantClass(t, "an update when the cache is empty", s.UpdateReservation(ctx, kea.TargetDatabase, r), "rejected")
 }
 
-// With a database behind the cache, updates work until Kea restarts: then the cache does not have
-// the host, and refuses ("host ID 0 not found"). Only a real Kea is asked; keatest has a cache or a
-// database.
+// With a database behind the cache, updates work until Kea restarts. The cache then lacks the host
+// and fails with "host ID 0 not found". This runs only against a real Kea, because keatest cannot
+// have both a cache and a database.
 func hostCacheBeforeDatabase(t *testing.T, st stand) {
 	s := st.start(t, setup{hostCache: true})
 	if s.fake != nil {
@@ -144,8 +143,8 @@ func contractProbe(t *testing.T, st stand) {
 	}
 }
 
-// TestSeveralDatabases: Kea writes to one hosts-database after the other, until one refuses: with a read-only one behind
-// it, the first has what Kea answers an error for.
+// TestSeveralDatabases checks that Kea writes to its hosts-databases in turn until one refuses. If
+// the second is read-only, Kea reports an error although the first was written.
 func TestSeveralDatabases(t *testing.T) {
 	postgres, mariadb := testenv.StartPostgres(t), testenv.StartMariaDB(t)
 	writable, readOnly := postgres.HostsDatabase(nil), mariadb.HostsDatabase(map[string]any{"readonly": true})
@@ -177,7 +176,7 @@ func TestSeveralDatabases(t *testing.T) {
 	}
 }
 
-// setDatabases writes other hosts-databases into a configuration file of Kea.
+// setDatabases replaces the hosts-databases in a Kea configuration file.
 func setDatabases(t *testing.T, file string, databases []any) {
 	t.Helper()
 	raw, err := os.ReadFile(file)

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// What two servers report about high availability once both have found each other, and
-// what the first reports after the second has ended. keatest has it by SetHA.
+// The HA status of two servers once they are connected, and of the first after the second exits.
+// keatest simulates it with SetHA.
 func TestHighAvailabilityStatus(t *testing.T) {
 	for mode, roles := range map[string][2]string{
 		testenv.HotStandby:    {"primary", "standby"},
@@ -37,7 +37,7 @@ func TestHighAvailabilityStatus(t *testing.T) {
 	}
 }
 
-// awaitHA waits until a server reports this about its one relationship.
+// awaitHA waits until a server reports want for its only relationship.
 func awaitHA(t *testing.T, k *testenv.Kea, want kea.HAStatus) {
 	t.Helper()
 	c := newClient(t, kea.Config{URL: k.URL})
@@ -53,8 +53,8 @@ func awaitHA(t *testing.T, k *testenv.Kea, want kea.HAStatus) {
 	})
 }
 
-// The status of high availability, and what its own listener answers to commands that are not its
-// own. keatest has both by SetHA and Forbidden.
+// The HA status, and the HA listener's response to non-HA commands. keatest simulates them with
+// SetHA and Forbidden.
 func TestHighAvailability(t *testing.T) {
 	listener := freePort(t)
 	peer := func(name, role string, port int) map[string]any {

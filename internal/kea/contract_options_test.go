@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// option is an option as Kea answers it.
+// option returns an option in the form that Kea returns.
 func option(name string, code uint16, csv bool, data string) kea.OptionData {
 	return kea.OptionData{
 		Name: name, Code: code, Space: "dhcp4", Data: data,
@@ -20,7 +20,7 @@ func option(name string, code uint16, csv bool, data string) kea.OptionData {
 	}
 }
 
-// What Kea makes of options, entry for entry and in their order.
+// How Kea normalizes each option, and that it keeps their order.
 func contractOptions(t *testing.T, st stand) {
 	noData := option("routers", 3, true, "")
 	noData.NeverSend, noData.CSVFormat = new(true), nil
@@ -116,7 +116,8 @@ func contractOptions(t *testing.T, st stand) {
 	}
 }
 
-// A device gets all of an option that is written whole, wherever hosts are, and else what is in front of a comma.
+// In every store, a device receives an option in full if it is written whole, and otherwise only
+// the part before the first comma.
 func contractSentOptions(t *testing.T, st stand) {
 	client := testenv.NewRelay(t, 1)
 	s := st.start(t, setup{more: more{real: func(o *testenv.KeaOptions) { client.Configure(0, o) }}})

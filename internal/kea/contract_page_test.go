@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// seen is a page in short.
+// seen summarizes a page.
 type seen struct {
 	Source kea.Target
 	Last   []byte // the last byte of each hardware address
@@ -57,8 +57,7 @@ func (s *server) all(t *testing.T) []kea.Reservation {
 	return out
 }
 
-// Pages go over memory and then the database, never both in one, and the source that a page names
-// is that of its hosts.
+// Pages cover memory and then the database, never mix the two, and report the correct source.
 func contractPages(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	if got := s.listing(t, 2); got != nil {
@@ -94,7 +93,7 @@ func contractPages(t *testing.T, st stand) {
 	}
 }
 
-// A host that is updated goes to the end, so a listing can see it twice.
+// An updated host moves to the end, so a listing can return it twice.
 func contractPageAfterUpdate(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, host(hw1, "10.123.0.51"), host(hw2, "10.123.0.52"))
@@ -114,8 +113,7 @@ func contractPageAfterUpdate(t *testing.T, st stand) {
 	}
 }
 
-// addLeases makes five leases of one client: as by default, long past its end, infinite, declined,
-// released.
+// addLeases adds five leases for one client: default, expired, infinite, declined and released.
 func addLeases(t *testing.T, s *server) []kea.Lease {
 	t.Helper()
 	want := make([]kea.Lease, 0, 5)
@@ -137,7 +135,7 @@ func addLeases(t *testing.T, s *server) []kea.Lease {
 	return want
 }
 
-// checkLeases compares leases; one that is wanted without a time must be of about now.
+// checkLeases compares leases. A zero time in want matches approximately the current time.
 func checkLeases(t *testing.T, what string, want, got []kea.Lease) {
 	t.Helper()
 	got = append([]kea.Lease(nil), got...)
@@ -216,8 +214,8 @@ func (s *server) leasePages(t *testing.T, limit int) [][]kea.Lease {
 	return out
 }
 
-// Rows of kea-dhcp6 in a database that both use: Kea counts them in a page and leaves them out, so
-// that limit of them in a row read like the end.
+// In a database shared with kea-dhcp6, Kea counts the DHCPv6 rows towards a page but omits them, so
+// a full page of them looks like the end.
 func contractPageGaps(t *testing.T, st stand) {
 	if st.target == kea.TargetMemory {
 		return
@@ -269,8 +267,8 @@ func contractPageGaps(t *testing.T, st stand) {
 	check("a host in memory")
 }
 
-// Hosts are written in the one form that is read quickly. A host is the same, byte by byte, read in a page or by
-// itself: two snapshots can be compared without parsing.
+// Kea writes hosts in the form that the fast parser accepts. A host is byte-identical whether it is
+// read in a page or alone, so snapshots can be compared without parsing.
 func contractPageForm(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	full := host(hw2, "10.123.0.52")

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// extra makes unknown members out of pairs of name and JSON.
+// extra builds unknown members from pairs of name and JSON.
 func extra(pairs ...string) map[string]json.RawMessage {
 	out := map[string]json.RawMessage{}
 	for i := 0; i < len(pairs); i += 2 {
@@ -108,7 +108,7 @@ func contractNotUnique(t *testing.T, st stand) {
 	}
 }
 
-// full is a host with everything that this client knows, and what Kea knows beyond it.
+// full returns a host with every field that this client knows, plus Kea fields that it does not.
 func full() kea.Reservation {
 	r := host(hw1, "10.123.0.51")
 	r.Hostname, r.ClientClasses = "host.Example", []string{"b", "a"}
@@ -129,8 +129,7 @@ func full() kea.Reservation {
 	return r
 }
 
-// What is read can be written back, and is the same then: what others keep in a host survives an
-// update.
+// A host round-trips unchanged, so fields that other tools set survive an update.
 func contractRoundTrip(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	want := full()
@@ -182,7 +181,7 @@ func contractText(t *testing.T, st stand) {
 	}
 }
 
-// Identifiers come back in one form, and what was never set reads as the zero value.
+// Identifiers are returned in canonical form, and unset fields decode as zero values.
 func contractDefaults(t *testing.T, st stand) {
 	cases := map[string]struct{ sent, want kea.Reservation }{
 		"HWAddress":        {kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:AB")}, kea.Reservation{Identifier: kea.HWAddress("00:00:00:00:00:ab")}},

@@ -12,8 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Kea accepts texts of standard options that it cannot read again from a database, and Unreadable knows
-// which. In memory there are none.
+// Kea accepts some values of standard options that it cannot read back from a database, and
+// Unreadable predicts which. Memory is not affected.
 func contractReread(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	// readable adds a host with an option and reads it again.
@@ -56,8 +56,8 @@ func contractReread(t *testing.T, st stand) {
 	}
 }
 
-// What Kea does with a host that it cannot read: everything that would include it is refused, and it can
-// be removed by its identifier.
+// Every read that would include an unreadable host fails, but the host can be deleted by
+// identifier.
 func contractUnreadable(t *testing.T, st stand) {
 	if st.target == kea.TargetMemory {
 		return

@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// compare are the options for values of this package.
+// compare contains the cmp options for this package's types.
 var compare = cmp.Options{
 	cmp.Comparer(func(a, b netip.Addr) bool { return a == b }),
 	cmp.Comparer(func(a, b netip.Prefix) bool { return a == b }),
@@ -52,8 +52,8 @@ func contractServer(t *testing.T, st stand) {
 	}
 }
 
-// A restart and a reload are seen in the status, and take hosts in memory with them but for those
-// that config-write kept.
+// The status reveals a restart or a reload. Both lose the hosts in memory unless config-write saved
+// them.
 func contractRestart(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	kept, lost := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")
@@ -147,7 +147,7 @@ func contractBasicAuth(t *testing.T, st stand) {
 	}
 }
 
-// What Kea's configuration has in UTF-8 is two letters to it for each that has two bytes.
+// Kea reads a two-byte UTF-8 character in its configuration as two characters.
 func contractLoginInUTF8(t *testing.T, st stand) {
 	s := st.start(t, setup{username: "admin", password: "grün"})
 	asRead := kea.Login{Username: "admin", Password: "gr\u00c3\u00bcn"}
@@ -189,7 +189,7 @@ func contractSubnets(t *testing.T, st stand) {
 	}
 }
 
-// instance returns what a server says about itself, which it must say.
+// instance returns a server's instance ID and requires that it has one.
 func (s *server) instance(t *testing.T) string {
 	t.Helper()
 	got, err := s.Instance(t.Context())
@@ -199,7 +199,7 @@ func (s *server) instance(t *testing.T) string {
 	return got
 }
 
-// An instance is one process, whatever happens to its configuration, reservations and leases.
+// The instance ID stays the same through changes to configuration, reservations and leases.
 func contractInstance(t *testing.T, st stand) {
 	s, other := st.start(t, setup{}), st.start(t, setup{})
 	was := s.instance(t)
@@ -227,7 +227,7 @@ func contractInstance(t *testing.T, st stand) {
 	wantResult(t, "no statistic", s.raw(t, "statistic-get", "{}"), 1)
 }
 
-// LeasesChanged tells that a lease has come or gone, in its own subnet only.
+// LeasesChanged changes when a lease is added or removed, and only for that lease's subnet.
 func contractLeasesChanged(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	changed := func() string {

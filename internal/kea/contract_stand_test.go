@@ -27,7 +27,7 @@ func newClient(t *testing.T, cfg kea.Config) *kea.Client {
 	return c
 }
 
-// config is that of a client which the server accepts.
+// config returns a client configuration that the server accepts.
 func (s *server) config(url string, o setup) kea.Config {
 	cfg := kea.Config{URL: url, Username: o.username, Password: o.password}
 	if o.tls != nil {
@@ -84,13 +84,13 @@ func fakeSubnets(o setup) []keatest.SubnetConfig {
 	return []keatest.SubnetConfig{a, b}
 }
 
-// database is that of a real Kea.
+// database is the hosts-database of a real Kea.
 type database interface {
 	Start(tb testing.TB)
 	Stop()
-	// use has a Kea use it.
+	// use configures a Kea to use the database.
 	use(o *testenv.KeaOptions)
-	// HostsDatabase is what Kea's configuration has about it, and some more.
+	// HostsDatabase returns the hosts-database configuration, with extra merged in.
 	HostsDatabase(extra map[string]any) map[string]any
 	// addDHCPv6 adds n hosts without an IPv4 subnet.
 	addDHCPv6(t *testing.T, n int)
@@ -112,7 +112,7 @@ func (m mariadb) use(o *testenv.KeaOptions) { o.MariaDB = m.MariaDB }
 
 func (m mariadb) addDHCPv6(t *testing.T, n int) {
 	t.Helper()
-	// It would leave some ids out by itself.
+	// Set the IDs explicitly, because auto-increment would leave gaps.
 	m.Exec(t, fmt.Sprintf("SET @last = (SELECT coalesce(max(host_id), 0) FROM hosts); "+
 		"INSERT INTO hosts (host_id, dhcp_identifier, dhcp_identifier_type, dhcp6_subnet_id) "+
 		"SELECT seq + @last, unhex(lpad(hex(seq + @last), 12, '0')), 0, 1 FROM seq_1_to_%d", n))

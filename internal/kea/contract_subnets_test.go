@@ -14,13 +14,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// optionsOfA are those of subnet A, and noOptions those of a subnet that gets none from any level.
+// optionsOfA are the options of subnet A. noOptions are those of a subnet that inherits none.
 var (
 	optionsOfA = kea.SubnetOptions{Routers: [][4]byte{{10, 123, 0, 1}}, DNSServers: [][4]byte{{10, 0, 0, 2}, {10, 0, 0, 3}}}
 	noOptions  = kea.SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}
 )
 
-// contractSubnetsChanged: any subnet tells that one of them was changed, and nothing else makes it do so.
+// contractSubnetsChanged checks that every subnet's statistic reveals a change to any subnet, and
+// reacts to nothing else.
 func contractSubnetsChanged(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	changed := func() string {
@@ -89,8 +90,8 @@ func contractSubnetContent(t *testing.T, st stand) {
 	wantClass(t, "the hosts of a subnet that is not there", err, "rejected")
 }
 
-// contractSubnetOptions: what Configuration says that the devices of a subnet get is what a DHCP client
-// gets from a real Kea.
+// contractSubnetOptions checks that the options that Configuration reports for a subnet are those
+// that a DHCP client receives from a real Kea.
 func contractSubnetOptions(t *testing.T, st stand) {
 	if st.target == kea.TargetDatabase {
 		return // A hosts-database has no part in this.
@@ -177,7 +178,7 @@ func contractSubnetOptions(t *testing.T, st stand) {
 	}
 }
 
-// TestSharedLists: thousands of subnets with the same DNS servers have one list.
+// TestSharedLists checks that subnets with the same DNS servers share one slice.
 func TestSharedLists(t *testing.T) {
 	const subnet = `{"id": %d, "subnet": "10.%[1]d.0.0/24", "option-data": [{"code": 6, "space": "dhcp4", "data": "10.0.0.2"}]}`
 	c, err := newClient(t, answering(fmt.Sprintf(`[{"result": 0, "arguments": {"Dhcp4": {"subnet4": [`+subnet+`, `+subnet+`]}}}]`, 1, 2))).Configuration(t.Context())
@@ -186,10 +187,10 @@ func TestSharedLists(t *testing.T) {
 	}
 }
 
-// relayed is the device that asks from behind a relay.
+// relayed is the hardware address of the device behind the relay.
 var relayed = kea.HWAddress("02:00:00:00:00:01")
 
-// addressesIn returns those options of an offer that SubnetOptions has.
+// addressesIn extracts SubnetOptions from an offer.
 func addressesIn(offer map[byte][]byte) kea.SubnetOptions {
 	list := func(code byte) [][4]byte {
 		data, ok := offer[code]
@@ -205,7 +206,7 @@ func addressesIn(offer map[byte][]byte) kea.SubnetOptions {
 	return kea.SubnetOptions{Routers: list(3), DNSServers: list(6)}
 }
 
-// offered returns the options, by code, that Kea offers a device of a subnet that asks for some.
+// offered returns the options, by code, that Kea offers to a device that requests codes.
 func offered(t *testing.T, by *testenv.Relay, subnet netip.Addr, codes ...byte) map[byte][]byte {
 	t.Helper()
 	offer, err := by.Offer(relayed.Value, subnet, testenv.Patience, codes...)

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// What operation-target does. These are the reasons for one explicit target on each write.
+// The behaviour of operation-target, which is why every write names exactly one target.
 func contractTargets(t *testing.T, st stand) {
 	if st.target == kea.TargetMemory {
 		targetsWithoutDatabase(t, st)
@@ -26,7 +26,7 @@ var (
 	hw2 = kea.HWAddress("00:00:00:00:00:02")
 )
 
-// write is a reservation-add or -update in the words of Kea.
+// write sends a raw reservation-add or reservation-update.
 func (s *server) write(t *testing.T, command, target string, hw kea.Identifier, ip string) int {
 	t.Helper()
 	return s.raw(t, command, fmt.Sprintf(`{"operation-target": %q, "reservation": {"subnet-id": 1, "hw-address": %q, "ip-address": %q}}`, target, hw, ip))
@@ -105,8 +105,8 @@ func targetsWithDatabase(t *testing.T, st stand) {
 	wantIn("the database after del, all", kea.TargetDatabase, "")
 }
 
-// A database that Kea lost reads as an empty one, and to a write as one that was never configured.
-// Only ProbeDatabase can tell the difference.
+// After Kea loses its database, reads find nothing and writes report that no database is
+// configured. Only ProbeDatabase detects the outage.
 func contractProbeDatabase(t *testing.T, st stand) {
 	s := st.start(t, setup{survivesOutage: true})
 	has, err := s.ProbeDatabase(t.Context())

@@ -17,12 +17,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// The contract suite: what this project relies on of Kea, run against keatest and against a real
-// Kea, each with hosts in memory and in a database: PostgreSQL, and MariaDB in the place of MySQL.
-// Where a case holds for the real one and not for keatest, keatest is wrong.
+// The contract tests verify the Kea behaviour that the provider relies on. They run against keatest
+// and a real Kea, each with hosts in memory and in a database (PostgreSQL, and MariaDB for MySQL).
+// If a case passes with the real Kea and fails with keatest, keatest is wrong.
 
-// setup is how a server of the suite differs from the default: two subnets, the second in a shared
-// network.
+// setup customizes a test server. The default has two subnets, the second in a shared network.
 type setup struct {
 	noSubnets      bool
 	notUnique      bool
@@ -38,13 +37,13 @@ type setup struct {
 	wantsClients   bool // a client certificate is required
 }
 
-// more changes the configuration of a server. The two functions do the same.
+// more is one configuration change, expressed for both keatest and a real Kea.
 type more struct {
 	fake func(*keatest.Options)
 	real func(*testenv.KeaOptions)
 }
 
-// server is a Kea of some make.
+// server is a real Kea or a keatest server.
 type server struct {
 	*kea.Client
 
@@ -59,12 +58,12 @@ type server struct {
 	restoreDatabase func()
 }
 
-// stand makes servers of one kind.
+// stand creates servers of one kind.
 type stand struct {
 	name   string
 	target kea.Target
 	start  func(t *testing.T, o setup) *server
-	// mySQL is set if the database is a MariaDB, which Kea uses as MySQL. Else it is a PostgreSQL.
+	// mySQL selects MariaDB, which Kea uses through its MySQL backend, instead of PostgreSQL.
 	mySQL bool
 }
 
@@ -97,7 +96,7 @@ func stands(t *testing.T) []stand {
 }
 
 func TestContract(t *testing.T) {
-	// Parts about the server alone do not depend on where hosts are.
+	// These cases do not depend on where hosts are stored.
 	server := []string{
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
 		"Subnets", "SubnetsChanged", "SubnetOptions", "Leases", "LeasePages",
@@ -176,7 +175,7 @@ func TestContract(t *testing.T) {
 	}
 }
 
-// raw sends a command as it is written, and returns the result code.
+// raw sends a command with literal JSON arguments and returns the result code.
 func (s *server) raw(t *testing.T, command, arguments string) int {
 	t.Helper()
 	result, text, _ := s.answer(t, command, arguments)
@@ -184,7 +183,7 @@ func (s *server) raw(t *testing.T, command, arguments string) int {
 	return result
 }
 
-// answer sends a command as it is written.
+// answer sends a command with literal JSON arguments and returns the whole response.
 func (s *server) answer(t *testing.T, command, arguments string) (result int, text string, args json.RawMessage) {
 	t.Helper()
 	body := `{"command": "` + command + `", "service": ["dhcp4"], "arguments": ` + arguments + `}`
@@ -213,7 +212,7 @@ func (s *server) answer(t *testing.T, command, arguments string) (result int, te
 	return answers[0].Result, answers[0].Text, answers[0].Arguments
 }
 
-// class puts an error in one word, for tables.
+// class returns a one-word category of an error, for test tables.
 func class(err error) string {
 	var (
 		rejected     *kea.RejectedError
@@ -262,7 +261,7 @@ func (s *server) mustAdd(t *testing.T, target kea.Target, hosts ...kea.Reservati
 	}
 }
 
-// host makes a reservation of subnet A; no address if ip is empty.
+// host returns a reservation in subnet A, without an address if ip is empty.
 func host(hw kea.Identifier, ip string) kea.Reservation {
 	return hostIn(subnetA, hw, ip)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// wantReason checks that a server is unreachable for a reason with these words in it, and that the
-// text stays the same.
+// wantReason checks that a server is unreachable with a message that contains words and does not
+// change between attempts.
 func wantReason(t *testing.T, name string, cfg kea.Config, words ...string) {
 	t.Helper()
 	texts := map[string]bool{}
@@ -38,7 +38,7 @@ func wantReason(t *testing.T, name string, cfg kea.Config, words ...string) {
 	}
 }
 
-// What a client sees of TLS that does not fit.
+// The errors for mismatched TLS settings.
 func contractTLS(t *testing.T, st stand) {
 	known, other := newPKI(t), newPKI(t)
 	s := st.start(t, setup{tls: known, username: "admin", password: "s3cret"})
@@ -65,7 +65,8 @@ func contractClientCertificate(t *testing.T, st stand) {
 	_, err := s.Version(t.Context())
 	wantClass(t, "with a client certificate", err, "ok")
 
-	// The ARM's example of an HTTPS socket asks for both. A user may have an empty password.
+	// The ARM's example of an HTTPS socket requires both a client certificate and a login. The
+	// password may be empty.
 	for _, password := range []string{"s3cret", ""} {
 		both := st.start(t, setup{tls: known, wantsClients: true, username: "admin", password: password})
 		_, err = both.Version(t.Context())
@@ -99,7 +100,7 @@ func freePort(t *testing.T) int {
 	return l.Addr().(*net.TCPAddr).Port
 }
 
-// contractExpired: whose certificate has expired is named.
+// contractExpired checks that the error names the certificate that has expired.
 func contractExpired(t *testing.T, st stand) {
 	valid, old := newPKI(t), newPKI(t)
 	expired := *old.ca

@@ -47,7 +47,7 @@ func contractAdd(t *testing.T, st stand) {
 	}
 }
 
-// An add that meets another host, in the place it writes to.
+// An add that conflicts with another host in the target store.
 func contractAddConflict(t *testing.T, st stand) {
 	there := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.50")
 	cases := map[string]struct {
@@ -75,7 +75,7 @@ func contractAddConflict(t *testing.T, st stand) {
 	}
 }
 
-// Kea makes a global host of one without subnet-id and address, which is why Client refuses it.
+// Kea treats a host without subnet-id and address as global, which is why Client rejects it.
 func contractAddGlobal(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	if got := s.raw(t, "reservation-add", `{"operation-target": "`+string(s.target)+`", "reservation": {"hw-address": "00:00:00:00:0a:01"}}`); got != 0 {
@@ -118,8 +118,8 @@ func contractUpdate(t *testing.T, st stand) {
 	}
 }
 
-// An update to an address that another host has is refused, and the host is gone. This pins a bug
-// of Kea: once it is mended, the put-back that follows a refused update has nothing to do.
+// An update to another host's address is refused and deletes the host. This is a bug in Kea. Once
+// it is fixed, the provider no longer needs to restore the host after a refused update.
 func contractUpdateLosesHost(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	loser, holder := host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.52")

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// answers are seeds: one for each shape that Kea answers with, and some that it does not.
+// answers are the seeds: every response format that Kea uses, and some that it does not.
 var answers = []string{
 	goodAnswer, "", "[]", "null", `{"result": 401}`, `[{"result": 3}]`, `[{"result": 0, "arguments": ["list-commands", "reservation-get"]}]`,
 	`[{"result": 0, "arguments": {"hosts": [{"hw-address": "00:00:01", "ip-address": "10.0.0.1", "option-data": [{"code": 6}]}], "next": {"from": 1, "source-index": 0}}}]`,
@@ -34,8 +34,8 @@ var answers = []string{
 	`[{"result": 0, "arguments": {"pkt4-nak-received": [[0, "2026-01-01 00:00:00.000000"]]}}]`,
 }
 
-// FuzzAnswer: whatever a server answers, no command panics, every error is one that callers know, and
-// no text of it is long or more than a line.
+// FuzzAnswer checks that no response causes a panic, an unknown error type, or a long or multi-line
+// message.
 func FuzzAnswer(f *testing.F) {
 	for _, seed := range answers {
 		f.Add([]byte(seed))
@@ -59,8 +59,8 @@ func FuzzAnswer(f *testing.F) {
 	})
 }
 
-// FuzzPage: the hosts and leases of a page are no more than were asked for, and none is lost: each is
-// either read or reported.
+// FuzzPage checks that a page never exceeds the requested size, and that every entry is either
+// parsed or reported as unreadable.
 func FuzzPage(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, `{},{}`, `null,5,"x",[],{"hw-address":"00:01","subnet-id":7}`,
@@ -99,8 +99,8 @@ func FuzzPage(f *testing.F) {
 	})
 }
 
-// FuzzSubnets: subnets that are read have an id and a masked prefix, and a configuration is the same
-// whether its subnets are in a shared network or not.
+// FuzzSubnets checks that parsed subnets have an ID and a masked prefix, and are parsed the same
+// inside and outside a shared network.
 func FuzzSubnets(f *testing.F) {
 	for _, seed := range []string{
 		`{"id":1,"subnet":"10.0.0.0/24"}`, `{"id":1,"subnet":"10.0.0.9/24","pools":[{"pool":"10.0.0.0/28"},{"pool":"10.0.0.64 - 10.0.0.99"}]},{"id":2,"subnet":"::/0"}`,
@@ -136,7 +136,7 @@ func FuzzSubnets(f *testing.F) {
 	})
 }
 
-// FuzzSubnetConfig: a subnet that can be read can be written, and is the same when read again.
+// FuzzSubnetConfig checks that every parsable subnet round-trips.
 func FuzzSubnetConfig(f *testing.F) {
 	for _, seed := range []string{
 		"{}", `{"id": 1, "subnet": "10.0.0.7/24", "pools": [{"pool": "10.0.0.64 - 10.0.0.79", "x": [ 1 ]}], "relay": {"ip-addresses": ["10.0.0.1"]}}`,
@@ -169,7 +169,7 @@ func FuzzSubnetConfig(f *testing.F) {
 	})
 }
 
-// FuzzReservation: a host that can be read can be written, and is the same when read again.
+// FuzzReservation checks that every parsable host round-trips.
 func FuzzReservation(f *testing.F) {
 	for _, seed := range []string{
 		"{}", `{"hw-address": "00:00:00:00:00:01", "subnet-id": 1, "ip-address": "10.0.0.1"}`,
@@ -208,7 +208,7 @@ func FuzzReservation(f *testing.F) {
 	})
 }
 
-// FuzzPrintable: any bytes become one line of UTF-8 that is not too long, and stay so.
+// FuzzPrintable checks that Printable is idempotent and returns one bounded line of UTF-8.
 func FuzzPrintable(f *testing.F) {
 	f.Add("plain", 20)
 	f.Add("\xff\xfe\x80ü\n\u2028", 7)
@@ -225,7 +225,7 @@ func FuzzPrintable(f *testing.F) {
 	})
 }
 
-// FuzzHWAddress: an address that is read is written in one way, and that reads as itself.
+// FuzzHWAddress checks that a parsed address has a canonical form that parses to itself.
 func FuzzHWAddress(f *testing.F) {
 	for _, seed := range []string{"00:02:12:34:56:78", "00-02-12-34-56-AB", "0002.1234.5678", "000212345678", "0:2:12:34:56:78", "00:02:12:34:56:78:9a", "ü", ":::::", ""} {
 		f.Add(seed)
@@ -246,8 +246,7 @@ func FuzzHWAddress(f *testing.F) {
 	})
 }
 
-// FuzzHost: a host of a page reads as it does by itself, whatever it looks like, and is the same as
-// one that is made of what was read.
+// FuzzHost checks that the fast parser, the general parser and HostOf agree on every host.
 func FuzzHost(f *testing.F) {
 	for _, seed := range []string{
 		hostJSON(7), "{}", "null", "5", `{ "hw-address" : "AA:bb" , "subnet-id" : 4294967295 }`, `{"hw-address":"\u0061","subnet-id":1}`,
@@ -271,7 +270,7 @@ func FuzzHost(f *testing.F) {
 		var want kea.Reservation
 		err := json.Unmarshal(in, &want)
 		if err != nil || len(page.Unreadable) > 0 {
-			// More is not readable only where it is too large or nested too deeply.
+			// A page may reject a valid host only if it is too large or nested too deeply.
 			if err != nil && len(page.Hosts) > 0 || err == nil && len(in) < 100 {
 				t.Fatalf("by itself: %v, in a page: %v", err, page.Unreadable)
 			}
@@ -281,7 +280,7 @@ func FuzzHost(f *testing.F) {
 		if h.SubnetID != want.SubnetID || h.Identifier != want.Identifier || h.IPAddress != want.IPAddress {
 			t.Errorf("it is found by %+v, want %+v", h, want)
 		}
-		// What this client does not know may be written in another way, such as without escapes.
+		// Unknown members may be encoded differently, for example without escapes.
 		byValue := cmp.Transformer("byValue", func(raw json.RawMessage) (v any) {
 			_ = json.Unmarshal(raw, &v)
 			return v

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// endless is a body that repeats a text for good after its head.
+// endless is a body that sends its head and then repeats a text forever.
 type endless struct {
 	head, item string
 	rest       string
@@ -32,7 +32,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// hostile is a server that answers with what is returned for the number of the command.
+// hostile returns a server whose response to the n-th command is body(n).
 func hostile(body func(n int) io.Reader) kea.Config {
 	n := 0
 	return kea.Config{URL: "http://kea.test", Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
@@ -41,8 +41,7 @@ func hostile(body func(n int) io.Reader) kea.Config {
 	})}
 }
 
-// TestHostile: what a server sends costs no more than there is a reason for, and the error says which
-// limit it is.
+// TestHostile checks that the cost of any response is bounded, and that the error names the limit.
 func TestHostile(t *testing.T) {
 	repeat := func(head, item string) func(int) io.Reader {
 		return func(int) io.Reader { return &endless{head: head, item: item} }
@@ -92,7 +91,7 @@ func TestHostile(t *testing.T) {
 			if err != nil && !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("%s got the text %q, want %q in it", tc.reason, err, tc.want)
 			}
-			// What is thrown away at once counts too, so this is far above what is used at any time.
+			// TotalAlloc includes garbage, so this bound is far above the peak memory use.
 			if mb := (after.TotalAlloc - before.TotalAlloc) >> 20; mb > 800 {
 				t.Errorf("%s took %d MB in all", tc.reason, mb)
 			}
@@ -131,7 +130,8 @@ func TestLargeHost(t *testing.T) {
 	}
 }
 
-// TestTextsAreLimited: what a server says goes into conditions, events and logs.
+// TestTextsAreLimited checks that server texts are truncated, because they appear in conditions,
+// events and logs.
 func TestTextsAreLimited(t *testing.T) {
 	long := strings.Repeat(`\u00e9\u0007`, 20000)
 	_, err := newClient(t, answering(`[{"result": 1, "text": "`+long+`"}]`)).Version(t.Context())

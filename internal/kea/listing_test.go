@@ -82,8 +82,8 @@ func (s *listStand) list(t *testing.T) (hosts int, refused string) {
 	return hosts, strings.Join(rows, " ")
 }
 
-// A listing has every host, whatever rows are between them. What it costs more than its pages are
-// commands without an answer worth mentioning.
+// A listing returns every host, whatever rows lie between them. The extra commands that this takes
+// have small responses.
 func TestListing(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason   string
@@ -122,7 +122,7 @@ func TestListing(t *testing.T) {
 	}
 }
 
-// A refusal that is for no row ends the listing with it.
+// A refusal that no row causes ends the listing with that error.
 func TestListingFails(t *testing.T) {
 	s := newListStand(t)
 	s.put(t, "25 hosts")

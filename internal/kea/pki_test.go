@@ -20,7 +20,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// pki is a CA with a certificate of a server at 127.0.0.1 and one of a client.
+// pki is a CA with a server certificate for 127.0.0.1 and a client certificate.
 type pki struct {
 	ca             *x509.Certificate
 	key            *ecdsa.PrivateKey
@@ -92,7 +92,7 @@ func (p *pki) serverConfig(wantsClients bool) *tls.Config {
 	return c
 }
 
-// files writes what a real Kea reads.
+// files writes the PEM files for a real Kea.
 func (p *pki) files(t *testing.T, wantsClients bool) *testenv.KeaTLS {
 	t.Helper()
 	dir := t.TempDir()

@@ -24,8 +24,8 @@ func portOf(t *testing.T, port int) string {
 	return strconv.Itoa(port)
 }
 
-// The texts for what a test cannot easily have happen, and that none of them holds what changes
-// from try to try.
+// The messages for failures that are hard to provoke. None may contain values that change between
+// attempts.
 func TestReason(t *testing.T) {
 	address := &net.TCPAddr{IP: net.IPv4(10, 1, 2, 3), Port: 54321}
 	op := func(what string, err error) error {

@@ -23,8 +23,8 @@ import (
 
 const goodAnswer = `[{"result": 0, "text": "3.0.3", "arguments": {"extended": "3.0.3 (tarball)"}}]`
 
-// TestAnswers: what may come back over HTTP, and which error it is. version-get and
-// reservation-add stand for all commands.
+// TestAnswers maps HTTP responses to errors. version-get and reservation-add represent all
+// commands.
 func TestAnswers(t *testing.T) {
 	cases := map[string]struct {
 		reason string
@@ -78,7 +78,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// What is advised where commands are missing fits the server's version.
+// The remedy for a missing command depends on the server's version.
 func TestLoadHook(t *testing.T) {
 	for version, want := range map[string]string{
 		"3.0.3": "load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands",
@@ -91,7 +91,7 @@ func TestLoadHook(t *testing.T) {
 	}
 }
 
-// A read that has no list in it is not a read of an empty list.
+// A response without a list must not be treated as an empty list.
 func TestMissingLists(t *testing.T) {
 	for _, arguments := range []string{"{}", "null", `{"hosts": null, "leases": null, "subnets": null, "subnet4": null, "next": null}`, "[]", `{"subnet4": [{}]}`} {
 		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -193,7 +193,7 @@ type refuse struct{}
 
 func (refuse) RoundTrip(*http.Request) (*http.Response, error) { return nil, syscall.ECONNREFUSED }
 
-// page is a web server, which answers as Kea does not.
+// page is a web server that is not Kea.
 type page struct{}
 
 func (page) RoundTrip(*http.Request) (*http.Response, error) {
@@ -231,9 +231,8 @@ func TestKeepAlive(t *testing.T) {
 	}
 }
 
-// staleServer answers the first request of its first connection and closes that connection on the
-// second, as Kea does when it gives up an idle one just as a command comes. Further connections are
-// answered.
+// staleServer closes its first connection on the second request, as Kea does when an idle timeout
+// coincides with a command. It answers all other requests.
 type staleServer struct {
 	mu       sync.Mutex
 	requests []string

@@ -79,8 +79,7 @@ func TestUnreadable(t *testing.T) {
 	}
 }
 
-// An account that may only read can look at everything, and a command that it may not send is
-// named.
+// A read-only account can read everything, and the error for a forbidden command names the command.
 func TestReadOnlyAccount(t *testing.T) {
 	k := keatest.NewOffline(t, keatest.Options{ReadOnly: true, Database: keatest.NewDatabase(), Forbidden: []string{"config-get"}})
 	c := newClient(t, k.ClientConfig())
@@ -111,7 +110,7 @@ func TestReadOnlyAccount(t *testing.T) {
 	wantClass(t, "ProbeDatabase", err, "unauthorized")
 }
 
-// Shapes of the configuration that Kea does not write.
+// Configuration formats that Kea never returns.
 func TestConfigurationShapes(t *testing.T) {
 	for name, tc := range map[string]struct{ reason, configuration, want string }{
 		"Empty":        {"Defaults hold.", `{"Dhcp4": {}}`, "ok"},

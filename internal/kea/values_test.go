@@ -98,8 +98,7 @@ func TestReservationClone(t *testing.T) {
 	}
 }
 
-// What this client does not know survives, also on the way through a program that only reads and
-// writes.
+// Unknown members survive decoding and encoding.
 func TestReservationJSON(t *testing.T) {
 	const in = `{"boot-file-name": "", "client-classes": [ ], "hostname": "", "hw-address": "00:00:00:00:00:AB", "next-server": "0.0.0.0", "new": {"a": [ 1 ]},
 		"option-data": [ {"code": 6, "newer": 1.50} ], "server-hostname": "", "subnet-id": 3, "user-context": {"n": 12345678901234567890}}`
@@ -125,7 +124,7 @@ func TestReservationJSON(t *testing.T) {
 	}
 }
 
-// TestTextFields: each field is the one that the JSON has under its name.
+// TestTextFields checks that each field matches the JSON member of its name.
 func TestTextFields(t *testing.T) {
 	var r kea.Reservation
 	for _, f := range r.TextFields() {

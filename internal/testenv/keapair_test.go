@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// state is the state in which a Kea says it is, for its partner.
+// state returns the HA state that a Kea reports.
 func state(t *testing.T, k *Kea) string {
 	t.Helper()
 	c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
@@ -33,8 +33,8 @@ func awaitState(t *testing.T, k *Kea, want string) {
 	})
 }
 
-// Both servers serve their mode; one that hangs or is killed leaves the other alone,
-// and comes back.
+// Both servers reach the state of their mode. If one hangs or is killed, the other takes over until
+// it returns.
 func TestKeaPair(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{HotStandby, LoadBalancing} {

@@ -177,8 +177,8 @@ func ha(t *testing.T) map[string]any {
 	}}}
 }
 
-// TestKeaWithoutRestrictions: Kea 3.1 and newer do not start with what tests configure, an HTTP socket without
-// authentication or a password in the file, unless they are told to.
+// TestKeaWithoutRestrictions checks that Kea's security checks are relaxed. Otherwise Kea 3.1 and
+// newer reject an HTTP socket without authentication, and a password in the configuration file.
 func TestKeaWithoutRestrictions(t *testing.T) {
 	dir := t.TempDir()
 	program := "#!/bin/sh\ncase \"$*\" in\n-v) echo 3.2.0 ;;\n*-X*) echo started ;;\n*) echo refused; exit 1 ;;\nesac\n"
@@ -231,8 +231,7 @@ func TestControlPlaneCollectsGarbage(t *testing.T) {
 	})
 }
 
-// TestServersDieWithTheTest kills a test that runs a Kea and a PostgreSQL, and
-// expects them to go.
+// TestServersDieWithTheTest kills a test that runs Kea and PostgreSQL, and expects both to exit.
 func TestServersDieWithTheTest(t *testing.T) {
 	if os.Getenv("TESTENV_VICTIM") != "" {
 		p := StartPostgres(t)
@@ -265,7 +264,7 @@ func TestServersDieWithTheTest(t *testing.T) {
 	}
 }
 
-// ended takes a zombie for ended: in a container nobody may wait for orphans.
+// ended counts a zombie as exited, because a container may have no process that reaps orphans.
 func ended(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err == nil {

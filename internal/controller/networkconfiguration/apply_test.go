@@ -138,8 +138,8 @@ func TestMACIn(t *testing.T) {
 	}
 }
 
-// TestRemoveAsRead: of several KeaReservations of a device, the one that has got the address since they
-// were read is not deleted as one of the others.
+// TestRemoveAsRead checks that a duplicate KeaReservation is not deleted if it acquired the address
+// after it was read.
 func TestRemoveAsRead(t *testing.T) {
 	t.Parallel()
 	kube := fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(kr(nc("vm", []string{mac1}), at("10.0.0.0/24"), mac1)).Build()

@@ -21,8 +21,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// TestReconcileBehind: no reconcile begins with an older version of a NetworkConfiguration than the
-// controller wrote.
+// TestReconcileBehind checks that a reconcile never starts from a version of a NetworkConfiguration
+// that is older than the controller's last write.
 func TestReconcileBehind(t *testing.T) { synctest.Test(t, testReconcileBehind) }
 
 func testReconcileBehind(t *testing.T) {
@@ -31,7 +31,7 @@ func testReconcileBehind(t *testing.T) {
 	scheme := newScheme(t)
 	vitistack.AddNetworkNamespaces(scheme, vitistack.GroupVersion.Version)
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(vm).Build()
-	// Another process handles it, so that a reconcile ends there.
+	// Assign it to another shard, so that the reconcile stops early.
 	r := &reconciler{
 		vitistack: kube, kube: kube, shard: shardOf(t, "shard=other"), written: cached.NewWrites(),
 		guard: newGuard(100), events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
@@ -66,12 +66,12 @@ func testReconcileBehind(t *testing.T) {
 	}
 }
 
-// TestWriteStatus: which status is written.
+// TestWriteStatus checks when the status is written and when the write is skipped.
 func TestWriteStatus(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		reason string
-		// phase is what is to be reported; PhaseReady is reported already.
+		// phase is the phase to report. The stored phase is PhaseReady.
 		phase string
 		// failed is the error of the last write.
 		failed error

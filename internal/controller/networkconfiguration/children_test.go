@@ -8,7 +8,8 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// TestInPlace: a KeaReservation is changed where the API lets it be: see the rule of spec.forProvider.
+// TestInPlace checks that a KeaReservation is updated in place whenever the validation rule of
+// spec.forProvider allows it.
 func TestInPlace(t *testing.T) {
 	otherKea := at("10.0.0.0/24")
 	otherKea.config = clusterConfig("other")

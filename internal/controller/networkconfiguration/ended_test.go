@@ -12,14 +12,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 )
 
-// interrupted is a reader whose requests end with their context.
+// interrupted is a reader whose requests fail with their context's error.
 type interrupted struct{ client.Reader }
 
 func (interrupted) Get(ctx context.Context, _ client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
 	return context.Cause(ctx)
 }
 
-// TestEnded: what the end of the controller interrupts is no error, which would be logged as one.
+// TestEnded checks that a reconcile that is interrupted by shutdown returns no error to log.
 func TestEnded(t *testing.T) {
 	ctx, end := context.WithCancel(t.Context())
 	end()

@@ -64,7 +64,7 @@ func TestChanged(t *testing.T) {
 	}
 }
 
-// TestRepeated: what the cache repeats at each SyncInterval comes after what has changed.
+// TestRepeated checks that resync events have a lower priority than real changes.
 func TestRepeated(t *testing.T) {
 	version := func(v string) ncOption { return func(nc *vitistack.NetworkConfiguration) { nc.ResourceVersion = v } }
 	w := &enqueuer{}

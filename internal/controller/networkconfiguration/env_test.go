@@ -36,12 +36,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// keaReservationCRD is the CRD of what the controller makes.
+// keaReservationCRD returns the path of the KeaReservation CRD.
 func keaReservationCRD() string {
 	return filepath.Join(testenv.Root(), "package", "crds", "kea.crossplane.io_keareservations.yaml")
 }
 
-// ownCRDs are those of the provider that the controller needs.
+// ownCRDs returns the provider's CRDs that the controller needs.
 func ownCRDs() []string {
 	crds := filepath.Join(testenv.Root(), "package", "crds")
 	return []string{
@@ -62,8 +62,8 @@ func newScheme(tb testing.TB) *runtime.Scheme {
 	return s
 }
 
-// newClient returns a client for a test, which has NetworkNamespaces in a version. It asks often,
-// and is not held back.
+// newClient returns a client that uses the given version of NetworkNamespaces. It is not rate
+// limited, because tests poll.
 func newClient(tb testing.TB, cfg *rest.Config, version string) client.Client {
 	tb.Helper()
 	cfg = rest.CopyConfig(cfg)
@@ -77,8 +77,8 @@ func newClient(tb testing.TB, cfg *rest.Config, version string) client.Client {
 	return c
 }
 
-// startManager runs a provider with nothing but this controller. What it returns
-// counts the writes of the controller, by namespace.
+// startManager runs a manager with only this controller. The result counts the controller's writes
+// by namespace.
 func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	tb.Helper()
 	w := &writes{}
@@ -100,8 +100,7 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	// A change of CRDs is seen at once, so that only a permission waits for the
-	// interval.
+	// CRD changes are watched, so this interval only delays the detection of permissions.
 	g, err := gate.New(mgr, gate.Options{Logger: o.Logger, AskEvery: 200 * time.Millisecond})
 	if err != nil {
 		tb.Fatal(err)
@@ -146,7 +145,7 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	return w
 }
 
-// A fixture is a namespace that a test has to itself, and what it does there.
+// A fixture is a test's private namespace, with helper methods.
 type fixture struct {
 	*testing.T
 
@@ -184,7 +183,7 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	if err != nil {
 		fx.Fatal(err)
 	}
-	// Our type lacks the fields that an object must have.
+	// The Go type lacks some fields that the CRD requires.
 	spec := map[string]any{"networkProvisioning": map[string]any{"provider": "nam"}}
 	if gvk.Version == "v1alpha1" {
 		spec = map[string]any{"datacenterIdentifier": "no-west-az1", "supervisorIdentifier": "test"}
@@ -206,7 +205,7 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	return nn
 }
 
-// prefix makes a network ready. An old CRD has no phase, and drops it.
+// prefix makes a network ready. Old CRDs prune the phase.
 func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
 	fx.Helper()
 	fx.change(nn, func() { nn.Status.IPv4Prefix, nn.Status.ProvisioningPhase = prefix, vitistack.ProvisioningPhaseReady })
@@ -233,7 +232,7 @@ func interfaces(macs ...string) []crds.NetworkConfigurationInterface {
 	return out
 }
 
-// change changes an object and its status, whoever else writes to it.
+// change updates an object and its status, regardless of concurrent writes.
 func (fx *fixture) change(o client.Object, how func()) {
 	fx.Helper()
 	if err := fx.get(o); err != nil {
@@ -245,7 +244,7 @@ func (fx *fixture) change(o client.Object, how func()) {
 	if err := fx.kube.Patch(fx.Context(), o, client.MergeFrom(before)); err != nil {
 		fx.Fatalf("cannot change %s: %v", o.GetName(), err)
 	}
-	// The change may have been what it was held by, so that it is gone.
+	// The change may have removed the last finalizer, so the object may be gone.
 	if err := fx.kube.Status().Patch(fx.Context(), status, client.MergeFrom(before)); client.IgnoreNotFound(err) != nil {
 		fx.Fatalf("cannot change the status of %s: %v", o.GetName(), err)
 	}
@@ -268,7 +267,7 @@ func (fx *fixture) eventually(what string, check func() error) {
 	testenv.Eventually(fx, what, func(context.Context) error { return check() })
 }
 
-// until waits until an object is as it should be.
+// until waits until an object satisfies is.
 func until[T client.Object](fx *fixture, o T, what string, is func(T) bool) {
 	fx.Helper()
 	fx.eventually(what, func() error {

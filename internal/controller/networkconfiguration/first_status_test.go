@@ -14,7 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// TestUntilWorthReporting: only a first status waits, and only for what is being made.
+// TestUntilWorthReporting checks that only the first status is postponed, and only for reservations
+// that are being created.
 func TestUntilWorthReporting(t *testing.T) {
 	here := at("10.0.0.0/24")
 	createdAt := func(seconds int) krOption {
@@ -124,7 +125,7 @@ func TestUntilWorthReporting(t *testing.T) {
 	}
 }
 
-// BenchmarkExpand is what a new NetworkConfiguration costs before anything is sent.
+// BenchmarkExpand measures the cost of a new NetworkConfiguration, excluding API requests.
 func BenchmarkExpand(b *testing.B) {
 	p := policy{config: clusterConfig("default")}
 	s := &situation{nc: nc("vm", []string{mac1}), networks: []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}}

@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// FuzzInterfaces: each hardware address is listed once and in its canonical form, and what is made of
-// a name that the API server accepts is one that it accepts.
+// FuzzInterfaces checks that each hardware address is listed once in canonical form, and that a
+// valid object name always yields valid derived names.
 func FuzzInterfaces(f *testing.F) {
 	f.Add("vm01", "02:00:00:00:00:01", "02-00-00-00-00-01")
 	f.Add(strings.Repeat("a.", 126)+"a", "0200.0000.000A ", "x")
@@ -46,7 +46,7 @@ func FuzzInterfaces(f *testing.F) {
 	})
 }
 
-// FuzzNetwork: a network gives a place whose subnet is a masked IPv4 prefix, or a reason why not.
+// FuzzNetwork checks that a network yields either a target with a masked IPv4 prefix or a reason.
 func FuzzNetwork(f *testing.F) {
 	for _, seed := range [][2]string{{"10.0.0.9/24", "ClusterProviderConfig/a"}, {" 10.0.0.0/8 ", ""}, {"::/0", "ProviderConfig/a"}, {"x", "x"}, {"", "ProviderConfig/"}} {
 		f.Add(seed[0], seed[1], seed[1] != "")

@@ -38,8 +38,8 @@ func TestLimitOf(t *testing.T) {
 	}
 }
 
-// TestGuard has machines with one KeaReservation each, m1, m2, …, of 60 that a
-// provider configuration has: six are a tenth.
+// TestGuard uses machines m1, m2, … with one KeaReservation each. The provider configuration has 60
+// KeaReservations, so 10% allows six removals.
 func TestGuard(t *testing.T) {
 	type step struct {
 		reason    string
@@ -113,7 +113,7 @@ func TestGuard(t *testing.T) {
 	}
 }
 
-// TestGuardCounts is about which KeaReservations are counted, and when.
+// TestGuardCounts checks which KeaReservations are counted, and when.
 func TestGuardCounts(t *testing.T) {
 	g := newGuard(10)
 	vm := nc("vm", []string{mac1})
@@ -136,7 +136,7 @@ func TestGuardCounts(t *testing.T) {
 	}
 }
 
-// TestConfirm: a user confirms removals on the provider configuration that they are from.
+// TestConfirm checks that removals can be confirmed on their provider configuration.
 func TestConfirm(t *testing.T) {
 	annotated := func(o client.Object, value string) client.Object {
 		o.SetAnnotations(map[string]string{annotationConfirmRemovals: value})
@@ -156,8 +156,8 @@ func TestConfirm(t *testing.T) {
 	}
 }
 
-// TestWithRemovalsHeld: machines whose removals are held are looked at again when a provider configuration has
-// changed, as a user may have confirmed them there.
+// TestWithRemovalsHeld checks that machines with held removals are enqueued when a provider
+// configuration changes, because the user may have confirmed the removals.
 func TestWithRemovalsHeld(t *testing.T) {
 	held := nc("held", []string{mac1})
 	held.Status.Conditions = []metav1.Condition{{Type: conditionRemovalsHeld, Status: metav1.ConditionTrue}}

@@ -12,8 +12,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// TestStatusOfInvalidMACs: a mistake is an error, and the other interfaces keep their addresses. An interface that is
-// none of Ethernet is no mistake: readers give up on a machine in phase Error.
+// TestStatusOfInvalidMACs checks that a mistyped address causes phase Error while the other
+// interfaces keep their addresses. A non-Ethernet interface must not, because consumers give up on
+// a machine in phase Error.
 func TestStatusOfInvalidMACs(t *testing.T) {
 	const (
 		infiniBand = "80:00:02:08:fe:80:00:00:00:00:00:00:00:02:c9:03:00:00:00:01"

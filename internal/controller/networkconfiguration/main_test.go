@@ -13,15 +13,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
 
-// TestMain silences what controller-runtime and client-go log: the tests take
-// kinds away under their informers, which is logged at length. It makes sure that
-// no goroutine outlives the tests.
+// TestMain checks for leaked goroutines. It also silences controller-runtime and client-go, which
+// log at length when the tests delete CRDs under running informers.
 func TestMain(m *testing.M) {
 	quiet := zap.New(zap.WriteTo(io.Discard))
 	log.SetLogger(quiet)
 	klog.SetLogger(quiet)
 	flag.Parse()
-	// Go runs as many tests at once as there are cores; these mostly wait for events.
+	// The default is one test per core, but these tests mostly wait for events.
 	_ = flag.Set("test.parallel", "32") // fails only if there is no such flag
 	goleak.VerifyTestMain(m)
 }

@@ -230,9 +230,8 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestArrivesWhileRead: a KeaReservation that the cache gets, or gets with its owner, after those that
-// the NetworkConfiguration controls were read is there: no second one is created, and nothing is
-// blocked.
+// TestArrivesWhileRead covers a KeaReservation that reaches the cache, or gains its owner, while
+// the situation is being read. It must be neither created again nor treated as foreign.
 func TestArrivesWhileRead(t *testing.T) {
 	here, there := at("10.0.0.0/24"), at("10.1.0.0/24")
 	vm := nc("vm", []string{mac1})

@@ -22,7 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// The tests play the controller of KeaReservations.
+// The helpers in this file simulate the KeaReservation controller.
 
 const playedFinalizer = "test.example.com/kea"
 
@@ -43,7 +43,7 @@ func (fx *fixture) childKey(nc *vitistack.NetworkConfiguration, mac string) *v1a
 	return &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: nc.Namespace, Name: reservationName(nc.Name, parsed)}}
 }
 
-// reserve has Kea hold an address for a device: it is pinned, and reported.
+// reserve pins an address and reports it as reserved in Kea.
 func (fx *fixture) reserve(r *v1alpha1.KeaReservation, address string) {
 	fx.Helper()
 	fx.change(r, func() {
@@ -53,7 +53,7 @@ func (fx *fixture) reserve(r *v1alpha1.KeaReservation, address string) {
 	})
 }
 
-// refuse has a KeaReservation tell why it is not ready.
+// refuse marks a KeaReservation as not ready.
 func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReason, message string) {
 	fx.Helper()
 	fx.change(r, func() {
@@ -65,7 +65,8 @@ func (fx *fixture) refuse(r *v1alpha1.KeaReservation, reason xpv2.ConditionReaso
 	})
 }
 
-// playReleases lets deleted KeaReservations go that Kea has nothing for, until the context ends.
+// playReleases removes crossplane-runtime's finalizer from deleted KeaReservations until ctx is
+// cancelled.
 func playReleases(ctx context.Context, kube client.WithWatch) {
 	release := func() {
 		w, err := kube.Watch(ctx, &v1alpha1.KeaReservationList{})
@@ -84,7 +85,7 @@ func playReleases(ctx context.Context, kube client.WithWatch) {
 	wait.UntilWithContext(ctx, func(context.Context) { release() }, 100*time.Millisecond)
 }
 
-// hold keeps a deleted KeaReservation until Kea lets go of it.
+// hold keeps a deleted KeaReservation in place, as if Kea had not removed its reservation yet.
 func (fx *fixture) hold(r *v1alpha1.KeaReservation) {
 	fx.Helper()
 	fx.setFinalizers(r, func() { controllerutil.AddFinalizer(r, playedFinalizer) })
@@ -108,8 +109,7 @@ func (fx *fixture) setFinalizers(r *v1alpha1.KeaReservation, change func()) {
 	})
 }
 
-// serve makes and reserves everything that a machine needs, and returns its
-// KeaReservations.
+// serve waits for a machine's KeaReservations and reserves the given addresses.
 func (fx *fixture) serve(nc *vitistack.NetworkConfiguration, addresses map[string]string) {
 	fx.Helper()
 	for mac, address := range addresses {
@@ -118,8 +118,8 @@ func (fx *fixture) serve(nc *vitistack.NetworkConfiguration, addresses map[strin
 	fx.phase(nc, vitistack.PhaseReady)
 }
 
-// phase waits until a NetworkConfiguration is in a phase, with everything that
-// belongs to it, and its message has some texts in it.
+// phase waits until a NetworkConfiguration has a phase, the status fields that go with it, and a
+// message that contains all texts.
 func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts ...string) {
 	fx.Helper()
 	want := map[string][3]string{
@@ -143,8 +143,7 @@ func (fx *fixture) phase(nc *vitistack.NetworkConfiguration, phase string, texts
 	})
 }
 
-// reserved returns what a NetworkConfiguration's status tells of a device that
-// has its address reserved.
+// reserved returns the interface status of a device whose address is reserved.
 func (fx *fixture) reserved(name, mac, address, prefix string) vitistack.NetworkConfigurationInterface {
 	out := fx.pending(name, mac, prefix)
 	out.IPv4Addresses = []string{address}
@@ -155,7 +154,7 @@ func (fx *fixture) reserved(name, mac, address, prefix string) vitistack.Network
 	return out
 }
 
-// pending returns what it tells of one that has not.
+// pending returns the interface status of a device without a reservation.
 func (fx *fixture) pending(name, mac, prefix string) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{}
 	out.Name, out.MacAddress, out.IPv4Subnet = name, mac, prefix

@@ -19,7 +19,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A release of VitiStack's CRDs. internal/vitistack holds the types to the same files.
+// A release is one version of VitiStack's CRDs. The tests of internal/vitistack check the Go types
+// against the same files.
 type release struct {
 	name string
 	crds func(testing.TB) []string
@@ -37,10 +38,10 @@ var (
 	v1   = release{name: "v1.0.0", crds: testdataCRDs("networknamespaces-v1.0.0.yaml"), networkNamespaces: "v1alpha2", allocation: true}
 )
 
-// releases are in the order in which a cluster goes through them.
+// releases lists the releases in upgrade order.
 var releases = []release{v035, v08, v1}
 
-// moduleCRDs are those that vitistack/crds comes with.
+// moduleCRDs returns the CRDs in the module vitistack/crds.
 func moduleCRDs(tb testing.TB) []string {
 	tb.Helper()
 	dir, err := testenv.VitiStackCRDs()
@@ -60,8 +61,8 @@ func testdataCRDs(networkNamespaces string) func(testing.TB) []string {
 	}
 }
 
-// install installs a release's CRDs, or brings those that are there to it. Where they have several versions,
-// there is a conversion webhook until the test ends.
+// install installs or upgrades to a release's CRDs. If they have several versions, it runs a
+// conversion webhook until the test ends.
 func (r release) install(t *testing.T, plane *testenv.ControlPlane) {
 	t.Helper()
 	if r.networkNamespaces != vitistack.GroupVersion.Version {
@@ -74,8 +75,8 @@ func (r release) install(t *testing.T, plane *testenv.ControlPlane) {
 	}
 }
 
-// deleteAll deletes what tests have left behind, so that the next release finds none of it: that
-// one's objects have the same hardware addresses.
+// deleteAll deletes the objects that tests left behind, because the tests of the next release reuse
+// their hardware addresses.
 func deleteAll(t *testing.T, kube client.Client) {
 	t.Helper()
 	testenv.Eventually(t, "no objects", func(ctx context.Context) error {

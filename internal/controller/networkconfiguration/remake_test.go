@@ -15,7 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// TestRecreates: Kea keeps the reservation of a KeaReservation that is made again, and of no other.
+// TestRecreates checks that a reservation stays in Kea only if its KeaReservation will be
+// recreated.
 func TestRecreates(t *testing.T) {
 	here := at("10.0.0.0/24")
 	vm, other := nc("vm", []string{mac1}), nc("other", []string{mac1}, made("ns", -5))
@@ -44,8 +45,8 @@ func TestRecreates(t *testing.T) {
 	}
 }
 
-// TestAwaitsOwner: a KeaReservation of a backup may come before its NetworkConfiguration, and Kubernetes deletes it
-// at once.
+// TestAwaitsOwner covers a KeaReservation that is restored before its NetworkConfiguration, which
+// the garbage collector deletes immediately.
 func TestAwaitsOwner(t *testing.T) {
 	vm := nc("vm", []string{mac1})
 	restored := func(o ...krOption) *v1alpha1.KeaReservation {

@@ -22,7 +22,7 @@ func ordered(fx *fixture, prefix string) (older, younger *fixture) {
 	return fx, other
 }
 
-// olderAddsMAC has an older machine name the hardware address of one that runs.
+// olderAddsMAC adds a running machine's hardware address to an older machine.
 func olderAddsMAC(fx *fixture) {
 	const mac = "02:00:00:00:17:01"
 	a, b := ordered(fx, "10.23.0.0/24")
@@ -43,7 +43,7 @@ func olderAddsMAC(fx *fixture) {
 	a.serve(older, map[string]string{mac: "10.23.0.5"})
 }
 
-// forgedOwner has KeaReservations in another namespace that say to be a NetworkConfiguration's.
+// forgedOwner creates KeaReservations with a forged owner reference to another namespace.
 func forgedOwner(fx *fixture) {
 	const mac1, mac2, mac3 = "02:00:00:00:18:01", "02:00:00:00:18:02", "02:00:00:00:18:03"
 	tenant := newFixture(fx.T, fx.kube)

@@ -19,7 +19,7 @@ func duplicate(fx *fixture) {
 	other.allocation, other.writes = fx.allocation, fx.writes
 	other.network("net", "10.10.0.0/24")
 
-	// Of two that were made in the same second, the namespace's name decides.
+	// For machines created in the same second, the namespace name breaks the tie.
 	a, b := fx, other
 	if other.namespace < fx.namespace {
 		a, b = other, fx
@@ -32,8 +32,8 @@ func duplicate(fx *fixture) {
 	b.phase(second, vitistack.PhaseReconciling, "reserved in Kea: 1 of 2", mac+" belongs to")
 	b.event(second, string(reasonDuplicate), a.namespace+"/vm")
 
-	// Once the first machine is gone, the second one has a KeaReservation. It waits
-	// for Kea, where the reservation is marked as the first one's, until that is free.
+	// After the first machine is deleted, the second gets a KeaReservation. That waits while the
+	// reservation in Kea still carries the first machine's ownership marker.
 	child := a.child(first, mac)
 	a.hold(child)
 	a.delete(first)

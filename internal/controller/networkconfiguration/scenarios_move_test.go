@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// wider changes a network's prefix back and forth. The machine keeps its KeaReservation, and with it its
-// address, also while it is off.
+// wider widens a network's prefix and narrows it again. The machine keeps its KeaReservation and
+// its address, even while it is powered off.
 func wider(fx *fixture) {
 	const mac, off = "02:00:00:00:15:01", "02:00:00:00:15:02"
 	nn := fx.network("net", "10.21.1.0/24")
@@ -33,7 +33,7 @@ func wider(fx *fixture) {
 		fx.phase(nc, vitistack.PhaseReady)
 		fx.stays(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
 	}
-	// Without an address, the API does not let it be changed to a prefix that may not have the next one.
+	// Validation does not let a KeaReservation without an address move to a narrower prefix.
 	fx.refuse(fx.movedChild(nc, off, at("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
 	fx.phase(waiting, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
 }
@@ -62,8 +62,7 @@ func networkRecreated(fx *fixture) {
 	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
 }
 
-// prefixChange moves a machine to another subnet: it has its address until it has
-// another one.
+// prefixChange moves a machine to another subnet. It keeps its address until it gets a new one.
 func prefixChange(fx *fixture) {
 	const mac = "02:00:00:00:05:01"
 	nn := fx.network("net", "10.5.0.0/24")
@@ -102,7 +101,7 @@ func configChange(fx *fixture) {
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{fx.reserved("eth0", mac, "10.6.0.9", "10.6.0.0/24")}, nc.Status.NetworkInterfaces)
 }
 
-// alias moves a machine to another name of the same Kea.
+// alias moves a machine to another provider configuration for the same Kea.
 func alias(fx *fixture) {
 	const mac = "02:00:00:00:1b:01"
 	nn := fx.network("net", "10.28.0.0/24")
@@ -120,13 +119,13 @@ func alias(fx *fixture) {
 	fx.reserve(again, "10.28.0.5")
 	fx.phase(nc, vitistack.PhaseReady)
 
-	// What is applied later leaves the address alone.
+	// A later apply must not change the address.
 	fx.change(again, func() { delete(again.Labels, labelNetworkNamespace) })
 	until(fx, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
 	fx.same("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
 }
 
-// movedChild waits for the KeaReservation that a device gets in another place.
+// movedChild waits for a device's KeaReservation in a new target.
 func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *target) *v1alpha1.KeaReservation {
 	fx.Helper()
 	var out *v1alpha1.KeaReservation
@@ -146,7 +145,7 @@ func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p 
 	return out
 }
 
-// stays checks that a machine has the same KeaReservation as before, and the status of its interface.
+// stays checks that a machine kept its KeaReservation and has the expected interface status.
 func (fx *fixture) stays(nc *vitistack.NetworkConfiguration, child *v1alpha1.KeaReservation, want vitistack.NetworkConfigurationInterface) {
 	fx.Helper()
 	now := child.DeepCopy()

@@ -34,7 +34,7 @@ func providerChange(fx *fixture) {
 	fx.untilGone(fx.childKey(nc, "02:00:00:00:09:01"))
 }
 
-// unknownDHCPServer has a typing error in a network, which no component reports.
+// unknownDHCPServer mistypes a network's DHCP provider, which no other component would report.
 func unknownDHCPServer(fx *fixture) {
 	if !fx.allocation {
 		return // an old CRD has no ipAllocation
@@ -51,8 +51,8 @@ func unknownDHCPServer(fx *fixture) {
 	fx.serve(nc, map[string]string{"02:00:00:00:14:01": "10.20.0.5"})
 }
 
-// oldFinalizer deletes machines that kea-operator has put its finalizers on. No one else removes them, whoever
-// serves the machine now.
+// oldFinalizer deletes machines that carry kea-operator's finalizers. The controller must remove
+// them even if another provider now serves the machine.
 func oldFinalizer(fx *fixture) {
 	fx.network("net", "10.16.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:10:01"}, finalizedByKeaOperator)
@@ -85,7 +85,7 @@ func deletion(fx *fixture) {
 	fx.untilGone(nc) // does not wait for Kea
 	until(fx, child, "its deletion", func(r *v1alpha1.KeaReservation) bool { return !r.DeletionTimestamp.IsZero() })
 
-	// One of the same name gets another KeaReservation at once.
+	// A new machine with the same name gets a new KeaReservation immediately.
 	again := fx.machine("vm", []string{"02:00:00:00:11:01"})
 	fx.eventually("another KeaReservation", func() error {
 		all := &v1alpha1.KeaReservationList{}

@@ -32,7 +32,7 @@ func messagesPassedUp(fx *fixture) {
 		}, nc.Status.NetworkInterfaces)
 	}
 
-	// An error that passes does not remove what was last reported.
+	// A temporary error does not clear the last reported address.
 	fx.reserve(child, "10.13.0.5")
 	fx.phase(nc, vitistack.PhaseReady)
 	fx.change(child, func() {
@@ -44,8 +44,8 @@ func messagesPassedUp(fx *fixture) {
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{want}, nc.Status.NetworkInterfaces)
 }
 
-// lossThatPasses keeps the last known addresses while Kea has no subnets for a
-// moment, or ignores the reservation, and takes them back when the machine has none.
+// lossThatPasses checks that the last known addresses are kept while Kea briefly has no subnets or
+// ignores the reservation, and are cleared when the machine has no address.
 func lossThatPasses(fx *fixture) {
 	const mac = "02:00:00:00:13:01"
 	fx.network("net", "10.19.0.0/24")
@@ -78,8 +78,7 @@ func lossThatPasses(fx *fixture) {
 	}, nc.Status.NetworkInterfaces)
 }
 
-// quiet has passes in which nothing has changed. They write nothing, also where
-// the CRD prunes what they would like to write.
+// quiet checks that reconciles without changes write nothing, even if the CRD prunes status fields.
 func quiet(fx *fixture) {
 	nn := fx.network("net", "10.14.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:0e:01"})
@@ -105,7 +104,7 @@ func quiet(fx *fixture) {
 	fx.same("writes", int64(passes), fx.writes.in(fx.namespace).Load()-writes)
 }
 
-// othersStatus has another controller write a condition too.
+// othersStatus checks that another controller's condition is preserved.
 func othersStatus(fx *fixture) {
 	nn := fx.network("net", "")
 	nc := fx.machine("vm", []string{"02:00:00:00:0f:01"})

@@ -15,8 +15,8 @@ import (
 
 type object = client.Object
 
-// Each scenario has a namespace to itself, and hardware addresses, since those
-// are compared over all namespaces.
+// Each scenario has its own namespace. It also needs its own hardware addresses, because duplicates
+// are detected across namespaces.
 var scenarios = map[string]func(*fixture){
 	"HappyPath":           happyPath,
 	"InvalidMAC":          invalidMAC,
@@ -99,8 +99,7 @@ func invalidMAC(fx *fixture) {
 	fx.phase(nc, vitistack.PhaseReady, "reserved in Kea: 1 of 1")
 }
 
-// infiniBand is a machine with an InfiniBand card, whose address has 20 bytes,
-// beside its Ethernet cards.
+// infiniBand covers a machine with both Ethernet and InfiniBand (20-byte address) interfaces.
 func infiniBand(fx *fixture) {
 	const address = "80:00:02:08:fe:80:00:00:00:00:00:00:00:02:c9:03:00:00:00:01"
 	fx.network("net", "10.18.0.0/24")
@@ -126,7 +125,7 @@ func networkComesLater(fx *fixture) {
 	fx.prefix(nn, "10.3.0.0/24")
 	fx.serve(nc, map[string]string{"02:00:00:00:03:01": "10.3.0.5"})
 
-	// What was reached stays when the network goes for a while.
+	// Reservations are kept while the network is temporarily missing.
 	fx.delete(nn)
 	fx.phase(nc, vitistack.PhaseReconciling, "waiting for a NetworkNamespace", "reserved in Kea: 1 of 1")
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
@@ -140,7 +139,7 @@ func severalNetworks(fx *fixture) {
 	fx.network("b", "10.4.0.0/24")
 	fx.network("c", "10.4.1.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:04:01"})
-	// Both were made in the same second, or b was before c.
+	// b is older than c, or wins the tie by name.
 	fx.same("subnet", "10.4.0.0/24", fx.child(nc, "02:00:00:00:04:01").Spec.ForProvider.Subnet)
 	fx.event(nc, string(reasonNetworkGuess), "using the oldest, b")
 

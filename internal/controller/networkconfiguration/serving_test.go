@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestServing runs the controller against a real API server, with every release of VitiStack's
-// CRDs. CRDs are a cluster's, so the releases take turns; a scenario mostly waits, so that all of
-// them run at the same time.
+// TestServing runs the controller against a real API server with every release of VitiStack's CRDs.
+// CRDs are cluster-wide, so the releases run in turn. The scenarios mostly wait, so they run in
+// parallel.
 func TestServing(t *testing.T) {
 	t.Parallel()
 	plane := testenv.StartControlPlane(t, ownCRDs()...)

@@ -22,7 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// config is a provider configuration of a shard; without labels if that is "".
+// config returns a provider configuration in a shard, or without labels if shard is "".
 func config(name, shard string) *v1alpha1.ClusterProviderConfig {
 	out := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	if shard != "" {
@@ -40,8 +40,8 @@ func shardOf(t *testing.T, selector string) connection.Shard {
 	return s
 }
 
-// sharded is a cluster with a machine in each of some networks: of shard a, of shard b, of a
-// configuration that does not exist, without a prefix, and without a network.
+// sharded returns a cluster with five machines: one in shard a, one in shard b, one whose provider
+// configuration does not exist, one whose network has no prefix, and one without a network.
 func sharded(t *testing.T) client.Client {
 	t.Helper()
 	networks := map[string]string{"a": "ClusterProviderConfig/a", "b": "ClusterProviderConfig/b", "missing": "ClusterProviderConfig/missing", "unprovisioned": "ClusterProviderConfig/a"}
@@ -60,7 +60,7 @@ func sharded(t *testing.T) client.Client {
 	return fake.NewClientBuilder().WithScheme(s).WithObjects(objects...).Build()
 }
 
-// machinesOf returns machines that have the NetworkConfigurations of a client.
+// machinesOf returns an index of a client's NetworkConfigurations.
 func machinesOf(t *testing.T, kube client.Client) machines {
 	t.Helper()
 	all := &vitistack.NetworkConfigurationList{}
@@ -107,7 +107,8 @@ func TestServes(t *testing.T) {
 	}
 }
 
-// TestShardGetsConfig: a shard that gets a provider configuration looks at all machines, some of which are its own now.
+// TestShardGetsConfig checks that all machines are enqueued when a provider configuration joins the
+// shard.
 func TestShardGetsConfig(t *testing.T) {
 	t.Parallel()
 	const a = "shard=a"

@@ -24,8 +24,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// TestStarting has the controller start when it can, whatever comes first, and follow the CRDs as
-// they change.
+// TestStarting checks that the controller starts once its CRDs and permissions exist, in any order,
+// and follows changes to the CRDs.
 func TestStarting(t *testing.T) {
 	t.Parallel()
 	plane := testenv.StartControlPlane(t, ownCRDs()...)
@@ -39,7 +39,7 @@ func TestStarting(t *testing.T) {
 
 	v035.install(t, plane)
 	fx.says(log, "Missing permissions: list, watch, patch networkconfigurations.vitistack.io; patch networkconfigurations.vitistack.io/status; list, watch networknamespaces.vitistack.io", 1)
-	// What it makes has a finalizer, which only what needs Secrets removes.
+	// New KeaReservations have a finalizer, and the controller that removes it needs Secrets.
 	fx.says(log, "list, watch secrets", 1)
 	nn := fx.network("net", "10.50.0.0/24")
 	nc := fx.machine("vm", []string{"02:00:00:00:50:01"}, finalizedByKeaOperator)
@@ -51,7 +51,7 @@ func TestStarting(t *testing.T) {
 	fx.serve(nc, map[string]string{"02:00:00:00:50:01": "10.50.0.5"})
 	fx.says(log, "Missing permissions", 1)
 
-	// A newer CRD keeps what the old one pruned.
+	// A newer CRD keeps the fields that the old one pruned.
 	version := nc.ResourceVersion
 	v08.install(t, plane)
 	fx.allocation = true
@@ -64,8 +64,7 @@ func TestStarting(t *testing.T) {
 	followVersions(fx, plane, log, nn, nc)
 
 	before := len(log.Lines("Not serving NetworkConfigurations")) // our own CRDs may come a moment late, too
-	// Nothing keeps the CRDs from going. Without them the provider lives on, and with them again it
-	// serves.
+	// The CRDs can be deleted. The provider keeps running, and resumes when they are reinstalled.
 	if err := envtest.UninstallCRDs(plane.Config, envtest.CRDInstallOptions{Paths: v1.crds(t)}); err != nil {
 		t.Fatal(err)
 	}
@@ -75,15 +74,15 @@ func TestStarting(t *testing.T) {
 	}
 	v1.install(t, plane)
 	fx.network("net", "10.50.0.0/24")
-	// Another one: the garbage collector takes its time to find out that a kind
-	// was gone, and the first one's KeaReservation is there until then.
+	// Use a new machine. The garbage collector is slow to notice that the kind was deleted, so the
+	// first machine's KeaReservation may still exist.
 	another := fx.machine("another", []string{"02:00:00:00:50:02"})
 	fx.serve(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
 	fx.says(log, "failed, trying again", 0)
 	w.stop()
 }
 
-// strict runs a strict provider. What it refuses it says, and what was reserved before stays.
+// strict checks that --strict-provider reports what it rejects and keeps existing reservations.
 func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 	fx := newFixture(t, kube)
 	fx.allocation = r.allocation
@@ -124,8 +123,8 @@ func strict(t *testing.T, r release, cfg *rest.Config, kube client.Client) {
 	fx.same("KeaReservation", child.UID, fx.child(ours, "02:00:00:00:51:03").UID)
 }
 
-// repair has someone else overwrite a status, of which there is no event. It is repaired with the next
-// SyncInterval, and nothing else is written.
+// repair overwrites a status, which triggers no reconcile. The next resync must repair it and write
+// nothing else.
 func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx := newFixture(t, kube)
 	fx.allocation = true
@@ -144,8 +143,8 @@ func repair(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx.same("writes", int64(passes), w.in(fx.namespace).Load()-writes)
 }
 
-// removalsAreHeld has eight machines that lose their reservations as their NetworkNamespace is given to
-// another component.
+// removalsAreHeld reassigns the NetworkNamespace of eight machines to another provider, which would
+// remove all of their reservations.
 func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx := newFixture(t, kube)
 	fx.allocation = true
@@ -176,7 +175,7 @@ func removalsAreHeld(t *testing.T, cfg *rest.Config, kube client.Client) {
 	fx.same("interfaces", 1, len(one.Status.NetworkInterfaces[0].IPv4Addresses))
 	w.stop()
 
-	// A restart does not let more of them go, and the rest is served.
+	// A restart releases no further removals, and other machines are still served.
 	w = startManager(t, cfg, o)
 	fx.network("more", "10.52.0.0/24")
 	ours := fx.machine("ours", []string{"02:00:00:00:52:99"}, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = "more" })
@@ -215,7 +214,7 @@ func (fx *fixture) says(log *logstest.Recorder, text string, times int) {
 	})
 }
 
-// restrictedUser may what a provider may that runs without VitiStack.
+// restrictedUser returns a user with the permissions of a provider that runs without VitiStack.
 func restrictedUser(t *testing.T, plane *testenv.ControlPlane, kube client.Client) *rest.Config {
 	t.Helper()
 	user, err := plane.Env.AddUser(envtest.User{Name: providerUser}, nil)

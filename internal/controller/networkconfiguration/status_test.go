@@ -18,7 +18,7 @@ import (
 
 type ifOption func(*vitistack.NetworkConfigurationInterface)
 
-// reported1 is what a status tells of a machine's first interface.
+// reported1 returns the status of a machine's first interface.
 func reported1(o ...ifOption) vitistack.NetworkConfigurationInterface {
 	out := vitistack.NetworkConfigurationInterface{NetworkConfigurationInterface: interfaces(mac1)[0]}
 	out.IPv4Subnet = "10.0.0.0/24"
@@ -44,7 +44,7 @@ func inSubnet(prefix string) ifOption {
 	return func(in *vitistack.NetworkConfigurationInterface) { in.IPv4Subnet = prefix }
 }
 
-// saying has a status say already something of the interfaces.
+// saying sets the interfaces in a NetworkConfiguration's existing status.
 func saying(in ...vitistack.NetworkConfigurationInterface) ncOption {
 	return func(nc *vitistack.NetworkConfiguration) { nc.Status.NetworkInterfaces = in }
 }
@@ -377,8 +377,8 @@ func TestStatusOf(t *testing.T) {
 	}
 }
 
-// TestStatusOfDuplicates: of two machines with one hardware address, the one that waits does not get the address
-// that the other has, and keeps one that it has.
+// TestStatusOfDuplicates checks that a blocked machine never reports the address of the other
+// machine with its hardware address, and keeps an address of its own.
 func TestStatusOfDuplicates(t *testing.T) {
 	here := at("10.0.0.0/24")
 	other := nc("other", []string{mac1}, made("ns", -5))

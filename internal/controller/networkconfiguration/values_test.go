@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// Values that the tests of the pure functions are made of.
+// Builders for the tests of the pure functions.
 
 const (
 	mac1 = "02:00:00:00:00:01"
@@ -35,8 +35,7 @@ func at(subnet string) *target {
 	return &target{network: "net", prefix: subnet, subnet: subnet, config: clusterConfig("default")}
 }
 
-// aged returns the metadata of an object that was made some seconds after the
-// epoch.
+// aged returns the metadata of an object that was created the given seconds after the epoch.
 func aged(namespace, name string, seconds int) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Namespace: namespace, Name: name, UID: types.UID(namespace + "/" + name),
@@ -63,7 +62,7 @@ func inNetwork(name string) ncOption {
 	return func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = name }
 }
 
-// onVLAN is what an interface is called.
+// onVLAN sets the interface name.
 func onVLAN(name string) ncOption {
 	return func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].Name = name }
 }
@@ -115,8 +114,7 @@ func annotated(value string) nnOption {
 
 type krOption func(*v1alpha1.KeaReservation)
 
-// kr is the KeaReservation that an apply makes for a NetworkConfiguration in a
-// place.
+// kr returns the KeaReservation that the controller would apply for a device in a target.
 func kr(nc *vitistack.NetworkConfiguration, p *target, mac string, o ...krOption) *v1alpha1.KeaReservation {
 	name := reservationName(nc.Name, kea.HWAddress(mac))
 	out := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
@@ -133,14 +131,14 @@ func kr(nc *vitistack.NetworkConfiguration, p *target, mac string, o ...krOption
 	return out
 }
 
-// holding is what one is like whose address Kea holds: the fifth one of its subnet.
+// holding marks the fifth address of the subnet as reserved in Kea.
 func holding(r *v1alpha1.KeaReservation) {
 	address := strings.TrimSuffix(r.Spec.ForProvider.Subnet, "0/24") + "5"
 	r.Spec.ForProvider.IPAddress, r.Status.AtProvider.IPAddress = address, address
 	r.SetConditions(xpv2.Available(), xpv2.ReconcileSuccess())
 }
 
-// leased is what one is like whose device has a lease for another hour.
+// leased gives the device a lease that is valid for another hour.
 func leased(address string) krOption {
 	return func(r *v1alpha1.KeaReservation) {
 		r.Status.AtProvider.Lease = &v1alpha1.Lease{IPAddress: address, Expires: &metav1.Time{Time: epoch.Add(time.Hour)}}
@@ -159,7 +157,7 @@ func orphaned(r *v1alpha1.KeaReservation) { r.OwnerReferences = nil }
 
 func unlabelled(r *v1alpha1.KeaReservation) { r.Labels = nil }
 
-// named puts KeaReservations under their names.
+// named indexes KeaReservations by name.
 func named(rs ...*v1alpha1.KeaReservation) map[string]*v1alpha1.KeaReservation {
 	out := map[string]*v1alpha1.KeaReservation{}
 	for _, r := range rs {
@@ -168,13 +166,13 @@ func named(rs ...*v1alpha1.KeaReservation) map[string]*v1alpha1.KeaReservation {
 	return out
 }
 
-// moved is the name of one that was created while the device had another.
+// moved gives a KeaReservation the name that it gets when the device already has another one.
 func moved(r *v1alpha1.KeaReservation) {
 	r.Name += "-00000000"
 	r.UID = types.UID(r.Namespace + "/" + r.Name)
 }
 
-// waiting is what one is like whose device has no lease yet.
+// waiting marks a KeaReservation as waiting for a lease.
 func waiting(r *v1alpha1.KeaReservation) {
 	r.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonAwaitingLease}, xpv2.ReconcileSuccess())
 }

@@ -132,7 +132,7 @@ func (h *conversionWebhook) convert(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// install brings the CRDs to release v1.0.0, changed and with this webhook.
+// install upgrades the CRDs to v1.0.0 with this webhook, after applying change to them.
 func (h *conversionWebhook) install(t *testing.T, plane *testenv.ControlPlane, change func(*extv1.CustomResourceDefinition)) {
 	t.Helper()
 	o := envtest.CRDInstallOptions{Paths: v1.crds(t)}

@@ -13,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
-// writes counts.
+// writes counts the controller's API writes.
 type writes struct {
 	stop func()
 
-	// marked has, by hardware address, the KeaReservation that Kea's reservation is marked with.
+	// marked maps each hardware address to the owner in the ownership marker of its reservation.
 	marked sync.Map
 
 	byNamespace sync.Map // of *atomic.Int64

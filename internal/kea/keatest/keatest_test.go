@@ -18,7 +18,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// What Kea does is in the contract suite of package kea. Here is what only a fake does.
+// Kea's behaviour is covered by the contract tests of package kea. This file tests the features
+// that only keatest has.
 
 var hw = kea.HWAddress("00:02:12:34:56:78")
 

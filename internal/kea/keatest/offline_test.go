@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
-// Without sockets, faults are seen as over a socket, and time is that of the bubble.
+// An offline server shows the same faults as one with sockets, and uses the synctest clock.
 func TestOffline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{Username: "admin", Password: "s3cret"})
@@ -52,7 +52,7 @@ func TestOffline(t *testing.T) {
 	})
 }
 
-// What hangs ends with the timeout, with the context, or with ClearFaults, and leaves no goroutine.
+// A hanging command ends on timeout, cancellation or ClearFaults, and leaks no goroutine.
 func TestOfflineHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})

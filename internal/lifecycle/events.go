@@ -37,3 +37,11 @@ func Adopted(r Resource, object string) event.Event {
 func ContentLost(message string) event.Event {
 	return event.Warning(reasonContentLost, errors.New(message))
 }
+
+// AnnouncesAdoption reports whether a resource that holds an object without an ownership marker emits
+// the Adopted event. It does so once per generation, and only if its deletion would delete the
+// object. wasHeld and wasReady describe the resource before the reconcile.
+func AnnouncesAdoption(r Resource, wasHeld bool, wasReady xpv2.Condition) bool {
+	announced := wasHeld && wasReady.ObservedGeneration == r.GetGeneration()
+	return !announced && Allows(r, xpv2.ManagementActionDelete)
+}

@@ -97,10 +97,10 @@ func (h *eventHandler) enqueueRivals(r Resource) {
 }
 
 // forget makes the servers drop what they remember for a resource. They remember nothing for a
-// resource that may not use its subnet, but may remember something for another resource with the
-// same external key.
+// resource that was never allowed to use its subnet, but may remember something for another resource
+// with the same external key.
 func (h *eventHandler) forget(r Resource) {
-	if set, ok := h.sets.Running(connection.RefOf(r)); ok && !isDenied(r) {
+	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (!isDenied(r) || h.kind.creationState(r) == Created) {
 		h.kind.forget(r, set)
 	}
 }

@@ -22,6 +22,8 @@ type Mirror struct {
 	servers map[string]*server
 	// shared is the hosts-database of all servers whose settings say that they share one; nil if there is none.
 	shared *store
+	// subnetNotes is indexed by server name.
+	subnetNotes map[string]subnetNotes
 }
 
 // server is the last known content of a server that has at least one snapshot.
@@ -86,7 +88,7 @@ func (s Settings) places() []kea.Target {
 
 // New returns an empty mirror for the resources of a cluster.
 func New(cluster string) *Mirror {
-	return &Mirror{cluster: cluster, servers: map[string]*server{}}
+	return &Mirror{cluster: cluster, servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
 }
 
 // LastSnapshot returns when the last snapshot of a server began; the zero time if the server has no
@@ -183,6 +185,7 @@ func (m *Mirror) Drop(name string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.servers, name)
+	delete(m.subnetNotes, name)
 	m.dropShared()
 }
 

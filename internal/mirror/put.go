@@ -244,12 +244,13 @@ func (m *Mirror) KeepHost(at kea.Store, k Key, unreadable bool) Changes {
 	return c
 }
 
-// ForgetRefusals drops the changes that a server did not accept, and that a restart may have
-// mended. These concern their devices.
+// ForgetRefusals is called after a server has restarted or reloaded its configuration. It drops the
+// refusals that may no longer apply and the known subnet owners, and returns the topics to retry.
 func (m *Mirror) ForgetRefusals(name string) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var c Changes
+	m.dropSubnetNotes(&c, name)
 	s, ok := m.servers[name]
 	if !ok {
 		return c

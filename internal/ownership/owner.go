@@ -11,9 +11,7 @@ import (
 )
 
 const (
-	// markKey is the user-context member that contains the ownership marker. Kea stores user-context
-	// unchanged, in memory and in a database (contract suite, RoundTrip and SubnetConfig).
-	markKey = "crossplane"
+	markKey = kea.MarkerKey
 	// managesKey is the list in the marker that names the managed fields.
 	managesKey = "manages"
 )

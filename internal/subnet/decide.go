@@ -12,42 +12,51 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// A Plan says how a subnet stands, and what leads to it being as wanted.
+// A Plan contains the state of a subnet and the steps that make Kea match the spec.
 type Plan struct {
 	State   State
 	Message string
-	// ID is the ID that the subnet has or will get. Observed is the subnet on the first available
-	// server that has it; nil if none has it.
-	ID       uint32
+	// ID is the ID that the subnet has or will get.
+	ID uint32
+	// Observed is the subnet on the first available server that has it, or nil.
 	Observed *kea.SubnetConfig
 	// Inherited names the settings of Observed that come from its shared network or the global
 	// level, and Overlaps lists the subnets that are nested with it.
 	Inherited []string
 	Overlaps  []netip.Prefix
 	Warnings  []Warning
-	// Serves means that every server had the subnet when it was last asked, if only in another form than is wanted.
+	// Foreign means that the subnet exists and the resource may not manage it.
+	Foreign bool
+	// Serves means that every server had the subnet, in any form, when it was last read.
 	Serves bool
-	// HalfServed means that one server of a pair has the subnet and the other one does not: neither serves it.
+	// HalfServed means that one server of a pair lacks the subnet or has it closed, so that the pair
+	// does not serve it.
 	HalfServed bool
-	// SharedNetwork that it is or is to be in; "" for none.
+	// SharedNetwork is the subnet's intended shared network, or "" for none.
 	SharedNetwork string
-	// Servers has how it stands on each server.
+	// LostOptions names the opaque options that the subnet was restored without.
+	LostOptions []string
+	// Servers contains the state on each server, in the order of the views.
 	Servers []ServerPlan
-	// Steps are in the order in which they must be taken.
+	// Steps must be executed in order. In any state other than Pending, they restore the last observed
+	// subnet instead of applying the spec.
 	Steps []Step
 }
 
-// A ServerPlan is how a subnet stands on one server.
+// A ServerPlan is the state of a subnet on one server.
 type ServerPlan struct {
 	Name  string
 	State ServerState
-	// Message says why the state is not ServerServed.
+	// Message explains a state other than ServerServed.
 	Message string
-	// Want is the wanted configuration, also of a server that cannot be asked.
+	// Unmarked means that the server has the subnet without an ownership marker.
+	Unmarked bool
+	// Want is the configuration to restore if the server loses the subnet. It is also set for an
+	// unavailable server.
 	Want kea.SubnetConfig
 }
 
-// A ServerState is how a subnet stands on one server (apis/v1alpha1, SubnetServerState).
+// A ServerState corresponds to SubnetServerState in the API.
 type ServerState string
 
 // States of a subnet on a server.
@@ -61,10 +70,10 @@ const (
 // A Step is one change on one server.
 type Step struct {
 	Server string
-	// Old is what the server has; nil if it does not have the subnet.
+	// Old is the server's current configuration, or nil if the server lacks the subnet.
 	Old  *kea.SubnetConfig
 	Want kea.SubnetConfig
-	// From and To are the shared networks that it leaves and joins; "" for none.
+	// From and To are the shared networks that the subnet leaves and joins, or "" for none.
 	From, To string
 }
 
@@ -81,30 +90,33 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		return Plan{State: f.state, Message: f.message}
 	}
 	template := desired.LastConfig
-	for _, v := range s.available {
-		if v.Config != nil && p.Observed == nil {
-			p.Observed, template, p.Inherited = v.Config, *v.Config, s.inherited(v)
-		}
+	if v := s.firstWithSubnet(); v != nil {
+		p.Observed, template, p.Inherited = v.Config, Reopened(*v.Config), s.inherited(v)
 	}
+	p.Foreign, p.LostOptions = s.foreign() != nil, s.lostOptions()
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {
-		s.network = "" // It was lost with the subnet, whose devices must not wait for it.
+		s.network = "" // The shared network was lost too, and the clients must not wait for it.
 	}
 	p.SharedNetwork = s.network
 	haServer := haServerOf(views, template, desired)
-	p.HalfServed = isHalfServed(s.available, haServer)
+	p.HalfServed = isHalfServed(s.available, haServer) || slices.ContainsFunc(s.available, hasClosed)
 	peers := loadBalancingPeers(s.available, haServer)
 	s.wants = map[string]kea.SubnetConfig{}
 	restored, lost := map[string]kea.SubnetConfig{}, []string(nil)
 	for _, v := range inOrder(pointers(views), haServer) {
 		base := template
 		if v.Config != nil {
-			base = *v.Config
+			base = Reopened(*v.Config)
 		}
 		want := merged(base, s.id, desired, owner, peers)
 		if parts := divided(want.Pools, peers); v.Config == nil || s.peerGets(parts, peers, haServer) {
 			want.Pools = parts
 		}
-		want, restored[v.Server] = s.inherit(v, s.alignHAName(v, want))
+		want, restorable := s.inherit(v, s.alignHAName(v, s.withLosses(v, want)))
+		restored[v.Server] = without(restorable, opaque(restorable, desired))
+		if s.keepsMarker(v, want) {
+			want.UserContext = ownership.WithMarkOf(want.UserContext, v.Config.UserContext)
+		}
 		s.wants[v.Server] = want
 		if step, needed := stepOf(v, want, desired, p.SharedNetwork); needed && v.Unavailable == nil {
 			p.Steps = append(p.Steps, step)
@@ -127,27 +139,44 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	case f != nil:
 	case len(p.Steps) == 0 && (partner == "" || p.Serves):
 		return p
+	case desired.ObserveOnly:
+		p.State = Pending // Nothing will be written, so the obstacles to a write do not matter.
+		return p
 	case len(lost) > 0:
 		slices.Sort(lost)
 		f = &finding{OpaqueOption, fmt.Sprintf("Kea does not return the content of %s", strings.Join(slices.Compact(lost), ", "))}
 	case partner != "":
 		f = s.awaiting(partner)
 	default:
-		p.State = Pending
-		return p
+		if f = s.refused(p.Steps); f == nil {
+			p.State = Pending
+			return p
+		}
 	}
-	p.State, p.Message, p.Steps = f.state, f.message, nil
+	p.State, p.Message, p.Steps = f.state, f.message, s.lastGoodSteps()
 	return p
 }
 
-// lacksIt reports whether a server did not have the subnet when it was last asked.
+// firstWithSubnet returns the first available server that has the subnet, or nil.
+func (s *situation) firstWithSubnet() *View {
+	for _, v := range s.available {
+		if v.Config != nil {
+			return v
+		}
+	}
+	return nil
+}
+
+func hasClosed(v *View) bool { return v.Config != nil && IsClosed(*v.Config) }
+
+// lacksIt reports whether a server did not have the subnet when it was last read.
 func (s *situation) lacksIt(v View) bool {
 	_, found := Find(v.Subnets, s.desired)
 	return !found
 }
 
-// peerGets reports whether a server that shares the load is about to get divided pools, as it lacks the subnet, or has got them.
-// Its partner needs them then, too, also if they are not managed. Pools that both have had all along stay as they are.
+// peerGets reports whether a load-balancing peer has the divided pools, or will get them because it
+// lacks the subnet. Its partner then needs the same pools, even if pools are not managed.
 func (s *situation) peerGets(parts []kea.PoolConfig, peers []string, haServer string) bool {
 	same := func(a, b kea.PoolConfig) bool {
 		return a.Range == b.Range && slices.Equal(a.ClientClasses, b.ClientClasses)
@@ -158,19 +187,19 @@ func (s *situation) peerGets(parts []kea.PoolConfig, peers []string, haServer st
 	})
 }
 
-// awaiting returns the finding that a partner cannot be asked.
+// awaiting returns the finding for an unavailable partner.
 func (s *situation) awaiting(partner string) *finding {
-	const why = "a subnet that one of the pair lacks is served by neither"
+	const why = "a pair serves a subnet only if both servers have it"
 	for _, v := range s.views {
 		if v.Unavailable != nil {
-			return &finding{AwaitingServer, fmt.Sprintf("server %s cannot be reached, and its partner still works with it: %s", v.Server, why)}
+			return &finding{AwaitingServer, fmt.Sprintf("server %s cannot be reached, and its partner still depends on it: %s", v.Server, why)}
 		}
 	}
 	return &finding{AwaitingServer, fmt.Sprintf("%s, the partner of a server, is not in spec.servers of the provider configuration: add it; %s", partner, why)}
 }
 
-// stepOf returns the step that makes the subnet as wanted on a server, and whether one is needed. A server that lacks the subnet
-// gets it in the shared network in which the others have it.
+// stepOf returns the step that writes the wanted subnet to a server, and whether the step is needed.
+// A server that lacks the subnet adds it to the same shared network as the other servers.
 func stepOf(v *View, want kea.SubnetConfig, desired Desired, network string) (Step, bool) {
 	own, _ := Find(v.Subnets, desired)
 	step := Step{Server: v.Server, Old: v.Config, Want: want, From: own.SharedNetwork, To: own.SharedNetwork}
@@ -180,45 +209,13 @@ func stepOf(v *View, want kea.SubnetConfig, desired Desired, network string) (St
 	return step, v.Config == nil || step.From != step.To || len(differences(*v.Config, want)) > 0
 }
 
-// openTogether returns the steps for servers that share the load. Each serves as soon as it has the subnet, while its partner
-// refuses the leases of a subnet that it lacks. So those that lack it come first, and all of them but the last serve nobody until
-// that has it, too.
-func openTogether(steps []Step, owner ownership.Owner) []Step {
-	var adds, updates []Step
-	for _, step := range steps {
-		if step.Old == nil {
-			adds = append(adds, step)
-		} else {
-			updates = append(updates, step)
-		}
-	}
-	for i := range max(0, len(adds)-1) {
-		open := adds[i]
-		closed := Closed(open.Want, owner)
-		adds[i].Want = closed
-		open.Old, open.From = &closed, open.To
-		updates = append(updates, open)
-	}
-	return append(adds, updates...)
-}
-
-const closedClass = "provider-kea-closed"
-
-// IsClosed reports whether a subnet is one that Closed has returned.
-func IsClosed(s kea.SubnetConfig) bool { return slices.Contains(s.ClientClasses, closedClass) }
-
-// Closed returns a subnet that serves nobody, as its client class does not exist (contract suite, ClosedSubnet). The mark has it, so
-// that the next plan opens the subnet.
-func Closed(s kea.SubnetConfig, owner ownership.Owner) kea.SubnetConfig {
-	out := s.Clone()
-	out.ClientClasses = []string{closedClass}
-	out.UserContext = ownership.WithMark(s.UserContext, owner, append(ownership.ManagedIn(s.UserContext), fieldClientClasses))
-	return out
-}
-
-// standing returns how the subnet stands on a server.
+// standing returns the state of the subnet on a server.
 func standing(v *View, steps []Step) ServerPlan {
 	out := ServerPlan{Name: v.Server, State: ServerServed}
+	if v.Config != nil {
+		_, marked := ownership.MarkOf(v.Config.UserContext)
+		out.Unmarked = !marked
+	}
 	i := slices.IndexFunc(steps, func(s Step) bool { return s.Server == v.Server })
 	switch {
 	case v.Unavailable != nil:
@@ -231,7 +228,7 @@ func standing(v *View, steps []Step) ServerPlan {
 	return out
 }
 
-// difference names what a step changes.
+// difference names the fields that a step changes.
 func difference(s Step) string {
 	if s.Old == nil {
 		return "the subnet is missing"
@@ -243,7 +240,7 @@ func difference(s Step) string {
 	return strings.Join(all, ", ")
 }
 
-// Difference names what the plan changes, for the log.
+// Difference names the fields that the plan changes on each server.
 func (p Plan) Difference() string {
 	texts := make([]string, 0, len(p.Steps))
 	for _, s := range p.Steps {

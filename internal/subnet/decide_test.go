@@ -212,8 +212,11 @@ func TestDecide(t *testing.T) {
 			}(), on("kea2", nil)},
 		},
 		"OpaqueOption": {
-			reason:  "A write would erase an option whose content Kea does not return.",
-			desired: newDesired(), want: subnet.OpaqueOption, message: "content of option 43 (vendor-encapsulated-options)",
+			reason: "A write would erase an option whose content Kea does not return.",
+			desired: newDesired(func(desired *subnet.Desired) {
+				desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
+			}),
+			want: subnet.OpaqueOption, message: "content of option 43 (vendor-encapsulated-options)",
 			views: []subnet.View{on("kea1", func() *kea.SubnetConfig {
 				c := has(id, nil)
 				c.OptionData = []kea.OptionData{{Name: "vendor-encapsulated-options", Code: 43, Space: kea.DefaultSpace, CSVFormat: new(false)}}

@@ -10,43 +10,56 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Desired is a subnet as a resource wants it.
+// Desired is the state of a subnet that a resource asks for.
 type Desired struct {
 	Prefix netip.Prefix
-	// ID that it is to have; 0 for the one that Kea has given it, or else the one that follows from the prefix.
+	// ID is the requested subnet ID. If it is 0, the subnet keeps its ID in Kea or gets IDOf(Prefix).
 	ID uint32
-	// Last is the subnet as it was when the resource last had it; the zero value if it never had.
-	Last kea.Subnet
-	// LastConfig is what is known of its configuration then. A subnet that no server has any more is made of that: a field that
-	// Want does not manage is nowhere else. The zero value if nothing is known.
-	LastConfig kea.SubnetConfig
-	// LastInherited and LastOverlaps are Plan.Inherited and Plan.Overlaps at that time.
-	LastInherited []string
-	LastOverlaps  []netip.Prefix
 
-	// Want has the wanted values of the fields that Manages names. All others stay as Kea has them. Options are managed one by
-	// one, each as a whole, whether Manages names them or not.
+	// Want contains the values of the fields that Manages names. All other fields keep their values in
+	// Kea. Each option in Want is managed as a whole, whether or not Manages names it.
 	Want    kea.SubnetConfig
 	Manages []string
-	// SharedNetwork that it is to be in, "" for none; nil if that is not managed.
+	// SharedNetwork is the shared network to join, "" for none, or nil if membership is not managed.
 	SharedNetwork *string
 
-	// Resource that wants it, as "namespace/name".
+	// Last identifies the subnet at the last observation. It is the zero value before the first one.
+	Last kea.Subnet
+	// LastConfig is the configuration at the last observation, without opaque options. If no server
+	// has the subnet, it is the only source of the fields that Want does not manage.
+	LastConfig kea.SubnetConfig
+	// LastOpaque contains only the opaque options of the last observation, in the subnet and its pools.
+	LastOpaque kea.SubnetConfig
+	// LastInherited, LastOverlaps and LostOptions are the results of the last observation's Plan.
+	LastInherited []string
+	LastOverlaps  []netip.Prefix
+	LostOptions   []string
+	// Refusals are the configurations that the servers have rejected.
+	Refusals []Refusal
+
+	// Resource is the resource's "namespace/name".
 	Resource string
-	// Grant has the rights of the resource.
+	// Grant, Adopt, Spare and Held are described in ownership.Claimant.
 	Grant ownership.Grant
-	// IsGone reports whether a resource of this cluster, as "namespace/name", no longer exists or has another subnet now; nil if
-	// none has. What one of the same namespace has left in Kea is taken over.
-	IsGone func(resource string) bool
-	// Adopt takes over a subnet that is marked as another resource's, as far as Grant allows.
 	Adopt bool
+	Spare []string
+	Held  bool
+	// IsGone reports whether another resource of the namespace, given as "namespace/name", has given up
+	// the subnet, so that this resource inherits it. nil means that none has.
+	IsGone func(resource string) bool
+	// Abandon lists the servers that a deletion does not wait for.
+	Abandon []string
+	// ObserveOnly means that the management policies allow no change in Kea.
+	ObserveOnly bool
+	// NoCreate means that the management policies do not allow creating or restoring the subnet.
+	NoCreate bool
 }
 
-// Cause names the resource as the cause of a change in Kea: it need not hear of that.
+// Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
 func (desired Desired) Cause() string { return "KeaSubnet " + desired.Resource }
 
-// IDOf returns the subnet-id that follows from a prefix: its network address with the bit behind the prefix set. It is equal on
-// all servers without a counter, and no other prefix has it but one inside this one.
+// IDOf derives a subnet ID from a prefix: the network address with the first host bit set. The ID is
+// the same on all servers without a counter, and only a prefix inside this one can have the same ID.
 func IDOf(p netip.Prefix) uint32 {
 	address := p.Masked().Addr().As4()
 	return binary.BigEndian.Uint32(address[:]) | uint32(1<<31)>>p.Bits()
@@ -69,7 +82,7 @@ func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
 	return former, former.ID != 0
 }
 
-// ID returns the subnet-id that the subnet has, or is to get.
+// ID returns the ID that the subnet has or will get.
 func ID(views []View, desired Desired) uint32 {
 	for _, v := range views {
 		if s, ok := Find(v.Subnets, desired); ok {
@@ -86,8 +99,8 @@ func ID(views []View, desired Desired) uint32 {
 	}
 }
 
-// SharedNetwork returns the shared network that the subnet is to be in; "" for none. If that is not managed, it is the one in which
-// a server has the subnet, or else the one in which it was last.
+// SharedNetwork returns the subnet's intended shared network, or "" for none. If membership is not
+// managed, it is the subnet's current shared network on a server, or else its last known one.
 func SharedNetwork(views []View, desired Desired) string {
 	if desired.SharedNetwork != nil {
 		return *desired.SharedNetwork

@@ -54,9 +54,8 @@ func sameSubnet(a, b *v1alpha1.KeaReservation) bool {
 // still deletes the reservation. The adoption is reported once per generation.
 func (e *external) reportUnmarkedAdoption(mg *v1alpha1.KeaReservation, o apply.Observation) {
 	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
-	reported := e.last.reserved && previous.GetCondition(xpv2.TypeReady).ObservedGeneration == mg.Generation
 	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
-	if reported || updates || !lastKnownOf(mg).reserved || !lifecycle.Allows(mg, xpv2.ManagementActionDelete) {
+	if updates || !lastKnownOf(mg).reserved || !lifecycle.AnnouncesAdoption(mg, e.last.reserved, previous.GetCondition(xpv2.TypeReady)) {
 		return
 	}
 	if apply.LogUnmarkedAdoption(e.scope.Servers, e.desired) {

@@ -4,6 +4,7 @@ package keasubnet
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"slices"
 
@@ -13,8 +14,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/subnet"
 	"github.com/vitistack/provider-kea/internal/subnet/apply"
@@ -24,15 +25,20 @@ import (
 type connector struct {
 	openScope lifecycle.ScopeOpener
 	recorder  event.Recorder
+	sets      *connection.Sets
 	subnets   *lifecycle.Lister[*v1alpha1.KeaSubnet]
 }
 
 // Connect returns a client for the Kea servers of the resource's ProviderConfig.
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.TypedExternalClient[*v1alpha1.KeaSubnet], error) {
-	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated {
-		return lifecycle.NothingToDelete[*v1alpha1.KeaSubnet](), nil
-	}
 	desired, err := desiredOf(mg)
+	rivals := lifecycle.Rivals[*v1alpha1.KeaSubnet]{Self: mg, All: c.subnets.With(externalKeyOf(mg)), Sets: c.sets, IsBlocked: isBlocked}
+	desired.IsGone = rivals.InheritsFrom
+	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated {
+		if set, running := c.sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
+			return lifecycle.NothingToDelete[*v1alpha1.KeaSubnet](), nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -40,53 +46,69 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (manage
 	if err != nil {
 		return nil, err
 	}
-	desired.Grant, desired.LastInherited = scope.Grant, mg.Status.AtProvider.InheritedFields
+	desired.LastInherited = mg.Status.AtProvider.InheritedFields
 	for _, text := range mg.Status.AtProvider.OverlappingSubnets {
 		if prefix, err := netip.ParsePrefix(text); err == nil {
 			desired.LastOverlaps = append(desired.LastOverlaps, prefix)
 		}
 	}
-	desired.IsGone = func(name string) bool {
-		rivals := c.subnets.With(mirror.PrefixTopic(desired.Prefix))
-		return !slices.ContainsFunc(rivals, func(s *v1alpha1.KeaSubnet) bool { return lifecycle.Name(s) == name })
-	}
-	return &external{scope: scope, desired: desired, recorder: c.recorder}, nil
+	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
+	desired.Adopt, desired.Spare = rivals.Adoption(samePrefix(mg))
+	desired.NoCreate = !allows(mg, xpv2.ManagementActionCreate)
+	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
+	desired.LastOpaque, desired.LostOptions = lastOpaque(mg.Status.AtProvider), reportedLosses(mg)
+	return &external{scope: scope, desired: desired, rivals: rivals, recorder: c.recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
+}
+
+// allows reports whether the management policies allow an action. An empty list of policies reaches
+// the external client only if management policies are disabled.
+func allows(mg *v1alpha1.KeaSubnet, action xpv2.ManagementAction) bool {
+	return len(mg.GetManagementPolicies()) == 0 || lifecycle.Allows(mg, action)
+}
+
+// samePrefix returns a function that reports whether another KeaSubnet names the prefix of mg.
+func samePrefix(mg *v1alpha1.KeaSubnet) func(*v1alpha1.KeaSubnet) bool {
+	return func(other *v1alpha1.KeaSubnet) bool { return externalKeyOf(other) == externalKeyOf(mg) }
 }
 
 // external manages one subnet in Kea during one reconcile.
 type external struct {
 	scope    lifecycle.Scope
 	desired  subnet.Desired
+	rivals   lifecycle.Rivals[*v1alpha1.KeaSubnet]
 	recorder event.Recorder
+	// wasReady is the Ready condition before this reconcile.
+	wasReady xpv2.Condition
 }
 
 // Observe compares the subnet in Kea with the spec. A blocked subnet is reported as existing and up
-// to date, with the reason in the Ready condition, unless only a retry can end its state.
+// to date, with the reason in the Ready condition, unless it must be restored or retried.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
-		return managed.ExternalObservation{ResourceExists: apply.Remains(ctx, e.scope.Servers, e.desired)}, nil
+		return managed.ExternalObservation{ResourceExists: e.remains(ctx, mg)}, nil
 	}
-	p, err := e.plan(ctx, mg)
+	p, err := e.plan(ctx)
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
 	missing := p.Observed == nil && p.State == subnet.Pending
-	if missing {
+	if missing && !e.desired.ObserveOnly {
 		if err := e.scope.CheckNew(); err != nil {
 			return managed.ExternalObservation{}, err
 		}
 	}
-	action := xpv2.ManagementActionUpdate
-	if p.Observed == nil {
-		action = xpv2.ManagementActionCreate
-	}
-	needsWrite := p.State == subnet.Pending || subnet.InfoOf(p.State).Retried
-	// An empty list of policies gets here only if management policies are disabled.
-	if needsWrite && (lifecycle.Allows(mg, action) || len(mg.GetManagementPolicies()) == 0) {
+	mayUpdate := allows(mg, xpv2.ManagementActionUpdate)
+	mayWrite := p.Observed != nil && mayUpdate || p.Observed == nil && !e.desired.NoCreate
+	if mayWrite && (len(p.Steps) > 0 || subnet.InfoOf(p.State).Retried) {
+		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
 		// Create or Update sets the status.
-		return managed.ExternalObservation{ResourceExists: p.Observed != nil, Diff: p.Difference()}, nil
+		restores := e.desired.Last.ID != 0 && mayUpdate
+		return managed.ExternalObservation{ResourceExists: p.Observed != nil || restores, Diff: p.Difference()}, nil
 	}
 	e.setStatus(mg, p)
+	if isHeld(mg) && lifecycle.AnnouncesAdoption(mg, e.desired.Held, e.wasReady) && apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p) {
+		e.recorder.Event(mg, lifecycle.Adopted(mg, "subnet"))
+	}
 	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
 }
 
@@ -100,10 +122,15 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.
 	return managed.ExternalUpdate{}, e.ensure(ctx, mg)
 }
 
-// Delete removes the subnet from every server. It fails while the subnet is in use.
+// Delete removes the subnet from every server, unless a successor inherits it. It fails while the
+// subnet is in use.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalDelete, error) {
-	confirmed := isTrue(mg, v1alpha1.AnnotationKeyConfirmRemovals)
-	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.desired, confirmed)
+	if e.hasSuccessor(mg) {
+		if err := e.handOver(ctx); err == nil || len(e.desired.Abandon) == 0 {
+			return managed.ExternalDelete{}, err
+		}
+	}
+	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.desired, lifecycle.ConfirmsRemovals(mg))
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
@@ -112,16 +139,46 @@ func (e *external) Disconnect(context.Context) error {
 	return nil
 }
 
+// remains reports whether Delete has work to do or an error to report.
+func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) bool {
+	if !e.hasSuccessor(mg) {
+		return apply.Remains(ctx, e.scope.Servers, e.desired)
+	}
+	missing, err := e.missingForSuccessor(ctx)
+	return missing || err != nil
+}
+
+// hasSuccessor reports whether another KeaSubnet inherits the subnet of a deleted resource.
+func (e *external) hasSuccessor(mg *v1alpha1.KeaSubnet) bool {
+	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
+	return allowed && e.rivals.HasSuccessor(e.scope, samePrefix(mg))
+}
+
+// missingForSuccessor reports whether Kea has lost the subnet that the successor is to inherit. The
+// subnet's ID and unmanaged settings are then recorded only in the status of the deleted resource.
+func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
+	p, err := e.plan(ctx)
+	if err != nil {
+		return false, fmt.Errorf("cannot check that the subnet exists for the KeaSubnet that replaces this one: %w", err)
+	}
+	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate, nil
+}
+
+// handOver leaves the subnet to the successor, and restores it first if it is missing.
+func (e *external) handOver(ctx context.Context) error {
+	missing, err := e.missingForSuccessor(ctx)
+	if missing {
+		_, err = apply.Ensure(ctx, e.scope.Servers, e.desired)
+	}
+	return err
+}
+
 // plan reads the subnet from Kea, unless the resource may not use the prefix.
-func (e *external) plan(ctx context.Context, mg *v1alpha1.KeaSubnet) (subnet.Plan, error) {
+func (e *external) plan(ctx context.Context) (subnet.Plan, error) {
 	if _, allowed := e.desired.Grant.Allows(e.desired.Prefix); !allowed {
 		return subnet.Decide(nil, e.desired, ownership.Owner{}), nil
 	}
-	p, err := apply.Observe(ctx, e.scope.Servers, e.desired)
-	if err == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate) {
-		apply.Forget(e.scope.Servers, e.desired) // Restoring the subnet after a restart would create it.
-	}
-	return p, err
+	return apply.Observe(ctx, e.scope.Servers, e.desired)
 }
 
 // ensure writes the subnet and reads it back into the status, even if the write fails.
@@ -137,5 +194,8 @@ func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 }
 
 func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
+	if slices.ContainsFunc(p.LostOptions, func(name string) bool { return !slices.Contains(e.desired.LostOptions, name) }) {
+		e.recorder.Event(mg, lifecycle.ContentLost(lossMessage(p.LostOptions)))
+	}
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -25,11 +26,11 @@ import (
 // Setup registers the KeaSubnet controller with the gate, which adds it to the manager. lister
 // lists all KeaSubnets, indexed by TopicsOf.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, lister *lifecycle.Lister[*v1alpha1.KeaSubnet]) {
-	lifecycle.Setup(mgr, g, o, lister, Kind(lister))
+	lifecycle.Setup(mgr, g, o, lister, Kind(o.Sets, lister))
 }
 
 // Kind describes KeaSubnets to package lifecycle. all lists every KeaSubnet.
-func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
+func Kind(sets *connection.Sets, all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
 	return lifecycle.Kind[*v1alpha1.KeaSubnet]{
 		CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind,
 		New:     func() *v1alpha1.KeaSubnet { return &v1alpha1.KeaSubnet{} },
@@ -40,17 +41,24 @@ func Kind(all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.K
 		},
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
-		IsBlocked:     func(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) },
+		IsBlocked:     isBlocked,
 		Connector: func(openScope lifecycle.ScopeOpener, recorder event.Recorder) managed.TypedExternalConnector[*v1alpha1.KeaSubnet] {
-			return &connector{openScope: openScope, recorder: recorder, subnets: all}
+			return &connector{openScope: openScope, recorder: recorder, sets: sets, subnets: all}
 		},
 		SetExternalName: setExternalName,
 		Allows:          func(a v1alpha1.Access) bool { return a.ManageSubnets },
-		Forget: func(mg *v1alpha1.KeaSubnet, set *servers.Set) {
-			if desired, err := desiredOf(mg); err == nil {
-				apply.Forget(set, desired)
-			}
-		},
+		Forget:          forget,
+		Pause:           forget,
+		Count:           lifecycle.ConditionCounter[*v1alpha1.KeaSubnet](sets, v1alpha1.KeaSubnetKind, v1alpha1.TypePersisted),
+	}
+}
+
+func isBlocked(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) }
+
+// forget stops the servers from restoring the subnet of a KeaSubnet.
+func forget(mg *v1alpha1.KeaSubnet, set *servers.Set) {
+	if desired, err := desiredOf(mg); err == nil {
+		apply.Forget(set, desired)
 	}
 }
 
@@ -63,7 +71,7 @@ func setExternalName(mg *v1alpha1.KeaSubnet) error {
 	return err
 }
 
-// externalKeyOf returns the topic of the subnet's configuration; "" if its prefix cannot be read.
+// externalKeyOf returns the topic of the subnet's configuration, or "" if the prefix is invalid.
 func externalKeyOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
 	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
 	if err != nil {
@@ -72,7 +80,7 @@ func externalKeyOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
 	return mirror.ConfigTopic(prefix)
 }
 
-// TopicsOf returns what a KeaSubnet depends on in Kea: its configuration, and whether it is there.
+// TopicsOf returns the topics that a KeaSubnet depends on: the subnet's configuration and existence.
 func TopicsOf(mg *v1alpha1.KeaSubnet) []mirror.Topic {
 	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
 	if err != nil {
@@ -84,16 +92,16 @@ func TopicsOf(mg *v1alpha1.KeaSubnet) []mirror.Topic {
 		out = append(out, mirror.SubnetIDTopic(id))
 	}
 	if former, err := netip.ParsePrefix(last.Subnet); err == nil && former != prefix {
-		out = append(out, mirror.PrefixTopic(former))
+		out = append(out, mirror.ConfigTopic(former), mirror.PrefixTopic(former))
 	}
 	switch mg.GetCondition(xpv2.TypeReady).Reason {
 	case v1alpha1.ReasonSubnetOverlaps, v1alpha1.ReasonSubnetIDInUse, v1alpha1.ReasonSubnetIDsDiffer:
-		out = append(out, mirror.AnySubnet) // Another one is in the way.
+		out = append(out, mirror.AnySubnet) // The obstacle is another subnet.
 	}
 	return out
 }
 
-// creationStateOf returns what Kea may have of a KeaSubnet.
+// creationStateOf returns how far the creation of the subnet has progressed.
 func creationStateOf(mg *v1alpha1.KeaSubnet) lifecycle.CreationState {
 	switch {
 	case mg.Status.AtProvider.SubnetID != nil:

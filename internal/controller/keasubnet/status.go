@@ -18,7 +18,7 @@ import (
 // maxOverlaps bounds status.atProvider.overlappingSubnets.
 const maxOverlaps = 256
 
-// setStatus puts a plan into the status of a KeaSubnet.
+// setStatus reports a plan in the status of a KeaSubnet.
 func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 	if p.State != subnet.NotAllowed {
 		mg.Status.AtProvider = atProvider(mg.Status.AtProvider, p)
@@ -31,17 +31,22 @@ func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
 		conditions[i] = conditions[i].WithObservedGeneration(mg.GetGeneration())
 	}
 	mg.SetConditions(conditions...)
+	p.Warnings = withLossWarning(p)
 	setWarnings(mg, p)
 }
 
-// atProvider returns the subnet as Kea has it. One that is another resource's, or that Kea has lost, leaves what was there.
+// isHeld reports whether the resource managed its subnet at the last observation. Replicated is
+// Unknown while the subnet is blocked or belongs to someone else.
+func isHeld(mg *v1alpha1.KeaSubnet) bool {
+	return mg.Status.AtProvider.SubnetID != nil && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
+}
+
+// atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
+// or the subnet belongs to another resource.
 func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaSubnetObservation {
 	out := last
 	if p.Observed != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
-		out = observationOf(*p.Observed)
-		if subnet.IsClosed(*p.Observed) {
-			out.ClientClasses = last.ClientClasses // If it is lost now, it must not come back closed.
-		}
+		out = observationOf(subnet.Reopened(*p.Observed))
 		out.InheritedFields = p.Inherited
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
@@ -68,14 +73,14 @@ func ready(p subnet.Plan) xpv2.Condition {
 	case p.State == subnet.Served:
 		return xpv2.Available()
 	case p.State == subnet.Pending && p.HalfServed:
-		return lifecycle.Unavailable(info.Reason, "one server of a pair lacks it, so that neither serves it: "+p.Difference())
+		return lifecycle.Unavailable(info.Reason, "the pair does not serve the subnet until both servers have it: "+p.Difference())
 	case p.State == subnet.Pending && p.Observed != nil:
-		// Clients are served, only not as the spec says.
+		// Clients are served, although with other settings than the spec has.
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Difference(), kea.MaxMessage))
 	case p.State == subnet.AwaitingServer && p.Serves:
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Message, kea.MaxMessage))
 	case p.State == subnet.Pending:
-		return lifecycle.Unavailable(info.Reason, "Kea does not have it yet")
+		return lifecycle.Unavailable(info.Reason, "the subnet does not exist in Kea")
 	case info.Remedy == "":
 		return lifecycle.Unavailable(info.Reason, p.Message)
 	default:
@@ -83,10 +88,10 @@ func ready(p subnet.Plan) xpv2.Condition {
 	}
 }
 
-// replicated returns whether every server has the subnet as wanted.
+// replicated returns the condition that reports whether the subnet is up to date on every server.
 func replicated(p subnet.Plan) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
-	if p.State != subnet.Served && p.State != subnet.Pending {
+	if p.State != subnet.Served && p.State != subnet.Pending || p.Foreign {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
 		return c
 	}
@@ -100,15 +105,15 @@ func replicated(p subnet.Plan) xpv2.Condition {
 		return c
 	}
 	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonServersMissing
-	return c.WithMessage(kea.Printable("not served as wanted by "+strings.Join(missing, "; "), kea.MaxMessage))
+	return c.WithMessage(kea.Printable("missing or out of date on "+strings.Join(missing, "; "), kea.MaxMessage))
 }
 
-// persisted returns whether Kea keeps the subnet over a restart by itself.
+// persisted returns the condition that reports whether Kea's configuration file contains the subnet.
 func persisted(saved bool) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonWrittenToFile}
 	if saved {
 		return c
 	}
 	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonOnlyInMemory
-	return c.WithMessage("Kea has it in memory; the provider restores it after a restart of Kea")
+	return c.WithMessage("the subnet is only in Kea's memory; the provider restores it after Kea restarts")
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// BlockedError reports that a subnet cannot be written as things are in Kea. Nothing was written to any server.
+// BlockedError reports that the state of Kea does not allow the spec to be applied.
 type BlockedError struct {
 	State   subnet.State
 	Message string
@@ -28,9 +28,9 @@ func (e *BlockedError) Error() string { return e.Message }
 type executor struct {
 	set     *servers.Set
 	desired subnet.Desired
-	// owner is the one that the subnet is marked with.
+	// owner is the resource's ownership marker.
 	owner ownership.Owner
-	// changes are notified at the end, when all servers have the subnet.
+	// changes are announced at the end, when all servers have the subnet.
 	changes mirror.Changes
 }
 
@@ -38,81 +38,110 @@ func newExecutor(set *servers.Set, desired subnet.Desired) *executor {
 	return &executor{set: set, desired: desired, owner: ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource}}
 }
 
-// topic is notified when the subnet is to be looked at again.
+// topic enqueues the resources that manage the subnet.
 func (e *executor) topic() mirror.Topic { return mirror.ConfigTopic(e.desired.Prefix) }
 
-// Observe returns the state of a desired subnet. It returns an error if no server can be asked.
-func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (subnet.Plan, error) {
-	e := newExecutor(set, desired)
-	views, err := e.views(ctx, false)
+// plan reads the servers and decides. fresh is passed to views.
+func (e *executor) plan(ctx context.Context, fresh bool) ([]subnet.View, subnet.Plan, error) {
+	views, err := e.views(ctx, fresh)
 	if err != nil {
-		return subnet.Plan{}, err
+		return nil, subnet.Plan{}, err
 	}
-	p := subnet.Decide(views, desired, e.owner)
-	for _, on := range p.Servers {
-		// An unavailable server gets the subnet when it returns, before it is asked for anything
-		// else: its partner may serve by then.
-		if s := e.server(on.Name); s != nil && (on.State == subnet.ServerServed || on.State == subnet.ServerUnknown && p.State == subnet.Served) {
-			keepSubnet(s, managedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
+	for _, v := range views {
+		if v.Config != nil {
+			e.set.Mirror.PutSubnetOwner(v.Server, *v.Config)
 		}
 	}
-	return p, nil
+	e.desired.Refusals = e.refusals()
+	return views, subnet.Decide(views, e.desired, e.owner), nil
 }
 
-// Ensure makes the subnet as wanted on all servers that can be asked, one after the other. If one refuses, those before it are
-// put back. The error is a *BlockedError if something is in the way. Even after an error, adopted
-// reports whether the resource took over an existing subnet.
+// Observe returns the state of a desired subnet. It returns an error if no server is available.
+func Observe(ctx context.Context, set *servers.Set, desired subnet.Desired) (subnet.Plan, error) {
+	e := newExecutor(set, desired)
+	views, p, err := e.plan(ctx, false)
+	if err == nil {
+		e.keep(views, p)
+	}
+	return p, err
+}
+
+// attempts is the number of plans that one call of Ensure executes: the spec and its two fallbacks.
+const attempts = 3
+
+// Ensure writes the subnet to all available servers, one after the other. If a server refuses it,
+// the servers before it are reverted. If the spec is blocked, Ensure only restores the last observed
+// subnet on servers that lost it, and returns a *BlockedError. Even after an error, adopted reports
+// whether the resource took over an existing subnet.
 func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
-	err = changeSubnets(set, func() error {
-		views, err := e.views(ctx, true)
-		if err != nil {
-			return err
+	err = changeSubnets(set, func() (err error) {
+		for range attempts {
+			if adopted, err = e.ensure(ctx); !isInvalid(err) {
+				break
+			}
 		}
-		p := subnet.Decide(views, desired, e.owner)
-		if p.State != subnet.Served && p.State != subnet.Pending {
-			return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
-		}
-		op := e.operation(p.Steps)
-		changed, reverted, err := e.execute(ctx, p.Steps)
-		e.logChange(op, changed)
-		e.logChange(servers.OperationRollBack, reverted)
-		adopted = op == servers.OperationAdopt && len(changed) > len(reverted)
 		return err
 	})
 	return adopted, err
 }
 
-// notify passes on what has changed. Reservations that wait for the subnet hear of it when all servers have it.
+// ensure makes one plan and executes it.
+func (e *executor) ensure(ctx context.Context) (adopted bool, _ error) {
+	_, p, err := e.plan(ctx, true)
+	if err != nil {
+		return false, err
+	}
+	op := e.operation(p.Steps)
+	changed, reverted, err := e.execute(ctx, p.Steps)
+	e.logChange(op, changed)
+	e.logChange(servers.OperationRollBack, reverted)
+	if adopted = op == servers.OperationAdopt && len(changed) > len(reverted); adopted {
+		// The previous owner must report the takeover, or finish its deletion.
+		e.changes.Merge(mirror.Changes{Topics: map[mirror.Topic]string{e.topic(): e.desired.Cause()}})
+	}
+	if err == nil && p.State != subnet.Served && p.State != subnet.Pending {
+		err = &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
+	}
+	return adopted, err
+}
+
+// notify announces the changes. Reservations that wait for the subnet are enqueued only now, when
+// all servers have it.
 func (e *executor) notify() {
 	if all := e.set.All(); len(all) > 0 {
 		all[0].Notify(e.changes)
 	}
 }
 
-// execute takes the steps, in order. It returns the server of each step that succeeded, and of each
+// execute runs the steps in order. It returns the server of each step that succeeded, and of each
 // of those steps that was reverted.
 func (e *executor) execute(ctx context.Context, steps []subnet.Step) (changed, reverted []string, _ error) {
 	for i, step := range steps {
 		s := e.server(step.Server)
 		if s == nil {
-			continue // It has just been taken out of the configuration.
+			continue // The server has just been removed from the provider configuration.
 		}
 		if kept, ok := keptSubnet(s, step.Want.ID); ok && step.Old != nil && subnet.Same(*step.Old, kept.Config) {
-			steps[i].Old = &kept.Config // To put it back, also the content of options that Kea does not return is needed.
+			steps[i].Old = &kept.Config // A revert needs the content of opaque options.
 		}
-		err := e.take(ctx, s, step)
-		if err == nil {
+		cause := e.take(ctx, s, step)
+		if cause == nil {
 			changed = append(changed, s.Name)
 			continue
 		}
-		err = fmt.Errorf("cannot write the subnet to server %s: %w", s.Name, err)
+		err := fmt.Errorf("cannot write the subnet to server %s: %w", s.Name, cause)
 		if servers.IsUnavailable(err) {
 			s.EnqueueOnReturn(e.topic())
 			return changed, reverted, err
 		}
-		for j, done := range slices.Backward(steps[:i+1]) {
+		attempted := steps[:i+1]
+		if isInvalid(cause) {
+			e.set.Mirror.AddSubnetRefusal(s.Name, e.desired.Prefix, mirror.SubnetRefusal{Want: step.Want, Message: cause.Error()})
+			attempted = steps[:i]
+		}
+		for j, done := range slices.Backward(attempted) {
 			if s := e.server(done.Server); s != nil {
 				undoErr := e.undo(context.WithoutCancel(ctx), s, done)
 				if undoErr == nil && j < i {
@@ -135,19 +164,19 @@ func (e *executor) server(name string) *servers.Server {
 	return nil
 }
 
-// take takes a step.
+// take executes one step.
 func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step) error {
 	if err := e.write(ctx, s, step.Old != nil, step.Want); err != nil {
 		return err
 	}
 	if step.From != step.To && step.From != "" {
 		if err := s.Client().RemoveFromSharedNetwork(ctx, step.From, step.Want.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
-			return fmt.Errorf("cannot take it out of shared network %s: %w", step.From, err)
+			return fmt.Errorf("cannot remove the subnet from shared network %s: %w", step.From, err)
 		}
 	}
 	if step.From != step.To && step.To != "" {
 		if err := s.Client().AddToSharedNetwork(ctx, step.To, step.Want.ID); err != nil {
-			return fmt.Errorf("cannot put it into shared network %s: %w", step.To, err)
+			return fmt.Errorf("cannot add the subnet to shared network %s: %w", step.To, err)
 		}
 	}
 	e.record(s, step.Want, step.To)
@@ -169,8 +198,8 @@ func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, 
 	switch {
 	case rerr == nil && subnet.Same(has, want):
 		return nil
-	case rerr == nil && !replaces && e.isOwn(has):
-		return e.write(ctx, s, true, want) // The server's loop has just restored it as it was.
+	case rerr == nil && !replaces && e.hasOwnMarker(has):
+		return e.write(ctx, s, true, want) // The server's loop has just restored the previous form.
 	}
 	return err //nolint:wrapcheck // The caller names the server.
 }
@@ -178,30 +207,31 @@ func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, 
 // record remembers that a server has a subnet.
 func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
 	keepSubnet(s, managedSubnet{Config: has, SharedNetwork: network}, true)
+	e.set.Mirror.PutSubnetOwner(s.Name, has)
 	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, e.desired.Cause()))
 }
 
-// undo puts a server back to what it had before a step, which may not have been taken.
+// undo reverts a step, which may have failed halfway or before it changed anything.
 func (e *executor) undo(ctx context.Context, s *servers.Server, step subnet.Step) error {
 	var err error
 	if step.Old == nil {
-		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !e.isOwn(has) {
-			return nil // Somebody else has just added it, which is why the resource's was refused.
+		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !e.hasOwnMarker(has) {
+			return nil // Kea refused the addition because someone else had just added the subnet.
 		}
-		err = e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix})
-	} else if err = e.write(ctx, s, true, *step.Old); err == nil {
+		err = e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix.Masked()})
+	} else if err = e.write(ctx, s, true, subnet.Restorable(*step.Old, e.desired)); err == nil {
 		if step.From != step.To {
 			if step.To != "" {
-				_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // It may not be there yet.
+				_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // The subnet may not have joined yet.
 			}
 			if step.From != "" {
-				_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // It may still be there.
+				_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // The subnet may not have left yet.
 			}
 		}
-		e.record(s, *step.Old, step.From)
+		e.record(s, subnet.Restorable(*step.Old, e.desired), step.From)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot put server %s back to what it had: %w", s.Name, err)
+		return fmt.Errorf("cannot revert server %s: %w", s.Name, err)
 	}
 	return nil
 }

@@ -44,5 +44,21 @@ func (e *executor) wasOwned(step subnet.Step) bool {
 		return false
 	}
 	kept, ok := keptSubnet(s, step.Want.ID)
-	return ok && e.isOwn(kept.Config)
+	owner, _ := ownership.MarkOf(kept.Config.UserContext)
+	return ok && owner == e.owner
+}
+
+// LogUnmarkedAdoption reports whether a server has the subnet of a plan without an ownership marker,
+// and logs the adoption if so.
+func LogUnmarkedAdoption(set *servers.Set, desired subnet.Desired, p subnet.Plan) bool {
+	var names []string
+	for _, on := range p.Servers {
+		if on.Unmarked {
+			names = append(names, on.Name)
+		}
+	}
+	if len(names) > 0 {
+		set.LogUnmarkedAdoption(servers.SubnetChange(servers.OperationAdopt, desired.Resource, desired.Prefix, names...))
+	}
+	return len(names) > 0
 }

@@ -12,19 +12,18 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// confirm is what a user can do who accepts that devices lose their addresses.
+// confirm is the remedy for a user who accepts that devices lose their addresses.
 const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here"
 
-// InUseError reports that a subnet is not deleted because of what is in it.
+// InUseError reports that a subnet is not deleted because it contains reservations or leases.
 type InUseError struct{ message string }
 
-// Error names what is left, and the ways out.
+// Error names the reservations and leases, and the remedies.
 func (e *InUseError) Error() string { return e.message }
 
 // Remains reports whether Release has work to do. It is true until every server has confirmed that
@@ -34,7 +33,7 @@ func Remains(ctx context.Context, set *servers.Set, desired subnet.Desired) bool
 	return err != nil || len(own)+len(lost) > 0
 }
 
-// Release deletes the subnet from all servers on which it carries the resource's ownership marker.
+// Release deletes the subnet from all servers on which it belongs to the resource.
 // It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
 // true, leases and unmarked reservations do not block the deletion, and are lost.
 func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) error {
@@ -46,23 +45,27 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 			return err
 		}
 		if err := e.checkEmpty(ctx, own, lost, confirmed); err != nil {
-			e.keep(own)
+			for _, o := range own {
+				if !desired.NoCreate {
+					e.keepObserved(o.server, o.config, o.subnet.SharedNetwork)
+				}
+			}
 			return err
 		}
 		for _, o := range lost {
 			forgetSubnet(o.server, o.subnet.ID, true)
 		}
 		if sharing && len(own) > 0 {
-			// Each serves, and a server that has lost the subnet refuses the leases of the other one.
+			// Both peers serve clients, and a peer without the subnet would reject its partner's leases.
 			for _, o := range own[:len(own)-1] {
-				if err := e.write(ctx, o.server, true, subnet.Closed(o.config, e.owner)); err != nil {
+				if err := e.write(ctx, o.server, true, subnet.Restorable(subnet.Closed(o.config, e.owner), desired)); err != nil {
 					return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 				}
 			}
 		}
 		var deleted []string
 		defer func() { e.logChange(servers.OperationDelete, deleted) }()
-		// The server that serves comes first: it must not give an address that its partner refuses.
+		// The active server comes first, so that it offers no address that its partner would reject.
 		for _, o := range slices.Backward(own) {
 			if err := e.remove(ctx, o.server, o.subnet); err != nil {
 				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
@@ -80,27 +83,40 @@ type ownedSubnet struct {
 	config kea.SubnetConfig
 }
 
-// owned returns the subnet on each server where it is marked as the resource's, in the order in which servers get one, and
-// whether they share its load. lost has the servers that were restarted, and are about to restore it. An error if a server
-// cannot be asked: a subnet is deleted from all servers together.
+// owned returns the resource's subnet on each server, in the order in which servers get a subnet, and
+// whether the servers are load-balancing peers. lost lists the servers that have restarted and are
+// about to restore the subnet. A subnet is deleted from all servers together, so an unavailable
+// server causes an error unless it is abandoned.
 func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool, err error) {
 	views, err := e.views(ctx, true)
+	if servers.IsUnavailable(err) {
+		var awaited []string
+		for _, s := range e.set.All() {
+			if !slices.Contains(e.desired.Abandon, s.Name) {
+				awaited = append(awaited, s.Name)
+			}
+		}
+		if len(awaited) == 0 {
+			return nil, nil, false, nil
+		}
+		err = waitingFor(awaited, err)
+	}
 	if err != nil {
 		return nil, nil, false, err
 	}
 	id := subnet.ID(views, e.desired)
 	for _, v := range subnet.InOrder(views, e.desired) {
 		s := e.server(v.Server)
-		if s == nil {
-			continue // It has just been taken out of the configuration.
+		if s == nil || v.Unavailable != nil && slices.Contains(e.desired.Abandon, v.Server) {
+			continue // The server is abandoned, or has just been removed from the provider configuration.
 		}
 		own, found := subnet.Find(v.Subnets, e.desired)
 		if v.Unavailable != nil {
-			return nil, nil, false, fmt.Errorf("cannot delete the subnet while server %s cannot be used: %w", v.Server, v.Unavailable)
+			return nil, nil, false, waitingFor([]string{v.Server}, v.Unavailable)
 		}
 		if !found || v.Config == nil {
 			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
-				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix, SharedNetwork: kept.SharedNetwork}, kept.Config})
+				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix.Masked(), SharedNetwork: kept.SharedNetwork}, kept.Config})
 			}
 			continue
 		}
@@ -111,25 +127,27 @@ func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing 
 	return out, lost, subnet.ShareLoad(views, e.desired), nil
 }
 
-// isOwn reports whether a subnet is marked as the resource's.
+// hasOwnMarker reports whether a subnet carries the marker of the resource or of a predecessor.
+func (e *executor) hasOwnMarker(s kea.SubnetConfig) bool {
+	return e.desired.Verdict(e.owner, s) == ownership.Own
+}
+
+// isOwn reports whether a subnet belongs to the resource. An unmarked subnet does if the resource
+// held it at the last observation and may still use the prefix.
 func (e *executor) isOwn(s kea.SubnetConfig) bool {
-	has, marked := ownership.MarkOf(s.UserContext)
-	return marked && e.desired.Grant.IsOwn(has, e.owner)
+	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
+	verdict := e.desired.Verdict(e.owner, s)
+	return verdict == ownership.Own || verdict == ownership.Unowned && e.desired.Held && allowed
 }
 
-// keep has a subnet restored that cannot be deleted yet, also if the provider was restarted since it was observed.
-func (e *executor) keep(own []ownedSubnet) {
-	for _, o := range own {
-		if _, kept := keptSubnet(o.server, o.subnet.ID); !kept {
-			config := o.config.Clone()
-			config.OptionData = option.Merge(config.OptionData, e.desired.Want.OptionData, nil) // Kea does not return the content of some.
-			keepSubnet(o.server, managedSubnet{Config: config, SharedNetwork: o.subnet.SharedNetwork}, false)
-		}
-	}
+// waitingFor returns the error for a deletion that waits for unavailable servers.
+func waitingFor(names []string, cause error) error {
+	return fmt.Errorf("cannot delete the subnet while server %s is unavailable: %w; to leave the subnet on that server, set the annotation kea.crossplane.io/abandon: %s here",
+		strings.Join(names, ", "), cause, strings.Join(names, ","))
 }
 
-// checkEmpty returns an error if there is something left in the subnet that must not be lost. Of a server that has lost the
-// subnet, what it had counts.
+// checkEmpty returns an error if the subnet contains reservations or leases that must not be lost.
+// For a server that has lost the subnet, its last known content counts.
 func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, confirmed bool) error {
 	var left leftovers
 	for _, o := range slices.Concat(own, lost) {
@@ -138,14 +156,14 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 	if err := left.check(e.desired.Prefix, e.owner.Cluster, confirmed); err != nil {
 		return err
 	}
-	// What is known may be a minute old.
+	// The mirror can be a minute old, so read the servers too.
 	for _, o := range own {
 		hosts, err := o.server.Client().ReservationsIn(ctx, o.subnet.ID)
 		if err != nil {
-			return fmt.Errorf("cannot tell which reservations server %s has in %s: %w", o.server.Name, o.subnet.Prefix, err)
+			return fmt.Errorf("cannot read the reservations in %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 		}
 		var leases []kea.Lease
-		if !confirmed { // They may be lost otherwise, also those that cannot be read.
+		if !confirmed { // A confirmed deletion does not depend on the leases.
 			if leases, err = o.server.Client().LeasesIn(ctx, o.subnet.ID); err != nil {
 				return fmt.Errorf("cannot tell which leases server %s has in %s: %w; to delete it whatever they are, %s", o.server.Name, o.subnet.Prefix, err, confirm)
 			}
@@ -155,9 +173,9 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 	return left.check(e.desired.Prefix, e.owner.Cluster, confirmed)
 }
 
-// leftovers are what the servers have in a subnet.
+// leftovers are the reservations and active leases in a subnet, over all servers.
 type leftovers struct {
-	// marked and unmarked are the devices with a reservation, the former with its owner. leased are the addresses of active leases.
+	// marked and unmarked contain the devices with a reservation. leased contains the leased addresses.
 	marked           map[kea.Identifier]ownership.Owner
 	unmarked, leased map[string]bool
 }
@@ -178,7 +196,7 @@ func (l *leftovers) add(c mirror.Content) {
 	}
 }
 
-// contentOf returns what a server has answered.
+// contentOf converts a server's reservations and leases to the mirror's form.
 func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
 	var out mirror.Content
 	for i := range hosts {
@@ -193,7 +211,8 @@ func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
 	return out
 }
 
-// check returns an error that names what is left: KeaReservations of this cluster, and the devices of all others.
+// check returns an error if leftovers block the deletion. It names this cluster's KeaReservations,
+// and the devices of all other reservations.
 func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) error {
 	if len(l.marked) == 0 && (confirmed || len(l.unmarked)+len(l.leased) == 0) {
 		return nil
@@ -216,19 +235,19 @@ func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) e
 			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
 		}
 	}
-	text += strings.Join(parts, ", ") + ": it is deleted when they are gone"
+	text += strings.Join(parts, ", ") + ": the subnet is deleted when they are gone"
 	if len(l.leased) > 0 {
 		text += ". Running devices renew their leases"
 	}
 	if len(l.marked) == 0 {
-		text += "; to have them lose their addresses, " + confirm
+		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
 	} else {
 		text += "; delete the KeaReservations first"
 	}
 	return &InUseError{text}
 }
 
-// few names up to three.
+// few lists up to three names.
 func few(all map[string]bool) string {
 	const most = 3
 	names := make([]string, 0, len(all))
@@ -240,20 +259,4 @@ func few(all map[string]bool) string {
 		names = append(names[:most], "…")
 	}
 	return strings.Join(names, ", ")
-}
-
-// Forget stops the servers from restoring the desired subnet, unless the subnet now belongs to
-// another resource.
-func Forget(set *servers.Set, desired subnet.Desired) {
-	for _, s := range set.All() {
-		kept, _ := keptSubnet(s, desired.Last.ID)
-		if of, _ := ownership.MarkOf(kept.Config.UserContext); of.Resource == desired.Resource {
-			forgetSubnet(s, desired.Last.ID, false)
-		}
-	}
-}
-
-// IsSaved reports whether every server that has a subnet keeps it over a restart.
-func IsSaved(set *servers.Set, id uint32) bool {
-	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !isSubnetSaved(s, id) })
 }

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package subnet
+
+import (
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// lastGoodChecks find the obstacles that also apply to a configuration that Kea has served before.
+var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse}
+
+// lastGoodSteps returns the steps that restore the last observed subnet on the servers that lost it.
+// They apply while the spec is blocked, so that a mistake in the spec does not become an outage at
+// the next restart.
+func (s *situation) lastGoodSteps() []Step {
+	last := *s
+	last.id, last.desired.ID, last.desired.Prefix = s.desired.Last.ID, s.desired.Last.ID, s.desired.Last.Prefix
+	last.desired.SharedNetwork = nil
+	if last.id == 0 || !last.desired.Prefix.IsValid() || s.desired.NoCreate {
+		return nil
+	}
+	if slices.ContainsFunc(lastGoodChecks, func(check func(*situation) *finding) bool { return check(&last) != nil }) {
+		return nil
+	}
+	for _, config := range s.lastGoodConfigs() {
+		if steps := last.addSteps(config); s.refused(steps) == nil {
+			return steps
+		}
+	}
+	return nil
+}
+
+// lastGoodConfigs returns the configurations to restore, best first. The first one takes the content
+// of opaque options from the spec. The second one omits them, in case Kea rejects that content.
+func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
+	d := s.desired
+	var config kea.SubnetConfig
+	if v := s.firstWithSubnet(); v == nil {
+		config = d.LastConfig.Clone()
+		config.ID, config.Prefix = d.Last.ID, d.Last.Prefix
+		config.OptionData = append(config.OptionData, d.LastOpaque.OptionData...)
+		// The previous marker is lost. The fields that the spec names now are the closest match.
+		config.UserContext = ownership.WithMark(config.UserContext, s.owner, slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData)))
+		config = s.withLastLosses(config)
+	} else if config = Reopened(*v.Config); d.Verdict(s.owner, config) != ownership.Own {
+		return nil // The resource has not adopted the subnet yet.
+	}
+	return []kea.SubnetConfig{Restorable(config, d), Restorable(config, Desired{})}
+}
+
+// addSteps returns the steps that add a subnet to the available servers that lack it.
+func (s *situation) addSteps(config kea.SubnetConfig) []Step {
+	s.network = SharedNetwork(s.views, s.desired)
+	for _, v := range s.available {
+		if _, found := v.Networks[s.network]; v.Config == nil && (!found || v.conflict(config, s.network) != "") {
+			s.network = "" // Serving the clients outside the shared network is better than not at all.
+		}
+	}
+	haServer := haServerOf(s.views, config, Desired{Prefix: s.desired.Prefix, SharedNetwork: &s.network})
+	if missingPartner(s.available, haServer) != "" {
+		return nil
+	}
+	var steps []Step
+	for _, v := range inOrder(s.available, haServer) {
+		if v.Config == nil {
+			want, _ := s.inherit(v, s.alignHAName(v, config))
+			steps = append(steps, Step{Server: v.Server, Want: want, To: s.network})
+		}
+	}
+	if len(loadBalancingPeers(s.available, haServer)) > 0 {
+		return openTogether(steps, s.owner)
+	}
+	return steps
+}

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+type subnetParams = v1alpha1.KeaSubnetParameters
+
+func warned(reason xpv2.ConditionReason, message string) is {
+	return is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: reason, Message: message}
+}
+
+// poolIn returns a pool of the addresses 100 to 110 in the /24 with the given first three bytes.
+func poolIn(network string) []v1alpha1.SubnetPool {
+	return []v1alpha1.SubnetPool{{First: network + ".100", Last: network + ".110"}}
+}
+
+// createdSubnet creates a KeaSubnet without waiting for it.
+func (fx *fixture) createdSubnet(name string, p subnetParams) *v1alpha1.KeaSubnet {
+	fx.t.Helper()
+	n := fx.network(name, p)
+	fx.create(n)
+	return n
+}
+
+// inKea returns the subnet of a Ready KeaSubnet as the fixture's Kea has it.
+func (fx *fixture) inKea(n *v1alpha1.KeaSubnet) kea.SubnetConfig {
+	fx.t.Helper()
+	c, err := fx.at.SubnetConfig(fx.t.Context(), uint32(*n.Status.AtProvider.SubnetID))
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	return c
+}
+
+// checkNoWarning fails the test if the resource has a Warning condition.
+func checkNoWarning(t *testing.T, o conditioned) {
+	t.Helper()
+	if c := o.GetCondition(v1alpha1.TypeWarning); c.Reason != "" {
+		t.Errorf("%s has the warning %s: %s", o.GetName(), c.Reason, c.Message)
+	}
+}
+
+// TestInheritedValues checks that a subnet follows the lifetime of the global level or of its
+// shared network, and that an adopted subnet keeps its own.
+func TestInheritedValues(t *testing.T) {
+	t.Parallel()
+	own := testenv.Subnet{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, Extra: object{"valid-lifetime": 4000}}
+	member := testenv.Subnet{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"}
+	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+		Subnets:        []testenv.Subnet{own, member},
+		SharedNetworks: map[string]map[string]any{"floor": {"valid-lifetime": 600, "renew-timer": 300}},
+		Extra:          object{"valid-lifetime": 4000, "t1-percent": 0.4},
+	}
+	relay.Configure(0, &o)
+	fx := newFixture(t, o)
+	awaitLifetime := func(network string, want uint32) {
+		t.Helper()
+		testenv.Eventually(t, fmt.Sprintf("a lifetime of %d in %s.0/24", want, network), func(context.Context) error {
+			offer, err := relay.Offer(other, addr(network+".1"), time.Second)
+			if err == nil && binary.BigEndian.Uint32(offer.Options[optionLifetime]) != want {
+				err = fmt.Errorf("the lifetime is %x", offer.Options[optionLifetime])
+			}
+			return err
+		})
+	}
+	adopted := fx.createdSubnet("adopted", subnetParams{Subnet: own.Prefix})
+	plain := fx.createdSubnet("plain", subnetParams{Subnet: "10.7.0.0/24", Pools: poolIn("10.7.0")})
+	joined := fx.createdSubnet("joined", subnetParams{Subnet: "10.8.0.0/24", Pools: poolIn("10.8.0"), SharedNetworkName: new("floor")})
+	for _, n := range []*v1alpha1.KeaSubnet{adopted, plain, joined} {
+		fx.await(n, isReady, isSynced)
+		checkNoWarning(t, n)
+	}
+	awaitLifetime("10.7.0", 4000)
+	awaitLifetime("10.8.0", 600)
+	equal(t, "the renew timer of the member", *fx.inKea(joined).RenewTimer, 300)
+	equal(t, "the number of subnet4-update", fx.sent("subnet4-update"), 1) // The adoption.
+
+	// The global level is the last one in the file, which has its members in alphabetical order.
+	file, err := os.ReadFile(fx.kea.Config)
+	global := bytes.LastIndex(file, []byte("4000"))
+	file = append(file[:global:global], bytes.Replace(file[global:], []byte("4000"), []byte("900"), 1)...)
+	file = bytes.Replace(file, []byte(`"valid-lifetime": 600`), []byte(`"valid-lifetime": 700`), 1)
+	file = bytes.Replace(file, []byte(`"t1-percent": 0.4`), []byte(`"t1-percent": 0.3`), 1)
+	if err := errors.Join(err, os.WriteFile(fx.kea.Config, file, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	fx.kea.Restart(t)
+	awaitLifetime("10.7.0", 900)
+	awaitLifetime("10.8.0", 700)
+	equal(t, "t1-percent", string(fx.inKea(plain).Extra["t1-percent"]), "0.3")
+	fx.checkSubnetQuiet(adopted)
+	awaitLifetime("10.5.0", 4000)
+
+	edit(fx, joined, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("") })
+	edit(fx, plain, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.SharedNetworkName = new("floor") })
+	fx.await(joined, replicated...)
+	fx.await(plain, replicated...)
+	awaitLifetime("10.8.0", 900)
+	awaitLifetime("10.7.0", 700)
+	fx.checkSubnetQuiet(plain)
+}
+
+// TestStartUpChecks checks that a subnet cannot join a shared network if Kea could not start with
+// the result, and that Kea does start with the file that it wrote.
+func TestStartUpChecks(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
+		{ID: 5, Prefix: "10.5.0.0/24", Extra: object{"authoritative": true}},
+		{ID: 6, Prefix: "10.6.0.0/24", SharedNetwork: "floor"},
+		{ID: 7, Prefix: "10.7.0.0/24", Extra: object{"authoritative": false}},
+	}}, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	refused := fx.createdSubnet("refused", subnetParams{Subnet: "10.5.0.0/24", SharedNetworkName: new("floor")})
+	joined := fx.createdSubnet("joined", subnetParams{Subnet: "10.7.0.0/24", SharedNetworkName: new("floor")})
+	fx.await(refused, notReady(v1alpha1.ReasonRefused, `authoritative is true in the subnet but false in shared network "floor"`)[0])
+	fx.await(joined, isReady, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.kea.Restart(t)
+
+	// Kea accepts the same change as a command, and then cannot start.
+	fx.command("network4-subnet-add", object{"name": "floor", "id": 5})
+	fx.await(refused, warned(v1alpha1.ReasonSharedNetworkConflict, "Kea cannot start"))
+	fx.command("config-write", object{})
+	fx.kea.Stop()
+	if err := fx.kea.TryStart(); err == nil {
+		t.Error("Kea starts although authoritative differs from the shared network")
+	}
+}
+
+// TestHAServerName checks that a pair never gets an unknown ha-server-name, or a mix of subnets
+// with and without one.
+func TestHAServerName(t *testing.T) {
+	t.Parallel()
+	p := pairOf(t, &shared.environment, testenv.HotStandby, subnetWithID(1), subnetWithID(1))
+	name := func(n *v1alpha1.KeaSubnet) any { return p.inKea(n).UserContext["ha-server-name"] }
+	typo := p.createdSubnet("typo", subnetParams{Subnet: "10.5.0.0/24", HAServerName: new("kea-1")})
+	named := p.createdSubnet("named", subnetParams{Subnet: "10.6.0.0/24", HAServerName: new("kea1")})
+	p.await(typo, notReady(v1alpha1.ReasonRefused, "set spec.forProvider.haServerName to one of kea1, kea2")[0])
+	p.await(named, isReady, isSynced, warned(v1alpha1.ReasonHAServerName, "haServerName is not applied"))
+	equal(t, "the name beside an unnamed subnet", name(named), nil)
+	p.checkSubnetQuiet(named)
+
+	for _, m := range p.members() {
+		c := kea.SubnetConfig{ID: 1, Prefix: netip.MustParsePrefix(subnet), UserContext: object{"ha-server-name": "kea2"}}
+		if err := m.at.UpdateSubnet(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	unnamed := p.createdSubnet("unnamed", subnetParams{Subnet: "10.7.0.0/24"})
+	p.await(unnamed, isReady, isSynced)
+	if name(unnamed) == nil {
+		t.Error("a new subnet beside a named one has no ha-server-name")
+	}
+	testenv.Eventually(t, "the spec's name to be applied", func(context.Context) error {
+		if got := name(named); got != "kea1" {
+			return fmt.Errorf("the name is %v", got)
+		}
+		return nil
+	})
+}
+
+// TestTenantReach checks that a tenant's subnet cannot attract the clients of other subnets unless
+// spec.access allows it, and that it is only reported once it exists.
+func TestTenantReach(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
+		{ID: 5, Prefix: "10.64.0.0/24", SharedNetwork: "floor"},
+		{ID: 6, Prefix: "10.65.0.0/24", Extra: object{"relay": object{"ip-addresses": []string{"192.0.2.1"}}}},
+	}}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Access = []v1alpha1.Access{{Subnets: []string{"10.20.0.0/16"}, ManageSubnets: true}}
+	})
+	relayed := func(name, prefix, relay string) *v1alpha1.KeaSubnet {
+		return fx.createdSubnet(name, subnetParams{Subnet: prefix, Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{relay}}})
+	}
+	setAccess := func(relays, networks []string) {
+		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+			c.Spec.Access[0].Relays, c.Spec.Access[0].SharedNetworks = relays, networks
+		})
+	}
+	inside, listed := relayed("inside", "10.20.1.0/24", "10.64.0.1"), relayed("listed", "10.20.2.0/24", "192.0.2.1")
+	harmless := relayed("harmless", "10.20.3.0/24", "192.0.2.2")
+	member := fx.createdSubnet("member", subnetParams{Subnet: "10.20.4.0/24", SharedNetworkName: new("floor")})
+	fx.await(inside, notReady(v1alpha1.ReasonNotAllowed, "relay 10.64.0.1")[0])
+	fx.await(listed, notReady(v1alpha1.ReasonNotAllowed, "relay 192.0.2.1")[0])
+	fx.await(member, notReady(v1alpha1.ReasonNotAllowed, `shared network "floor"`)[0])
+	fx.await(harmless, isReady, isSynced)
+	equal(t, "the number of subnet4-add", fx.sent("subnet4-add"), 1)
+
+	// A subnet that serves keeps serving, and can still be deleted, while its change is refused.
+	edit(fx, harmless, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Relay.IPAddresses = []string{"10.65.0.1"} })
+	fx.await(harmless, notReady(v1alpha1.ReasonNotAllowed, "relay 10.65.0.1")[0])
+	id := uint32(*harmless.Status.AtProvider.SubnetID)
+	fx.kea.Restart(t)
+	awaitSubnet(t, fx.at, id, true)
+	equal(t, "the relay", fx.inKea(harmless).RelayAddresses[0], addr("192.0.2.2"))
+	fx.delete(harmless)
+	fx.awaitGone(harmless)
+	awaitSubnet(t, fx.at, id, false)
+
+	setAccess([]string{"10.64.0.1"}, []string{"floor"})
+	fx.await(inside, isReady, isSynced)
+	fx.await(member, isReady, isSynced)
+	checkNoWarning(t, inside)
+	setAccess(nil, nil)
+	fx.await(inside, isReady, warned(v1alpha1.ReasonOutsideAccess, "relay 10.64.0.1"))
+	fx.await(member, isReady, warned(v1alpha1.ReasonOutsideAccess, `shared network "floor"`))
+}
+
+// TestSubnetWarnings checks the settings that Kea accepts although they do not work.
+func TestSubnetWarnings(t *testing.T) {
+	t.Parallel()
+	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+		Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.70.0.0/16"}, {ID: 2, Prefix: "10.70.3.0/24"}},
+		Extra:   object{"client-classes": []object{{"name": "pxe", "only-in-additional-list": true, "boot-file-name": "pxelinux.0"}}},
+	}
+	relay.Configure(0, &o)
+	fx := newFixture(t, o)
+	routers := func(address string) []v1alpha1.OptionData { return []v1alpha1.OptionData{{Name: "routers", Data: address}} }
+	bootPool := poolIn("10.8.0")
+	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
+	nobody := fx.createdSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
+	pooled := fx.createdSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
+	outside := fx.createdSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
+	boot := fx.createdSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
+	nested := fx.createdSubnet("nested", subnetParams{Subnet: "10.70.3.0/24"})
+	cut := fx.createdSubnet("cut", subnetParams{Subnet: "10.9.0.0/24", OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "a.example,b.example"}}})
+	empty := fx.createdSubnet("empty", subnetParams{Subnet: "10.10.0.0/24", OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}}})
+
+	fx.await(nobody, notReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
+	fx.await(pooled, isReady, warned(v1alpha1.ReasonRouterAddress, "inside pool"))
+	fx.await(outside, isReady, warned(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
+	fx.await(nested, isReady, isSynced, warned(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
+	fx.await(cut, notReady(v1alpha1.ReasonRefused, "domain-search")[0])
+	fx.await(empty, notReady(v1alpha1.ReasonIgnoredByKea, "routers")[0])
+	fx.await(boot, isReady, isSynced)
+	checkNoWarning(t, boot)
+	fx.created(fx.reservation("vm", params{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
+	fx.await(boot, isReady, warned(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
+	if _, err := relay.Offer(other, addr("10.5.0.1"), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
+		t.Errorf("a client of a subnet with an undefined class gets %v, want no answer", err)
+	}
+
+	edit(fx, nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
+	fx.await(nobody, isReady, isSynced)
+	checkNoWarning(t, nobody)
+	if _, err := relay.Offer(other, addr("10.5.0.1"), testenv.Patience); err != nil {
+		t.Error(err)
+	}
+}

@@ -231,7 +231,9 @@ func TestSubnetWarnings(t *testing.T) {
 	}
 	relay.Configure(0, &o)
 	fx := newFixture(t, o)
-	routers := func(address string) []v1alpha1.OptionData { return []v1alpha1.OptionData{{Name: "routers", Data: address}} }
+	routers := func(address string) []v1alpha1.OptionData {
+		return []v1alpha1.OptionData{{Name: "routers", Data: address}}
+	}
 	bootPool := poolIn("10.8.0")
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
 	nobody := fx.createdSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})

@@ -31,20 +31,20 @@ func (v *View) parentOf(network string) kea.Defaults {
 // server lacks the subnet, they are those of the subnet that it is about to be copied from.
 //
 // A value is inherited if it equals the parent's, or if it was inherited and has not changed
-// since. The second rule requires an ownership marker: without one, Kea has reloaded the subnet
-// from a hand-written file, and a value that differs from the parent's is the subnet's own.
+// since. The second rule applies only to a subnet that the provider added. An adopted subnet may
+// come from a hand-written file, where a value that happened to equal the parent's is its own.
 func (s *situation) inherited(v *View) []string {
 	v = s.source(v)
 	last := s.desired.LastConfig.Defaults()
-	values, network, marked := last, s.desired.Last.SharedNetwork, true
+	values, network, created := last, s.desired.Last.SharedNetwork, true
 	if v.Config != nil {
 		values, network = v.Config.Defaults(), v.network(s.desired)
-		_, marked = ownership.MarkOf(v.Config.UserContext)
+		created = ownership.IsCreated(v.Config.UserContext)
 	}
 	parent := v.parentOf(network)
 	var names []string
 	for name, value := range values {
-		unchanged := marked && value == last[name] && slices.Contains(s.desired.LastInherited, name)
+		unchanged := created && value == last[name] && slices.Contains(s.desired.LastInherited, name)
 		if !slices.Contains(s.desired.Manages, name) && (value == parent[name] || unchanged) {
 			names = append(names, name)
 		}
@@ -68,6 +68,9 @@ func withoutOwnBounds(names []string) []string {
 // configuration to write now, and the configuration to restore after a restart of Kea, which may
 // have other global values by then.
 func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.SubnetConfig) {
+	if v.Config == nil && v.Unavailable == nil {
+		want.UserContext = ownership.AsCreated(want.UserContext)
+	}
 	network := s.networkOn(v)
 	values, parent := want.Defaults(), v.parentOf(network)
 	names := s.inherited(v)

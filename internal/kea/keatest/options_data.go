@@ -14,7 +14,7 @@ import (
 
 const typeEmpty = "empty"
 
-// builtIn are the options that a Server knows by name, of the many that Kea does.
+// builtIn returns the subset of Kea's standard options that a Server knows by name.
 func builtIn() []OptionDef {
 	const addresses, str = "ipv4-address", "string"
 	return []OptionDef{
@@ -146,7 +146,7 @@ func (o *Options) optionObjects(in []kea.OptionData) []object {
 	return out
 }
 
-// refusalOf returns why Kea could not read a host again from a database; "" if it can.
+// refusalOf returns the error that Kea would get when reading a host from a database, or "".
 func (o *Options) refusalOf(r kea.Reservation) string {
 	if r.Identifier.Type == kea.TypeDUID && len(r.Identifier.Value) < len("01:02:03") {
 		return "identifier is too short, at least 3 is required"

@@ -6,14 +6,13 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// Condition types of a KeaReservation, beside Ready and Synced.
+// Condition types of a KeaReservation, in addition to Ready and Synced.
 const (
-	// TypeReplicated reports whether every server that should have the
-	// reservation has it.
+	// TypeReplicated reports whether every server that should have the object has it.
 	TypeReplicated xpv2.ConditionType = "Replicated"
 
-	// TypeLeaseConfirmed reports whether the device's active lease is the
-	// reserved address: True, False (it has another), or Unknown (it has none).
+	// TypeLeaseConfirmed compares the client's active lease with the reserved address. It is
+	// True if they match, False if they differ, and Unknown if the client has no active lease.
 	TypeLeaseConfirmed xpv2.ConditionType = "LeaseConfirmed"
 )
 
@@ -62,143 +61,139 @@ const (
 	ReasonOutsideAccess xpv2.ConditionReason = "OutsideAccess"
 )
 
-// Condition types of a KeaSubnet, beside Ready, Synced and Replicated.
+// Condition types of a KeaSubnet, in addition to Ready, Synced and Replicated.
 const (
-	// TypePersisted reports whether Kea keeps the subnet over a restart by itself. The
-	// provider restores it otherwise.
+	// TypePersisted reports whether the subnet is in Kea's configuration file. If it is not, the
+	// provider restores it after a restart of Kea.
 	TypePersisted xpv2.ConditionType = "Persisted"
 )
 
-// Condition types of a provider configuration, beside Ready. Ready is True if at
-// least one server serves without a problem: what is wrong with the others is in
-// Healthy. With one server both are True or False together.
+// Condition types of a provider configuration, in addition to Ready. Ready is True if at least
+// one server works, and Healthy reports on all servers.
 const (
-	// TypeHealthy reports whether every server serves without a problem. Its message
-	// names each that does not, what is wrong, and since when.
+	// TypeHealthy reports whether every server is available and has no problem. The message
+	// names each affected server, its problem, and when the problem began.
 	TypeHealthy xpv2.ConditionType = "Healthy"
 )
 
 // Reasons of a KeaReservation's Ready condition.
 const (
-	// ReasonReserved means that Kea has the reservation as wanted, and nothing is
-	// known that would make Kea ignore it.
+	// ReasonReserved means that Kea has the reservation as specified, and no known setting makes
+	// Kea ignore it.
 	ReasonReserved xpv2.ConditionReason = "Reserved"
-	// ReasonAwaitingLease means that no address is set, and the device has no
-	// active lease in the subnet.
+	// ReasonAwaitingLease means that ipAddress is not set and the client has no active lease in
+	// the subnet. Start the machine so that it requests a lease, or set
+	// spec.forProvider.ipAddress.
 	ReasonAwaitingLease xpv2.ConditionReason = "AwaitingLease"
-	// ReasonSubnetNotFound means that Kea does not have the subnet: the message
-	// names those that it has, and one that it had before counts as removed after
-	// a minute.
+	// ReasonSubnetNotFound means that Kea does not have the subnet. Create the subnet, for
+	// example with a KeaSubnet, or correct spec.forProvider.subnet. A subnet that disappears
+	// from Kea is reported after one minute.
 	ReasonSubnetNotFound xpv2.ConditionReason = "SubnetNotFound"
-	// ReasonAddressConflict means that the address is reserved for another host,
-	// which the message names. Choose another address, or remove that
-	// reservation. To swap two addresses, give one of the two devices a free
-	// address first.
+	// ReasonAddressConflict means that another host has a reservation for the address. Choose
+	// another address, or remove that reservation. To swap two addresses, first move one of the
+	// two hosts to a free address.
 	ReasonAddressConflict xpv2.ConditionReason = "AddressConflict"
-	// ReasonAddressNotInSubnet means that the address is not one of the subnet's
-	// host addresses.
+	// ReasonAddressNotInSubnet means that the address is outside the subnet, or is its network
+	// or broadcast address. Correct spec.forProvider.ipAddress.
 	ReasonAddressNotInSubnet xpv2.ConditionReason = "AddressNotInSubnet"
-	// ReasonOwnedByAnother means that the reservation is marked as another
-	// resource's, which the message names if it is of this cluster. Delete that
-	// resource if it is in the same namespace: this one gets the reservation with its
-	// address. Else set the annotation kea.crossplane.io/adopt to "true", if
-	// spec.access lets it count.
+	// ReasonOwnedByAnother means that the object in Kea belongs to another resource. If that
+	// resource is in the same namespace, delete it, and this resource inherits the object.
+	// Otherwise, set the annotation kea.crossplane.io/adopt to "true", which requires an
+	// adoption policy of Any in spec.access.
 	ReasonOwnedByAnother xpv2.ConditionReason = "OwnedByAnother"
-	// ReasonNotAllowed means that the namespace may not use the subnet, or may
-	// not take over the reservation that Kea has already. Have it allowed in
-	// spec.access of the provider configuration, or remove that reservation from
-	// Kea.
+	// ReasonNotAllowed means that spec.access of the ClusterProviderConfig does not allow this
+	// namespace to use the subnet, to adopt the existing object, or to use a relay, interface or
+	// shared network. Ask the administrator to extend spec.access, or change the resource.
 	ReasonNotAllowed xpv2.ConditionReason = "NotAllowed"
-	// ReasonAddressDiffers means that Kea has a reservation of the device that
-	// belongs to no resource, with another address: it is not changed.
+	// ReasonAddressDiffers means that Kea has an unowned reservation for the client with a
+	// different address. Set spec.forProvider.ipAddress to that address, or set the annotation
+	// kea.crossplane.io/adopt to "true" to change the reservation.
 	ReasonAddressDiffers xpv2.ConditionReason = "AddressDiffers"
-	// ReasonMayServeDHCPv6 means that Kea's hosts-database has a reservation of the
-	// device that belongs to no resource, and differs from the spec. It is not
-	// changed, as that would erase a DHCPv6 reservation in the same row. If
-	// kea-dhcp4 alone uses the database, set spec.hosts.dhcp4Only of the provider
-	// configuration; else set the annotation kea.crossplane.io/adopt to "true" if
-	// the row may be replaced.
+	// ReasonMayServeDHCPv6 means that an unowned reservation in the hosts database differs from
+	// the spec, and updating it could erase a DHCPv6 reservation in the same row. If only
+	// kea-dhcp4 uses the database, set spec.hosts.dhcp4Only in the provider configuration. To
+	// replace this one row, set the annotation kea.crossplane.io/adopt to "true".
 	ReasonMayServeDHCPv6 xpv2.ConditionReason = "MayServeDHCPv6"
-	// ReasonHookMissing means that Kea lacks a hook library that is needed. Add
-	// the library that the message names to hooks-libraries of kea-dhcp4.
+	// ReasonHookMissing means that Kea has not loaded a required hook library. Add the library
+	// named in the message to hooks-libraries in the kea-dhcp4 configuration, and reload Kea.
 	ReasonHookMissing xpv2.ConditionReason = "HookMissing"
-	// ReasonOpaqueOption means that the reservation has an option whose content
-	// Kea does not return, so that a change would erase it. Set the option's data
-	// in spec.forProvider.optionData, or remove the option in Kea.
+	// ReasonOpaqueOption means that an update would erase an option whose content Kea does not
+	// return, such as option 43. Set the option's data in spec.forProvider.optionData, or remove
+	// the option in Kea.
 	ReasonOpaqueOption xpv2.ConditionReason = "OpaqueOption"
-	// ReasonIgnoredByKea means that Kea has the reservation, and it or a part of it
-	// has no effect, for the reason in the message. Do what the message says, for
-	// example change reservations-in-subnet in Kea.
+	// ReasonIgnoredByKea means that Kea has the object, but all or part of it has no effect.
+	// Change the setting named in the message, for example reservations-in-subnet in Kea, an
+	// undefined client class, or an option that would reach clients empty.
 	ReasonIgnoredByKea xpv2.ConditionReason = "IgnoredByKea"
-	// ReasonRefused means that Kea refused the change, for the reason in the
-	// message, or did not keep all of it.
+	// ReasonRefused means that Kea rejected the change, or the provider did not send it because
+	// the result would be harmful. Correct the field named in the message. The last accepted
+	// configuration stays in effect.
 	ReasonRefused xpv2.ConditionReason = "Refused"
 )
 
 // Reasons of a KeaReservation's LeaseConfirmed condition.
 const (
-	// ReasonLeaseMatches means that the device has the reserved address.
+	// ReasonLeaseMatches means that the client's active lease is for the reserved address.
 	ReasonLeaseMatches xpv2.ConditionReason = "LeaseMatches"
-	// ReasonOtherLease means that the device has another address until it asks
-	// again. Renew the device's lease to have it at once.
+	// ReasonOtherLease means that the client still holds a lease for a different address. Renew
+	// the lease on the client, or wait for its next renewal.
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
-	// ReasonTwoLeases means that the device has two active leases, under two
-	// client-ids, as firmware and operating system have. Set match-client-id to
-	// false in Kea, for the subnet or globally.
+	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
+	// operating system send different client IDs. Set match-client-id to false in Kea, for the
+	// subnet or globally.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
-	// ReasonAddressInUse means that the reserved address is leased to another
-	// device, which keeps it. Wait until that lease ends, or release it; the
-	// device gets another address meanwhile.
+	// ReasonAddressInUse means that the reserved address is leased to another client, so this
+	// client gets a different address for now. Wait until that lease expires, or release it.
 	ReasonAddressInUse xpv2.ConditionReason = "AddressInUse"
-	// ReasonAddressDeclined means that a device found the reserved address in use
-	// and declined it, so that Kea does not offer it for a while
-	// (decline-probation-period). Find the device that uses the address without
-	// DHCP.
+	// ReasonAddressDeclined means that a client found the reserved address in use and declined
+	// it, so Kea withholds it for decline-probation-period. Find the host that uses the address
+	// without DHCP, and reconfigure it.
 	ReasonAddressDeclined xpv2.ConditionReason = "AddressDeclined"
-	// ReasonNoActiveLease means that the device has no active lease in the
-	// subnet.
+	// ReasonNoActiveLease means that the client has no active lease in the subnet. This is
+	// normal while the machine is off.
 	ReasonNoActiveLease xpv2.ConditionReason = "NoActiveLease"
-	// ReasonLeasesUnknown means that leases cannot be read, or the resource may
-	// not read them. Load libdhcp_lease_cmds.so in Kea if the message says so.
+	// ReasonLeasesUnknown means that the provider cannot read the client's leases. If the
+	// message names libdhcp_lease_cmds.so, load that hook library in Kea. Otherwise, resolve the
+	// problem in the Ready condition.
 	ReasonLeasesUnknown xpv2.ConditionReason = "LeasesUnknown"
 )
 
 // Reasons of a KeaReservation's Replicated condition.
 const (
-	// ReasonOnEveryServer means that every server that has the subnet has the
-	// reservation.
+	// ReasonOnEveryServer means that every server that should have the object has it as
+	// specified.
 	ReasonOnEveryServer xpv2.ConditionReason = "OnEveryServer"
-	// ReasonServersMissing means that the servers in the message do not have the
-	// reservation as wanted. Nothing: a server that is down gets it when it
+	// ReasonServersMissing means that the object is missing or out of date on the servers named
+	// in the message. Bring those servers back; the provider updates each server when it
 	// returns.
 	ReasonServersMissing xpv2.ConditionReason = "ServersMissing"
-	// ReasonNotReserved means that there is nothing to replicate, as Ready says.
+	// ReasonNotReserved means that there is nothing to replicate yet. Resolve the problem in the
+	// Ready condition.
 	ReasonNotReserved xpv2.ConditionReason = "NotReserved"
 )
 
-// Reasons of a KeaSubnet's Ready condition, beside OwnedByAnother, NotAllowed,
-// HookMissing, OpaqueOption and Refused, which mean what they do for a
-// KeaReservation. Nothing is written to any server then.
+// Reasons of a KeaSubnet's Ready condition, in addition to OwnedByAnother, NotAllowed,
+// HookMissing, OpaqueOption, IgnoredByKea and Refused, which it shares with KeaReservation.
 const (
-	// ReasonSubnetOverlaps means that a server has another subnet with some of the
-	// addresses, which the message names: Kea would serve the devices of both by one
-	// of them. Choose another prefix, or remove that subnet.
+	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea
+	// would serve the clients of both from one of them. Choose another prefix, or remove the
+	// other subnet.
 	ReasonSubnetOverlaps xpv2.ConditionReason = "SubnetOverlaps"
-	// ReasonSubnetIDsDiffer means that the subnet has different ids, on two servers,
-	// or in Kea and in the spec: leases of one server mean nothing to the other then.
-	// Give it the same id everywhere, as the message says.
+	// ReasonSubnetIDsDiffer means that the subnet's ID differs between two servers, or between
+	// Kea and the spec. Give the subnet the same ID on all servers, and omit or correct
+	// spec.forProvider.subnetId.
 	ReasonSubnetIDsDiffer xpv2.ConditionReason = "SubnetIDsDiffer"
-	// ReasonSubnetIDInUse means that the subnet-id belongs to another subnet, or to a
-	// former one of which reservations or leases are left: their devices would get
-	// their old addresses in the new network. Remove them, or set
-	// spec.forProvider.subnetId to a free one.
+	// ReasonSubnetIDInUse means that the ID belongs to another subnet, or to reservations or
+	// leases left by a deleted subnet, whose clients would get their old addresses in the new
+	// network. Remove the leftovers, or set spec.forProvider.subnetId to an unused ID.
 	ReasonSubnetIDInUse xpv2.ConditionReason = "SubnetIDInUse"
-	// ReasonSharedNetworkNotFound means that a server does not have the shared
-	// network. Add it to the configuration of the server that the message names.
+	// ReasonSharedNetworkNotFound means that a server does not have the shared network. Add the
+	// network to that server's configuration, or correct spec.forProvider.sharedNetworkName.
 	ReasonSharedNetworkNotFound xpv2.ConditionReason = "SharedNetworkNotFound"
-	// ReasonAwaitingServer means that the provider cannot reach a server with which its
-	// partner still works: a subnet on one of them alone would be served by neither.
-	// Nothing: it is written when the server can be reached, or its partner gives it up.
+	// ReasonAwaitingServer means that the provider cannot reach one server of a working
+	// high-availability pair, and a subnet on only one server would be served by neither.
+	// Restore the connection, or add the missing partner to spec.servers. The provider also
+	// proceeds once the other server is in the partner-down state.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
 
@@ -206,93 +201,92 @@ const (
 const (
 	// ReasonWrittenToFile means that Kea has written the subnet to its configuration file.
 	ReasonWrittenToFile xpv2.ConditionReason = "WrittenToFile"
-	// ReasonOnlyInMemory means that Kea has the subnet, or its last change, in memory
-	// only. Set spec.hosts.persist of the provider configuration to ConfigWrite to have
-	// it written to the file.
+	// ReasonOnlyInMemory means that the subnet or its latest change exists only in Kea's memory,
+	// and the provider restores it after a restart. To save it in Kea's configuration file, set
+	// spec.hosts.persist to ConfigWrite in the provider configuration.
 	ReasonOnlyInMemory xpv2.ConditionReason = "OnlyInMemory"
 )
 
-// Reasons of a provider configuration's Healthy condition, beside those of Ready:
-// False has the reason of Ready if the configuration cannot be used at all, or if
-// every server serves and one of them has a problem.
+// Reasons of a provider configuration's Healthy condition. Healthy has the same reason as Ready
+// if the configuration cannot be used at all, or if all servers are available and one of them
+// has a problem.
 const (
-	// ReasonAllServersServe means that every server serves without a problem.
+	// ReasonAllServersServe means that every server is available and has no problem.
 	ReasonAllServersServe xpv2.ConditionReason = "AllServersServe"
-	// ReasonServersNotServing means that a server is down, or being read after it
-	// has returned. The message names the server, the cause, and since when; the
-	// others serve meanwhile.
+	// ReasonServersNotServing means that a server is down, or has returned and is still being
+	// read. Check the server named in the message and the network path to it. The other servers
+	// remain in use.
 	ReasonServersNotServing xpv2.ConditionReason = "ServersNotServing"
 )
 
-// Reasons of a provider configuration's Ready condition, beside
-// ReasonHookMissing. If it is False, the reason is that of the first server that
-// serves with a problem, or of the first server if none serves.
+// Reasons of a provider configuration's Ready condition, in addition to HookMissing. If Ready is
+// False, the reason describes the first available server that has a problem, or the first
+// server if none is available.
 const (
-	// ReasonProbeSucceeded means that a server answers, accepts the credentials,
-	// and has what is needed.
+	// ReasonProbeSucceeded means that a server responds, accepts the credentials and has the
+	// required hook libraries.
 	ReasonProbeSucceeded xpv2.ConditionReason = "ProbeSucceeded"
-	// ReasonSecretUnusable means that the credentials or certificates from a Secret or
-	// from the environment are missing or invalid. Correct the Secret or the variable
-	// that the message names.
+	// ReasonSecretUnusable means that the credentials or certificates are missing or invalid.
+	// Correct the Secret or the environment variable named in the message.
 	ReasonSecretUnusable xpv2.ConditionReason = "SecretUnusable"
-	// ReasonUnreachable means that Kea does not answer: it is down, the address
-	// is wrong, or TLS fails. The message says which.
+	// ReasonUnreachable means that the provider cannot connect to Kea. Check that kea-dhcp4 is
+	// running, that the URL points to its control socket, and that the TLS settings match its
+	// certificate.
 	ReasonUnreachable xpv2.ConditionReason = "Unreachable"
-	// ReasonUnauthorized means that Kea refuses the credentials or a command, or
-	// the port is that of an HA listener. Correct the Secret, the account's
-	// permissions, or the URL.
+	// ReasonUnauthorized means that Kea rejects the credentials or a command, or the port
+	// belongs to a high-availability listener. Correct the Secret, the account's permissions or
+	// the URL.
 	ReasonUnauthorized xpv2.ConditionReason = "Unauthorized"
-	// ReasonNoHostDatabase means that Kea has no hosts-database, and
-	// spec.hosts.storage is Database. Configure one in Kea, or set storage to
-	// Auto.
+	// ReasonNoHostDatabase means that spec.hosts.storage is Database but Kea has no hosts
+	// database. Configure hosts-database in Kea, or set storage to Auto.
 	ReasonNoHostDatabase xpv2.ConditionReason = "NoHostDatabase"
-	// ReasonDatabaseReadOnly means that Kea may not write its hosts-database.
-	// Make the database writable in Kea, or set spec.hosts.storage to Memory:
-	// addresses that are reserved in the database still count as taken.
+	// ReasonDatabaseReadOnly means that Kea's hosts database is read-only. Make the database
+	// writable, or set spec.hosts.storage to Memory; addresses reserved in the database are
+	// still treated as taken.
 	ReasonDatabaseReadOnly xpv2.ConditionReason = "DatabaseReadOnly"
-	// ReasonNoSubnets means that Kea answers and has no subnets: its
-	// configuration may not have arrived yet. Configure subnets, unless a sidecar
-	// sends them.
+	// ReasonNoSubnets means that Kea responds but has no subnets, possibly because its
+	// configuration has not been loaded yet. Wait if a sidecar supplies the configuration;
+	// otherwise, configure the subnets.
 	ReasonNoSubnets xpv2.ConditionReason = "NoSubnets"
-	// ReasonNotSaved means that Kea cannot write reservations in memory to its
-	// configuration file, as spec.hosts.persist asks, or would lose an option.
-	// Make the file writable, set the option as the message says, or set persist
-	// to Never.
+	// ReasonNotSaved means that spec.hosts.persist is ConfigWrite, but Kea cannot write its
+	// configuration file, or writing it would damage the configuration. Make the file writable,
+	// remove the option or the configuration backend named in the message, or set persist to
+	// Never.
 	ReasonNotSaved xpv2.ConditionReason = "MemoryHostsNotSaved"
-	// ReasonLimitExceeded means that an answer of Kea is too large, or the server
-	// has more reservations than the provider can keep. The message names the
-	// limit.
+	// ReasonLimitExceeded means that a response from Kea, or the number of reservations, exceeds
+	// a limit of the provider. Check that the URL points to kea-dhcp4. For a larger memory
+	// limit, use a ClusterProviderConfig instead of a ProviderConfig.
 	ReasonLimitExceeded xpv2.ConditionReason = "LimitExceeded"
-	// ReasonUnexpectedAnswer means that the answer is not Kea's, or Kea refuses a
-	// command for a reason that the provider does not know. The message has the
-	// answer.
+	// ReasonUnexpectedAnswer means that the response is not from Kea, or Kea rejects a command
+	// for an unknown reason. Check that the URL points to the control socket of one kea-dhcp4,
+	// and look for the command in Kea's log.
 	ReasonUnexpectedAnswer xpv2.ConditionReason = "UnexpectedAnswer"
-	// ReasonNoPermission means that the provider may not read Kubernetes objects
-	// that it needs. Apply what the message names.
+	// ReasonNoPermission means that the provider may not read Kubernetes objects that it needs.
+	// Grant its service account the permission named in the message.
 	ReasonNoPermission xpv2.ConditionReason = "PermissionMissing"
-	// ReasonHostNotAllowed means that the provider's operators do not allow
-	// ProviderConfigs to lead to the host of a server. Use another host, or have
-	// it listed in --allowed-kea-hosts.
+	// ReasonHostNotAllowed means that a namespaced ProviderConfig may not connect to the
+	// server's host. Use another host, or ask the administrator to add the host to
+	// --allowed-kea-hosts.
 	ReasonHostNotAllowed xpv2.ConditionReason = "HostNotAllowed"
-	// ReasonInvalid means that the configuration cannot be used as it is. The
-	// message says why.
+	// ReasonInvalid means that the spec of the provider configuration cannot be used. Correct
+	// the field named in the message.
 	ReasonInvalid xpv2.ConditionReason = "Invalid"
 )
 
-// AnnotationKeyAbandon names servers, with commas between them, that the deletion of a KeaReservation
-// does not wait for: what they hold stays there.
+// AnnotationKeyAbandon lists, separated by commas, the servers that the deletion of a
+// KeaReservation or KeaSubnet does not wait for. The object stays on those servers.
 const AnnotationKeyAbandon = Group + "/abandon"
 
-// AnnotationKeyConfirmRemovals set to "true" on a KeaSubnet lets its deletion end active
-// leases, and remove reservations that belong to no resource.
+// AnnotationKeyConfirmRemovals set to "true" allows a KeaSubnet to be deleted while it has
+// active leases or unowned reservations. Those reservations are deleted with the subnet.
 const AnnotationKeyConfirmRemovals = Group + "/confirm-removals"
 
-// AnnotationKeyExpectedAddress is on a KeaReservation that the provider has created with the address of the
-// device's lease. Until that is reserved, an ipAddress that is equal to it counts as not set.
+// AnnotationKeyExpectedAddress is set by the provider on a KeaReservation that it creates
+// with the address of the client's lease. Until that address is reserved, an ipAddress with
+// the same value is treated as unset.
 const AnnotationKeyExpectedAddress = Group + "/expected-address"
 
-// AnnotationKeyAdopt set to "true" on a KeaReservation takes over a host
-// reservation that is marked as another owner's, and changes the address of one
-// that is not marked, as far as access of the provider configuration allows. On a
-// KeaSubnet it takes over a subnet that is marked as another owner's.
+// AnnotationKeyAdopt set to "true" takes over a reservation or subnet that belongs to
+// another resource, and allows the address of an unowned reservation to be changed. The
+// adoption policy in spec.access can forbid both.
 const AnnotationKeyAdopt = Group + "/adopt"

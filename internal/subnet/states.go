@@ -2,44 +2,45 @@
 
 package subnet
 
-// State is how a subnet stands, over all servers.
+// State summarizes a subnet across all servers.
 type State string
 
 // States of a subnet.
 const (
-	// Served means that every server that can be asked has it as wanted.
+	// Served means that every available server has the subnet as specified.
 	Served State = "Served"
 	// Pending means that the plan has steps that lead to Served.
 	Pending State = "Pending"
-	// AwaitingServer means that it would have steps, and that a server which works with its partner cannot be asked.
+	// AwaitingServer means that a change is needed but one server of a working pair is
+	// unavailable.
 	AwaitingServer State = "AwaitingServer"
 	// HookMissing means that a server cannot change its subnets.
 	HookMissing State = "HookMissing"
-	// NotAllowed means that the resource may not make the subnet, or not take over the one that is there.
+	// NotAllowed means that spec.access forbids the prefix, the adoption or one of the settings.
 	NotAllowed State = "NotAllowed"
-	// OwnedByAnother means that the subnet is marked as another resource's.
+	// OwnedByAnother means that the ownership marker names another resource.
 	OwnedByAnother State = "OwnedByAnother"
-	// IDsDiffer means that servers have it under different ids, or under another one than is asked for.
+	// IDsDiffer means that the subnet's ID differs between servers, or from the spec.
 	IDsDiffer State = "IDsDiffer"
-	// IDInUse means that its id is that of another subnet, or that there is something left of a former one.
+	// IDInUse means that the ID belongs to another subnet, or to the leftovers of a deleted one.
 	IDInUse State = "IDInUse"
-	// Overlaps means that another subnet has some of its addresses.
+	// Overlaps means that the prefix would create a new overlap with another subnet.
 	Overlaps State = "Overlaps"
 	// NetworkNotFound means that a server does not have the shared network.
 	NetworkNotFound State = "NetworkNotFound"
-	// OpaqueOption means that it has an option whose content Kea does not return, and which a change would erase.
+	// OpaqueOption means that a change would erase an option whose content Kea does not return.
 	OpaqueOption State = "OpaqueOption"
-	// Refused means that Kea refused to write the subnet, or would refuse to start with it.
+	// Refused means that Kea rejected the change, or that a check found it harmful.
 	Refused State = "Refused"
 )
 
-// Info is the meaning of a State outside this package.
+// Info describes how a State appears in the resource's status.
 type Info struct {
-	// Reason of the Ready condition (apis/v1alpha1).
+	// Reason is the reason of the Ready condition (apis/v1alpha1).
 	Reason string
-	// Remedy for the user, to follow the message; empty if the message has it.
+	// Remedy is appended to the message. It is empty if the message contains the remedy.
 	Remedy string
-	// Retried means that no change in Kea that the provider hears of ends the state: it must look again.
+	// Retried means that the state can end without a notification, so the resource is retried.
 	Retried bool
 }
 
@@ -53,17 +54,17 @@ var states = map[State]Info{
 	Refused:        {Reason: "Refused"},
 	IDsDiffer:      {Reason: "SubnetIDsDiffer"},
 	IDInUse:        {Reason: "SubnetIDInUse", Retried: true},
-	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "Kea would serve the clients of both by one of them: choose another prefix, or remove that subnet"},
+	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet"},
 	NetworkNotFound: {
-		Reason: "SharedNetworkNotFound", Remedy: "add it to the configuration of the server, or correct spec.forProvider.sharedNetworkName", Retried: true,
+		Reason: "SharedNetworkNotFound", Remedy: "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName", Retried: true,
 	},
 	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, or remove it in Kea"},
 }
 
-// InfoOf returns the meaning of a state; the zero Info for one that does not exist.
+// InfoOf returns the Info of a state, or the zero Info for an unknown state.
 func InfoOf(s State) Info { return states[s] }
 
-// Blocks reports whether a resource with this reason of the Ready condition stays so until a user does something.
+// Blocks reports whether a reason of the Ready condition persists until a user acts.
 func Blocks(reason string) bool {
 	for s, info := range states {
 		if info.Reason == reason && s != Served && s != Pending && s != AwaitingServer {

@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	wantAddress   = "ipAddress must be an IPv4 address: write for example 10.123.0.50, or leave it out to reserve the address of the device's lease"
-	wantSpecial   = "Kea reserves neither 0.0.0.0 nor 255.255.255.255: write for example 10.123.0.50, or leave ipAddress out to reserve the address of the device's lease"
-	wantInside    = "ipAddress is not inside subnet: choose an address of that subnet, or leave ipAddress out to reserve the address of the device's lease"
-	wantNetwork   = "ipAddress is the network address of subnet: choose a host address"
-	wantBroadcast = "ipAddress is the broadcast address of subnet: choose a host address"
+	wantAddress   = "ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
+	wantSpecial   = "ipAddress must not be 0.0.0.0 or 255.255.255.255: choose a host address, or omit ipAddress to reserve the address of the client's lease"
+	wantInside    = "ipAddress must be inside the subnet: choose another address, or omit ipAddress to reserve the address of the client's lease"
+	wantNetwork   = "ipAddress must not be the network address of the subnet: choose a host address"
+	wantBroadcast = "ipAddress must not be the broadcast address of the subnet: choose a host address"
 )
 
 func TestKeaReservationIPAddressSyntax(t *testing.T) {
@@ -86,7 +86,7 @@ func TestKeaReservationIPAddressInSubnet(t *testing.T) {
 		"BadSubnet":     {reason: "Nothing is said of an address in what is no subnet.", args: args{"10.123.0.0", "10.123.0.50"}, want: wantPrefix},
 		"IPv6Subnet":    {reason: "Nothing is said of an address in what is no IPv4 subnet.", args: args{"2001:db8::/24", "10.123.0.50"}, want: wantPrefix},
 		"BothIPv6":      {reason: "Both have to be told.", args: args{"2001:db8::/64", "2001:db8::1"}, want: wantPrefix, more: true},
-		"HostBits":      {reason: "The address that was written for the subnet is a host's.", args: args{"10.123.0.5/24", "10.123.0.5"}, want: wantMasked},
+		"HostBits":      {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", args: args{"10.123.0.5/24", "10.123.0.5"}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -9,17 +9,18 @@ import (
 )
 
 const (
-	wantClassName    = "the name of a class may have neither a comma nor a control character: name each class in an entry of its own"
-	wantOptionName   = "an option's name has no blanks: write for example domain-name-servers"
-	wantOptionSpace  = "space must be a DHCPv4 option space, letters, digits, dashes and underscores: write for example vendor-4491, or leave it out for dhcp4"
-	wantOptionHex    = "data must be hexadecimal digits if csvFormat is false: write for example 0a000002, or leave csvFormat out to write values"
-	wantOptionBytes  = "data may not be more than 4096 bytes: letters outside ASCII have two to four"
-	wantOptionNull   = "data may not have a null character: Kea's hosts-database would cut it off there"
-	wantFileBytes    = "bootFileName may not be more than 127 bytes: letters outside ASCII have two to four"
-	wantFileControl  = "bootFileName may not have a control character: write for example pxelinux.0"
-	wantServerBytes  = "serverHostname may not be more than 63 bytes: letters outside ASCII have two to four"
-	wantServerNoCtrl = "serverHostname may not have a control character: write for example boot.example.com"
-	wantNextServer   = "Kea refuses 255.255.255.255 as nextServer: write for example 10.0.0.5"
+	wantClassName    = "a class name must not contain commas or control characters: list each class as a separate item"
+	wantOptionName   = "an option name must not contain spaces: use Kea's name, such as domain-name-servers"
+	wantOptionSpace  = "space must be a DHCPv4 option space made of letters, digits, hyphens and underscores, such as vendor-4491: omit it to use dhcp4"
+	wantOptionHex    = "with csvFormat: false, data must be hexadecimal digits such as 0a000002, or text in single quotes: omit csvFormat to use comma-separated values"
+	wantOptionBytes  = "data must not exceed 4096 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
+	wantOptionString = `data must be a string: put a number in quotes, as in data: "9000"`
+	wantOptionNull   = "data must not contain a null character, at which Kea's hosts database would truncate it: remove the character"
+	wantFileBytes    = "bootFileName must not exceed 127 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
+	wantFileControl  = "bootFileName must not contain control characters such as a line break: use a value such as pxelinux.0"
+	wantServerBytes  = "serverHostname must not exceed 63 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
+	wantServerNoCtrl = "serverHostname must not contain control characters such as a line break: use a value such as boot.example.com"
+	wantNextServer   = "nextServer must not be 255.255.255.255: use the address of the boot server, such as 10.0.0.5"
 )
 
 // The limits of DHCP's header fields are bytes, and so are those of Kea. Each was tried on Kea 3.0.3.

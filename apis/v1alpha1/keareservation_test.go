@@ -10,13 +10,12 @@ import (
 
 // Messages that several tests want. Each tells what to write instead.
 const (
-	wantOneSubnet = "set exactly one of subnet (for example 10.123.0.0/24) and subnetId (for example 1)"
-	wantMAC       = "hwAddress must be six bytes in hexadecimal: write for example 00:02:12:34:56:78"
-	wantPrefix    = "subnet must be an IPv4 prefix: write it as address/length, for example 10.123.0.0/24"
-	wantMasked    = "subnet has host bits set: write the network address, for example 10.123.0.0/24 and not 10.123.0.5/24"
-	wantHostname  = "hostname must be a DNS name: labels of at most 63 letters, digits, dashes and underscores, separated by dots: write for example vm01.example.com"
-	wantServer    = "nextServer must be an IPv4 address: write for example 10.0.0.5"
-	wantOption    = "an option needs a name or a code: write for example name: domain-name-servers, or code: 6"
+	wantOneSubnet = "set exactly one of subnet (such as 10.123.0.0/24) and subnetId (such as 1)"
+	wantMAC       = "hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
+	wantPrefix    = "subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24"
+	wantHostname  = "hostname must be a DNS name such as vm01.example.com: use labels of up to 63 bytes of letters, digits, hyphens and underscores, separated by dots"
+	wantServer    = "nextServer must be an IPv4 address, such as 10.0.0.5"
+	wantOption    = "an option needs a name or a code, such as name: domain-name-servers or code: 6"
 )
 
 func TestKeaReservationSubnetAndDevice(t *testing.T) {
@@ -53,7 +52,7 @@ func TestKeaReservationHWAddressSyntax(t *testing.T) {
 		"OneDigit":     {reason: "As Solaris writes it.", object: "0:2:12:ab:cd:ef", want: wantMAC},
 		"NotHex":       {reason: "g is no digit.", object: "00:02:12:ab:cd:eg", want: wantMAC},
 		"Space":        {reason: "Copied with what is around it.", object: " 00:02:12:ab:cd:ef"},
-		"WebDashes":    {reason: "They only look so.", object: "00‑02‑12‑ab‑cd‑ef", want: "hwAddress has characters that only look like dashes or colons, as web pages do: type them anew"},
+		"WebDashes":    {reason: "They only look so.", object: "00‑02‑12‑ab‑cd‑ef", want: "hwAddress contains non-ASCII characters"},
 		"SecondLine":   {reason: "The whole value counts, not one line of it.", object: `00:02:12:ab:cd:ef\nx`, want: wantMAC},
 	}
 	for name, c := range cases {
@@ -71,9 +70,9 @@ func TestKeaReservationSubnetSyntax(t *testing.T) {
 		"IPv6":         {reason: "The reservations are DHCPv4's.", object: "2001:db8::/64", want: wantPrefix},
 		"LongIPv6":     {reason: "Longer than any IPv4 prefix, and refused in the same words.", object: "2001:0db8:0123:4567:89ab:cdef:0000:0000/112", want: wantPrefix},
 		"MappedIPv4":   {reason: "An IPv6 way to write an IPv4 prefix.", object: "::ffff:10.123.0.0/120", want: wantPrefix},
-		"HostBits":     {reason: "Kea knows the subnet by its network address.", object: "10.123.0.5/24", want: wantMasked},
-		"HostBits31":   {reason: "The same for the smallest bit.", object: "10.123.0.5/31", want: wantMasked},
-		"HostBits0":    {reason: "The same for the largest subnet.", object: "10.0.0.0/0", want: wantMasked},
+		"HostBits":     {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", object: "10.123.0.5/24"},
+		"HostBits31":   {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", object: "10.123.0.5/31"},
+		"HostBits0":    {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", object: "10.0.0.0/0"},
 		"NoLength":     {reason: "The length is not guessed.", object: "10.123.0.0", want: wantPrefix},
 		"EmptyLength":  {reason: "The length is not guessed.", object: "10.123.0.0/", want: wantPrefix},
 		"LengthTooBig": {reason: "IPv4 has 32 bits.", object: "10.123.0.0/33", want: wantPrefix},
@@ -106,6 +105,11 @@ func TestKeaReservationOtherFields(t *testing.T) {
 		"HostnameEmpty":         {reason: "It says: no hostname.", object: `hostname: ""`},
 		"HostnameLongestLabel":  {reason: "DNS allows 63 bytes.", object: `hostname: ` + label},
 		"HostnameLabelTooLong":  {reason: "DNS allows 63 bytes.", object: `hostname: a` + label, want: wantHostname},
+		"HostnameAccents":       {reason: "Kea stores and sends any bytes.", object: `hostname: café-büro.example.com`},
+		"HostnameCombining":     {reason: "macOS writes an accent as a character of its own.", object: `hostname: "cafe\u0301"`},
+		"HostnameLabelBytes":    {reason: "The limit of a label is in bytes.", object: `hostname: ` + strings.Repeat("é", 32), want: wantHostname},
+		"HostnameBytes":         {reason: "The limit of a name is in bytes.", object: `hostname: ` + strings.Repeat("é.", 85), want: "hostname must not exceed 253 bytes"},
+		"OptionNumber":          {reason: "The Go type cannot decode a number.", object: `optionData: [{name: interface-mtu, data: 9000}]`, want: wantOptionString},
 		"HostnameBlank":         {reason: "No blanks in DNS.", object: `hostname: "vm 01"`, want: wantHostname},
 		"HostnameDash":          {reason: "No dash at an end.", object: `hostname: vm01-`, want: wantHostname},
 		"HostnameEmptyLabel":    {reason: "No label is empty.", object: `hostname: vm01..com`, want: wantHostname},

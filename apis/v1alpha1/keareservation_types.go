@@ -7,60 +7,70 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-// "Standard DHCPv4 Options"). An option that is named here is managed as a
-// whole: an attribute that is left out has Kea's default.
+// The conventions for validation rules in keasubnet_types.go also apply to this file.
 //
-// What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-// or not; one or two of them between colons or blanks; or text in quotes.
+// OptionData.Data is declared as int-or-string for the same reason as the durations there. Before
+// Kubernetes 1.34, the cost estimate ignores the maxLength of such a field and exceeds the budget,
+// so its rules are on OptionData and reach it through [?self.?data].
 //
-// +kubebuilder:validation:XValidation:rule="has(self.name) || has(self.code)",message="an option needs a name or a code: write for example name: domain-name-servers, or code: 6"
-// +kubebuilder:validation:XValidation:rule="!has(self.csvFormat) || self.csvFormat || !has(self.data) || self.data.matches(r'^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}( [0-9A-Fa-f]{1,2})+|(?s:\\s*\\x27.*\\S.*\\x27\\s*))?$')",message="data must be hexadecimal digits if csvFormat is false: write for example 0a000002, or leave csvFormat out to write values"
+// The rule for csvFormat: false accepts the forms that Kea's OptionDataParser reads: hexadecimal
+// digits with an optional 0x, bytes separated by colons or by spaces, and text in single quotes.
+
+// OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+// Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+// defaults.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.name) || has(self.code)",message="an option needs a name or a code, such as name: domain-name-servers or code: 6"
+// +kubebuilder:validation:XValidation:rule="[?self.?data].all(d, type(d) == string)",message="data must be a string: put a number in quotes, as in data: \"9000\"",fieldPath=".data"
+// +kubebuilder:validation:XValidation:rule="[?self.?data].all(d, type(d) != string || size(bytes(d)) <= 4096)",message="data must not exceed 4096 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)",fieldPath=".data"
+// +kubebuilder:validation:XValidation:rule="[?self.?data].all(d, type(d) != string || !d.contains('\\u0000'))",message="data must not contain a null character, at which Kea's hosts database would truncate it: remove the character",fieldPath=".data"
+// +kubebuilder:validation:XValidation:rule="!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d, type(d) != string || d.matches(r'^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}( [0-9A-Fa-f]{1,2})+|(?s:\\s*\\x27.*\\S.*\\x27\\s*))?$'))",message="with csvFormat: false, data must be hexadecimal digits such as 0a000002, or text in single quotes: omit csvFormat to use comma-separated values",fieldPath=".data"
 type OptionData struct {
-	// Name of the option as Kea knows it, for example domain-name-servers.
+	// Name is the option's name in Kea, for example domain-name-servers.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule="!self.contains(' ')",message="an option's name has no blanks: write for example domain-name-servers"
+	// +kubebuilder:validation:XValidation:rule="!self.contains(' ')",message="an option name must not contain spaces: use Kea's name, such as domain-name-servers"
 	Name string `json:"name,omitempty"`
 
-	// Code of the option, 1 to 254, for example 6. Needed only for an option
-	// that Kea has no name for.
+	// Code is the option code, from 1 to 254. It is required only for an option that has no name
+	// in Kea.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=254
 	Code *int32 `json:"code,omitempty"`
 
-	// Space that the option belongs to. Kea's default is dhcp4.
+	// Space is the option space. Kea's default is dhcp4.
 	// +optional
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule="self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))",message="space must be a DHCPv4 option space, letters, digits, dashes and underscores: write for example vendor-4491, or leave it out for dhcp4"
+	// +kubebuilder:validation:XValidation:rule="self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))",message="space must be a DHCPv4 option space made of letters, digits, hyphens and underscores, such as vendor-4491: omit it to use dhcp4"
 	Space string `json:"space,omitempty"`
 
-	// Data of the option, at most 4096 bytes. Several values are separated by
-	// commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-	// hexadecimal digits or text in single quotes, of which a hosts-database keeps
-	// 253 bytes. Write text with a comma so in an option that you have defined in Kea.
+	// Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+	// in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+	// csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+	// up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+	// option.
 	// +optional
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=4096
-	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 4096",message="data may not be more than 4096 bytes: letters outside ASCII have two to four"
-	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="data may not have a null character: Kea's hosts-database would cut it off there"
 	Data string `json:"data,omitempty"`
 
-	// AlwaysSend sends the option even to a device that does not ask for it.
-	// Kea's default is false.
+	// AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+	// is false.
 	// +optional
 	AlwaysSend *bool `json:"alwaysSend,omitempty"`
 
-	// NeverSend keeps the option from the device, even if the subnet or a client
-	// class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-	// and domain-name all the same.
+	// NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+	// or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+	// default is false.
 	// +optional
 	NeverSend *bool `json:"neverSend,omitempty"`
 
-	// ClientClasses limits the option to a device that is in one of these
-	// classes. Kea sends it to every device if the list is empty. A hosts-database
-	// keeps them from Kea 3.1 on.
+	// ClientClasses restricts the option to clients in at least one of these classes. If the list
+	// is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+	// later.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -68,123 +78,124 @@ type OptionData struct {
 	// +kubebuilder:validation:items:MaxLength=128
 	ClientClasses []string `json:"clientClasses,omitempty"`
 
-	// CSVFormat says whether data holds values (true) or hexadecimal digits
-	// (false). Kea's default is true for an option that it has a definition of.
+	// CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+	// (false). Kea's default is true for options that have a definition.
 	// +optional
 	CSVFormat *bool `json:"csvFormat,omitempty"`
 }
 
-// KeaReservationParameters are the wanted state of a host reservation. A field
-// that is left out is not managed: Kea's value stays.
+// The last rule detects the broadcast address: the address + 1 is a multiple of the size of the
+// subnet. The list holds the sizes by prefix length.
+
+// KeaReservationParameters is the desired state of a host reservation. Omitted fields are not
+// managed and keep their values in Kea.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.subnet) != has(self.subnetId)",message="set exactly one of subnet (for example 10.123.0.0/24) and subnetId (for example 1)"
-// +kubebuilder:validation:XValidation:rule="has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet) || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet) && (cidr(self.subnet).containsCIDR(oldSelf.subnet) || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))",message="subnet can be changed only to a prefix that contains the former one, or ipAddress: for another network, delete this KeaReservation and create one there"
-// +kubebuilder:validation:XValidation:rule="has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId) || self.subnetId == oldSelf.subnetId)",message="subnetId is immutable: delete this KeaReservation and create one in the other subnet"
-// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)",message="ipAddress is not inside subnet: choose an address of that subnet, or leave ipAddress out to reserve the address of the device's lease"
-// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || self.ipAddress != string(cidr(self.subnet).masked().ip())",message="ipAddress is the network address of subnet: choose a host address"
-// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || (((int(self.ipAddress.split('.')[0]) * 256 + int(self.ipAddress.split('.')[1])) * 256 + int(self.ipAddress.split('.')[2])) * 256 + int(self.ipAddress.split('.')[3]) + 1) % [4294967296, 2147483648, 1073741824, 536870912, 268435456, 134217728, 67108864, 33554432, 16777216, 8388608, 4194304, 2097152, 1048576, 524288, 262144, 131072, 65536, 32768, 16384, 8192, 4096, 2048, 1024, 512, 256, 128, 64, 32, 16, 8, 4][cidr(self.subnet).prefixLength()] != 0",message="ipAddress is the broadcast address of subnet: choose a host address"
+// +kubebuilder:validation:XValidation:rule="has(self.subnet) != has(self.subnetId)",message="set exactly one of subnet (such as 10.123.0.0/24) and subnetId (such as 1)"
+// +kubebuilder:validation:XValidation:rule="has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet) || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet) && (cidr(self.subnet).containsIP(cidr(oldSelf.subnet).ip()) && cidr(self.subnet).prefixLength() <= cidr(oldSelf.subnet).prefixLength() || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))",message="subnet can be changed only to a prefix that contains the current prefix or ipAddress: for a different network, delete this KeaReservation and create a new one"
+// +kubebuilder:validation:XValidation:rule="has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId) || self.subnetId == oldSelf.subnetId)",message="subnetId is immutable: for a different subnet, delete this KeaReservation and create a new one"
+// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)",message="ipAddress must be inside the subnet: choose another address, or omit ipAddress to reserve the address of the client's lease"
+// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || self.ipAddress != string(cidr(self.subnet).masked().ip())",message="ipAddress must not be the network address of the subnet: choose a host address"
+// +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || (((int(self.ipAddress.split('.')[0]) * 256 + int(self.ipAddress.split('.')[1])) * 256 + int(self.ipAddress.split('.')[2])) * 256 + int(self.ipAddress.split('.')[3]) + 1) % [4294967296, 2147483648, 1073741824, 536870912, 268435456, 134217728, 67108864, 33554432, 16777216, 8388608, 4194304, 2097152, 1048576, 524288, 262144, 131072, 65536, 32768, 16384, 8192, 4096, 2048, 1024, 512, 256, 128, 64, 32, 16, 8, 4][cidr(self.subnet).prefixLength()] != 0",message="ipAddress must not be the broadcast address of the subnet: choose a host address"
 type KeaReservationParameters struct {
-	// Subnet of the reservation, as the IPv4 prefix in Kea's configuration, for
-	// example 10.123.0.0/24. Set this or subnetId. It can be changed to a prefix that
-	// contains the former one, or ipAddress: the network has become wider or narrower.
+	// Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24.
+	// Host bits are ignored. Set either subnet or subnetId. When the network is widened or
+	// narrowed, subnet can be changed to a prefix that contains the current prefix or ipAddress.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix: write it as address/length, for example 10.123.0.0/24"
-	// +kubebuilder:validation:XValidation:rule="!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked()) == self",message="subnet has host bits set: write the network address, for example 10.123.0.0/24 and not 10.123.0.5/24"
+	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24"
 	Subnet string `json:"subnet,omitempty"`
 
-	// SubnetID is Kea's subnet-id of the subnet, for example 1. Use it if Kea does
-	// not load libdhcp_subnet_cmds.so, and subnet otherwise: the ids of one prefix
-	// may differ between servers. Immutable.
+	// SubnetID is Kea's ID of the subnet, for example 1. Use it only if Kea does not load
+	// libdhcp_subnet_cmds.so, because the same prefix can have different IDs on different servers.
+	// Immutable.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=4294967294
 	SubnetID *int64 `json:"subnetId,omitempty"`
 
-	// HWAddress is the device's hardware (MAC) address, for example
-	// 00:02:12:34:56:78. Other ways to write it are accepted, such as 00-02-12-34-56-78,
-	// 0002.1234.5678 and 000212345678. Immutable.
+	// HWAddress is the client's hardware (MAC) address, for example 00:02:12:34:56:78. The forms
+	// 00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Immutable.
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[[:ascii:]]*$')",message="hwAddress has characters that only look like dashes or colons, as web pages do: type them anew"
-	// +kubebuilder:validation:XValidation:rule="!self.matches('^[[:ascii:]]*$') || self.matches('^\\\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\\\s*$')",message="hwAddress must be six bytes in hexadecimal: write for example 00:02:12:34:56:78"
-	// +kubebuilder:validation:XValidation:rule="self.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim()",message="hwAddress is immutable: delete this KeaReservation and create one for the other device"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[[:ascii:]]*$')",message="hwAddress contains non-ASCII characters, such as dashes copied from a web page: retype the address"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^[[:ascii:]]*$') || self.matches('^\\\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\\\s*$')",message="hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
+	// +kubebuilder:validation:XValidation:rule="self.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim()",message="hwAddress is immutable: for a different client, create another KeaReservation"
 	HWAddress string `json:"hwAddress"`
 
-	// IPAddress to reserve for the device, for example 10.123.0.50. If it is left
-	// out, the address that Kea already has reserved for the device is kept, or the
-	// address of the device's active lease is reserved once it has one. That
-	// address is then set here.
+	// IPAddress is the address to reserve, for example 10.123.0.50. If omitted, the provider keeps
+	// the address that Kea already reserves for the client, or else reserves the address of the
+	// client's lease as soon as there is one. The provider then writes that address to this field.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address: write for example 10.123.0.50, or leave it out to reserve the address of the device's lease"
-	// +kubebuilder:validation:XValidation:rule="!(self in ['0.0.0.0', '255.255.255.255'])",message="Kea reserves neither 0.0.0.0 nor 255.255.255.255: write for example 10.123.0.50, or leave ipAddress out to reserve the address of the device's lease"
+	// +kubebuilder:validation:XValidation:rule="isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
+	// +kubebuilder:validation:XValidation:rule="!(self in ['0.0.0.0', '255.255.255.255'])",message="ipAddress must not be 0.0.0.0 or 255.255.255.255: choose a host address, or omit ipAddress to reserve the address of the client's lease"
 	IPAddress string `json:"ipAddress,omitempty"`
 
-	// Hostname that Kea gives the device, for example vm01.
+	// Hostname is the name that Kea assigns to the client, for example vm01. Non-ASCII letters are
+	// accepted. Kea sends them as UTF-8 and does not convert them to Punycode.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self == '' || self.matches('^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?([.][A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?)*[.]?$')",message="hostname must be a DNS name: labels of at most 63 letters, digits, dashes and underscores, separated by dots: write for example vm01.example.com"
+	// +kubebuilder:validation:XValidation:rule="self.matches(r'^([\\pL\\pM\\pN_]([\\pL\\pM\\pN_-]*[\\pL\\pM\\pN_])?([.]|$))*$') && self.split('.').all(part, size(bytes(part)) <= 63)",message="hostname must be a DNS name such as vm01.example.com: use labels of up to 63 bytes of letters, digits, hyphens and underscores, separated by dots"
+	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 253",message="hostname must not exceed 253 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
 	Hostname *string `json:"hostname,omitempty"`
 
-	// ClientClasses that Kea puts the device into, in order of evaluation. An
-	// empty list removes it from all classes. A hosts-database keeps 255 bytes of
-	// their names, with a comma between each two.
+	// ClientClasses lists the classes that Kea assigns to the client, in evaluation order. An
+	// empty list removes all classes from the reservation. A hosts database stores up to 255 bytes
+	// of class names, including a comma between names.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:XValidation:rule="self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))",message="the name of a class may have neither a comma nor a control character: name each class in an entry of its own"
+	// +kubebuilder:validation:XValidation:rule="self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))",message="a class name must not contain commas or control characters: list each class as a separate item"
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=128
 	ClientClasses []string `json:"clientClasses,omitzero"`
 
-	// OptionData are DHCPv4 options for this device alone. Options that are not
-	// named here stay as Kea has them. An option may be named several times, with
-	// other data or other clientClasses.
+	// OptionData lists DHCPv4 options for this client. Other options that the reservation has in
+	// Kea are kept. An option can be listed more than once, with different data or clientClasses.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	OptionData []OptionData `json:"optionData,omitzero"`
 
-	// NextServer is the address of the device's boot server (siaddr, RFC 2131),
-	// for example 10.0.0.5.
+	// NextServer is the address of the client's boot server (siaddr in RFC 2131), for example
+	// 10.0.0.5.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="self == '' || (isIP(self) && ip(self).family() == 4)",message="nextServer must be an IPv4 address: write for example 10.0.0.5"
-	// +kubebuilder:validation:XValidation:rule="self != '255.255.255.255'",message="Kea refuses 255.255.255.255 as nextServer: write for example 10.0.0.5"
+	// +kubebuilder:validation:XValidation:rule="self == '' || (isIP(self) && ip(self).family() == 4)",message="nextServer must be an IPv4 address, such as 10.0.0.5"
+	// +kubebuilder:validation:XValidation:rule="self != '255.255.255.255'",message="nextServer must not be 255.255.255.255: use the address of the boot server, such as 10.0.0.5"
 	NextServer *string `json:"nextServer,omitempty"`
 
-	// ServerHostname is the name of the device's boot server (sname, RFC 2131),
-	// at most 63 bytes.
+	// ServerHostname is the name of the client's boot server (sname in RFC 2131). The limit is 63
+	// bytes.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
-	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 63",message="serverHostname may not be more than 63 bytes: letters outside ASCII have two to four"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[^[:cntrl:]]*$')",message="serverHostname may not have a control character: write for example boot.example.com"
+	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 63",message="serverHostname must not exceed 63 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[^[:cntrl:]]*$')",message="serverHostname must not contain control characters such as a line break: use a value such as boot.example.com"
 	ServerHostname *string `json:"serverHostname,omitempty"`
 
-	// BootFileName is the file that the device boots (file, RFC 2131), at most
-	// 127 bytes.
+	// BootFileName is the file that the client boots (file in RFC 2131). The limit is 127 bytes.
 	// +optional
 	// +kubebuilder:validation:MaxLength=127
-	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 127",message="bootFileName may not be more than 127 bytes: letters outside ASCII have two to four"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[^[:cntrl:]]*$')",message="bootFileName may not have a control character: write for example pxelinux.0"
+	// +kubebuilder:validation:XValidation:rule="size(bytes(self)) <= 127",message="bootFileName must not exceed 127 bytes: shorten it (a non-ASCII character takes 2 to 4 bytes)"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[^[:cntrl:]]*$')",message="bootFileName must not contain control characters such as a line break: use a value such as pxelinux.0"
 	BootFileName *string `json:"bootFileName,omitempty"`
 }
 
-// A KeaReservationSpec defines the wanted state of a KeaReservation.
+// A KeaReservationSpec defines the desired state of a KeaReservation.
 type KeaReservationSpec struct {
 	xpv2.ManagedResourceSpec `json:",inline"`
 
-	// ForProvider is the wanted host reservation.
+	// ForProvider is the desired host reservation.
 	ForProvider KeaReservationParameters `json:"forProvider"`
 }
 
-// A KeaReservation is a DHCPv4 host reservation in ISC Kea, which pins a device's
-// IPv4 address. It is removed from Kea when this resource is deleted.
+// A KeaReservation is a DHCPv4 host reservation in ISC Kea, which gives a client a fixed IPv4
+// address. An existing reservation for the same client is adopted if it has no owner. Deleting the
+// KeaReservation removes the reservation from Kea.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:validation:XValidation:rule="self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status) || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.ipAddress)",message="providerConfigRef is immutable once Kea has the reservation, which would stay there: delete this KeaReservation and create one with the other configuration"
-// +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea}
+// +kubebuilder:validation:XValidation:rule="self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status) || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.ipAddress)",message="providerConfigRef is immutable once the reservation exists in Kea: to move the reservation, delete this KeaReservation and create a new one"
+// +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea},shortName=keares
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.kind"
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.name"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
@@ -193,6 +204,8 @@ type KeaReservationSpec struct {
 // +kubebuilder:printcolumn:name="MAC",type="string",JSONPath=".spec.forProvider.hwAddress"
 // +kubebuilder:printcolumn:name="IP",type="string",JSONPath=".status.atProvider.ipAddress"
 // +kubebuilder:printcolumn:name="SUBNET",type="string",JSONPath=".status.atProvider.subnet"
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
+// +kubebuilder:printcolumn:name="LEASE",type="string",JSONPath=".status.atProvider.lease.ipAddress",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type KeaReservation struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -206,7 +219,7 @@ type KeaReservation struct {
 
 // +kubebuilder:object:root=true
 
-// KeaReservationList holds KeaReservations.
+// KeaReservationList is a list of KeaReservations.
 type KeaReservationList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

@@ -7,21 +7,27 @@ import (
 	"strings"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
 const (
-	wantNetPrefix = "subnet must be an IPv4 prefix: write it as address/length, for example 10.64.3.0/24"
-	wantNetMasked = "subnet has host bits set: write the network address, for example 10.64.3.0/24 and not 10.64.3.5/24"
-	wantFirst     = "first must be an IPv4 address: write for example 10.64.3.100"
-	wantLast      = "last must be an IPv4 address: write for example 10.64.3.200"
-	wantPools     = "pools must be in order, each from its first to its last address, and may not overlap: write for example [{first: 10.64.3.20, last: 10.64.3.99}, {first: 10.64.3.150, last: 10.64.3.200}]"
-	wantInSubnet  = "pools must be inside subnet, without its network and broadcast address: write for example first: 10.64.3.1 and last: 10.64.3.254 in 10.64.3.0/24"
-	wantLifetimes = "validLifetime must be between minValidLifetime and maxValidLifetime: write for example 1h, 30m and 2h"
-	wantTimers    = "renewTimer may not be longer than rebindTimer, nor that than validLifetime, as Kea would ignore it: write for example 30m, 50m and 1h"
-	wantRelay     = "a relay must be an IPv4 address: write for example 10.0.0.1"
+	wantNetPrefix     = "subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24"
+	wantFirst         = "first must be an IPv4 address, such as 10.64.3.100"
+	wantLast          = "last must be an IPv4 address, such as 10.64.3.200"
+	wantPools         = "pools must not overlap: change the ranges so that each address is in one pool only"
+	wantInSubnet      = "pools must be inside the subnet: correct the pool or the subnet"
+	wantReversed      = "first must not be higher than last: swap the two addresses"
+	wantPoolNetwork   = "first must not be the network address of the subnet: in 10.64.3.0/24, start at 10.64.3.1 or later"
+	wantPoolBroadcast = "last must not be the broadcast address of the subnet: in 10.64.3.0/24, end at 10.64.3.254 or earlier"
+	wantPoolForm      = "a pool needs either first and last, or pool: for example, {first: 10.64.3.100, last: 10.64.3.200} or {pool: 10.64.3.64/26}"
+	wantPoolText      = "pool must be an IPv4 range such as 10.64.3.100 - 10.64.3.200, or a prefix such as 10.64.3.64/26"
+	wantLifetimes     = "lifetimes must satisfy minValidLifetime <= validLifetime <= maxValidLifetime, for example 30m, 1h and 2h"
+	wantTimers        = "timers must satisfy renewTimer <= rebindTimer <= validLifetime, for example 30m, 50m and 1h"
+	wantRelay         = "a relay address must be an IPv4 address, such as 10.0.0.1"
 )
 
 // subnet makes a KeaSubnet out of the YAML of its forProvider.
@@ -34,7 +40,7 @@ func TestKeaSubnetPrefix(t *testing.T) {
 	cases := map[string]check{
 		"24":       {reason: "All that is needed.", object: `{subnet: 10.64.3.0/24}`},
 		"32":       {reason: "Kea takes it.", object: `{subnet: 10.64.3.5/32}`},
-		"HostBits": {reason: "Kea would take it for another network than 10.64.3.0/24.", object: `{subnet: 10.64.3.5/24}`, want: wantNetMasked},
+		"HostBits": {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", object: `{subnet: 10.64.3.5/24}`},
 		"Address":  {reason: "The length is not guessed.", object: `{subnet: 10.64.3.0}`, want: wantNetPrefix},
 		"Zeros":    {reason: "Some read them as octal.", object: `{subnet: 010.064.003.000/24}`, want: wantNetPrefix},
 		"IPv6":     {reason: "The subnets are DHCPv4's. It is longer than any of these, and refused in the same words.", object: `{subnet: "2001:0db8:0123:4567:89ab:cdef:0000:0000/112"}`, want: wantNetPrefix},
@@ -62,29 +68,32 @@ func TestKeaSubnetPools(t *testing.T) {
 		args   args
 		want   string
 	}{
-		"None":            {reason: "For devices with a reservation alone.", args: args{"10.64.3.0/24", ""}},
-		"All":             {reason: "Every host address.", args: args{"10.64.3.0/24", "10.64.3.1-10.64.3.254"}},
-		"One":             {reason: "A pool of one address.", args: args{"10.64.3.0/24", "10.64.3.9-10.64.3.9"}},
-		"Neighbours":      {reason: "The second begins where the first has ended. As text it would come first.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.99 10.64.3.100-10.64.3.200"}},
-		"Most":            {reason: "Rules cost, and this is affordable.", args: args{"10.64.0.0/16", many(32)}},
-		"TooMany":         {reason: "Over the limit.", args: args{"10.64.0.0/16", many(33)}, want: "must have at most 32 items"},
-		"Reversed":        {reason: "Kea refuses it.", args: args{"10.64.3.0/24", "10.64.3.200-10.64.3.100"}, want: wantPools},
-		"ReversedInOne":   {reason: "Each byte counts.", args: args{"10.64.0.0/16", "10.64.4.1-10.64.3.200"}, want: wantPools},
-		"Overlap":         {reason: "Kea refuses it, also if it is but one address.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.100-10.64.3.200"}, want: wantPools},
-		"Inside":          {reason: "One in the other.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.30-10.64.3.40"}, want: wantPools},
-		"Twice":           {reason: "Kea refuses it.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.20-10.64.3.100"}, want: wantPools},
-		"Unordered":       {reason: "Kea returns them in order: the spec and the status are to look the same.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.200 10.64.3.20-10.64.3.99"}, want: wantPools},
-		"Below":           {reason: "It begins before the subnet.", args: args{"10.64.3.0/24", "10.64.2.200-10.64.3.100"}, want: wantInSubnet},
-		"Above":           {reason: "It ends behind the subnet.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.4.1"}, want: wantInSubnet},
-		"SecondElsewhere": {reason: "All count.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.200 10.65.3.100-10.65.3.200"}, want: wantInSubnet},
-		"Network":         {reason: "Kea would give it to a device.", args: args{"10.64.3.0/24", "10.64.3.0-10.64.3.100"}, want: wantInSubnet},
-		"Broadcast":       {reason: "Kea would give it to a device.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.255"}, want: wantInSubnet},
-		"Broadcast29":     {reason: "It does not always end in 255.", args: args{"10.64.3.8/29", "10.64.3.9-10.64.3.15"}, want: wantInSubnet},
-		"Inner255":        {reason: "A host address in a larger subnet.", args: args{"10.64.0.0/16", "10.64.3.0-10.64.3.255"}},
-		"31":              {reason: "Both are hosts (RFC 3021).", args: args{"10.64.3.4/31", "10.64.3.4-10.64.3.5"}},
-		"First":           {reason: "Nothing else is said of what is no address.", args: args{"10.64.3.0/24", "10.64.3-10.64.3.100"}, want: wantFirst},
-		"LastIPv6":        {reason: "Nothing else is said of what is no IPv4 address.", args: args{"10.64.3.0/24", "10.64.3.1-2001:0db8:0123:4567:89ab:cdef:0123:4567"}, want: wantLast},
-		"HostBits":        {reason: "Nothing is said of the pools of what is no subnet.", args: args{"10.64.3.0", "10.64.3.20-10.64.3.100"}, want: wantNetPrefix},
+		"None":                  {reason: "For devices with a reservation alone.", args: args{"10.64.3.0/24", ""}},
+		"All":                   {reason: "Every host address.", args: args{"10.64.3.0/24", "10.64.3.1-10.64.3.254"}},
+		"One":                   {reason: "A pool of one address.", args: args{"10.64.3.0/24", "10.64.3.9-10.64.3.9"}},
+		"Neighbours":            {reason: "The second begins where the first has ended. As text it would come first.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.99 10.64.3.100-10.64.3.200"}},
+		"Most":                  {reason: "Rules cost, and this is affordable.", args: args{"10.64.0.0/16", many(32)}},
+		"TooMany":               {reason: "Over the limit.", args: args{"10.64.0.0/16", many(33)}, want: "must have at most 32 items"},
+		"Reversed":              {reason: "Kea refuses it.", args: args{"10.64.3.0/24", "10.64.3.200-10.64.3.100"}, want: wantReversed},
+		"ReversedInOne":         {reason: "Each byte counts.", args: args{"10.64.0.0/16", "10.64.4.1-10.64.3.200"}, want: wantReversed},
+		"Overlap":               {reason: "Kea refuses it, also if it is but one address.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.100-10.64.3.200"}, want: wantPools},
+		"Inside":                {reason: "One in the other.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.30-10.64.3.40"}, want: wantPools},
+		"Twice":                 {reason: "Kea refuses it.", args: args{"10.64.3.0/24", "10.64.3.20-10.64.3.100 10.64.3.20-10.64.3.100"}, want: wantPools},
+		"Unordered":             {reason: "Kea accepts any order.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.200 10.64.3.20-10.64.3.99"}},
+		"UnorderedOverlap":      {reason: "The overlapping pools need not be neighbors in the list.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.200 10.64.3.5-10.64.3.9 10.64.3.20-10.64.3.100"}, want: wantPools},
+		"SubnetHostBits":        {reason: "The host bits of the subnet are ignored.", args: args{"10.64.3.7/24", "10.64.3.1-10.64.3.254"}},
+		"SubnetHostBitsNetwork": {reason: "The network address is that of the masked prefix.", args: args{"10.64.3.7/24", "10.64.3.0-10.64.3.254"}, want: wantPoolNetwork},
+		"Below":                 {reason: "It begins before the subnet.", args: args{"10.64.3.0/24", "10.64.2.200-10.64.3.100"}, want: wantInSubnet},
+		"Above":                 {reason: "It ends behind the subnet.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.4.1"}, want: wantInSubnet},
+		"SecondElsewhere":       {reason: "All count.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.200 10.65.3.100-10.65.3.200"}, want: wantInSubnet},
+		"Network":               {reason: "Kea would give it to a device.", args: args{"10.64.3.0/24", "10.64.3.0-10.64.3.100"}, want: wantPoolNetwork},
+		"Broadcast":             {reason: "Kea would give it to a device.", args: args{"10.64.3.0/24", "10.64.3.100-10.64.3.255"}, want: wantPoolBroadcast},
+		"Broadcast29":           {reason: "It does not always end in 255.", args: args{"10.64.3.8/29", "10.64.3.9-10.64.3.15"}, want: wantPoolBroadcast},
+		"Inner255":              {reason: "A host address in a larger subnet.", args: args{"10.64.0.0/16", "10.64.3.0-10.64.3.255"}},
+		"31":                    {reason: "Both are hosts (RFC 3021).", args: args{"10.64.3.4/31", "10.64.3.4-10.64.3.5"}},
+		"First":                 {reason: "Nothing else is said of what is no address.", args: args{"10.64.3.0/24", "10.64.3-10.64.3.100"}, want: wantFirst},
+		"LastIPv6":              {reason: "Nothing else is said of what is no IPv4 address.", args: args{"10.64.3.0/24", "10.64.3.1-2001:0db8:0123:4567:89ab:cdef:0123:4567"}, want: wantLast},
+		"HostBits":              {reason: "Nothing is said of the pools of what is no subnet.", args: args{"10.64.3.0", "10.64.3.20-10.64.3.100"}, want: wantNetPrefix},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -99,11 +108,49 @@ func TestKeaSubnetPools(t *testing.T) {
 	}
 }
 
-func TestKeaSubnetTimes(t *testing.T) {
-	between := func(field, example string) string {
-		return field + " must be between 1s and 4294967294s, in whole seconds and with a unit: write for example " + example
+func TestKeaSubnetPoolNotation(t *testing.T) {
+	cases := map[string]check{
+		"Range":         {reason: "As in Kea's manual.", object: `{pool: 10.64.3.100 - 10.64.3.200}`},
+		"RangeNoSpaces": {reason: "As Kea returns it.", object: `{pool: 10.64.3.100-10.64.3.200}`},
+		"Prefix":        {reason: "As in Kea's manual.", object: `{pool: 10.64.3.64/26}`},
+		"WholeSubnet":   {reason: "Kea's notation has Kea's rules.", object: `{pool: 10.64.3.0/24}`},
+		"Mixed":         {reason: "Each pool has its own form.", object: `{first: 10.64.3.200, last: 10.64.3.210}, {pool: 10.64.3.64/26}, {first: 10.64.3.1, last: 10.64.3.9}`},
+		"MixedOverlap":  {reason: "The other pools are still compared.", object: `{first: 10.64.3.5, last: 10.64.3.20}, {pool: 10.64.3.64/26}, {first: 10.64.3.1, last: 10.64.3.9}`, want: wantPools},
+		"RangeStart":    {reason: "It starts outside the subnet.", object: `{pool: 10.64.2.100 - 10.64.3.200}`, want: wantInSubnet},
+		"RangeEnd":      {reason: "It ends outside the subnet.", object: `{pool: 10.64.3.100 - 10.64.4.200}`, want: wantInSubnet},
+		"PrefixOutside": {reason: "It is wider than the subnet.", object: `{pool: 10.64.2.0/23}`, want: wantInSubnet},
+		"Address":       {reason: "Kea rejects a single address.", object: `{pool: 10.64.3.100}`, want: wantPoolText},
+		"ShortEnd":      {reason: "Both ends are addresses.", object: `{pool: 10.64.3.100-200}`, want: wantPoolText},
+		"BadLength":     {reason: "An address has 32 bits.", object: `{pool: 10.64.3.0/33}`, want: wantPoolText},
+		"IPv6":          {reason: "Pools are IPv4.", object: `{pool: "2001:db8::/64"}`, want: wantPoolText},
+		"Empty":         {reason: "It has no range.", object: `{pool: ""}`, want: wantPoolText},
+		"Both":          {reason: "The two could differ.", object: `{pool: 10.64.3.64/26, first: 10.64.3.64, last: 10.64.3.127}`, want: wantPoolForm},
+		"OnlyFirst":     {reason: "It has no end.", object: `{first: 10.64.3.64}`, want: wantPoolForm},
+		"Neither":       {reason: "It has no range.", object: `{clientClasses: [a]}`, want: wantPoolForm},
 	}
-	valid := between("validLifetime", "1h")
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) { try(t, subnet(t, "{subnet: 10.64.3.0/24, pools: ["+c.object+"]}"), c) })
+	}
+}
+
+// TestUndecodableValues: one stored object that the Go types cannot decode would stop the
+// controller's cache. Fields that are declared as int-or-string must therefore store only strings.
+func TestUndecodableValues(t *testing.T) {
+	for _, value := range []string{"4000", "0", "-1", "4000.5", "1e30", "true", "[1h]", "{}"} {
+		for _, fields := range []string{"validLifetime: %s", "ddnsTtl: %s", "optionData: [{code: 26, data: %s}]"} {
+			spec := "{subnet: 10.64.3.0/24, " + fmt.Sprintf(fields, value) + "}"
+			if err := kube.Create(t.Context(), subnet(t, spec), client.DryRunAll); !apierrors.IsInvalid(err) {
+				t.Errorf("%s: want it rejected as invalid, got %v", spec, err)
+			}
+		}
+	}
+}
+
+func TestKeaSubnetTimes(t *testing.T) {
+	between := func(field string) string {
+		return field + " must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	}
+	valid := between("validLifetime")
 	cases := map[string]check{
 		"Usual":         {reason: "The usual way to write one.", object: `validLifetime: 1h`},
 		"Units":         {reason: "As Go writes it.", object: `validLifetime: 1h6m40s`},
@@ -117,11 +164,23 @@ func TestKeaSubnetTimes(t *testing.T) {
 		"Negative":      {reason: "No lease is so short.", object: `validLifetime: -1h`, want: valid},
 		"Fraction":      {reason: "DHCP counts seconds.", object: `validLifetime: 1500ms`, want: valid},
 		"NoUnit":        {reason: "Of what?", object: `validLifetime: "3600"`, want: valid},
+		"Number":        {reason: "Kea's configuration has seconds, which the Go type cannot decode.", object: `validLifetime: 4000`, want: valid},
+		"Days":          {reason: "The Go type cannot decode days.", object: `validLifetime: 1d`, want: valid},
+		"NumberBetween": {reason: "The rules that compare times skip a number.", object: `minValidLifetime: 1h, validLifetime: 4000, maxValidLifetime: 2h, renewTimer: 5m`, want: valid},
+		"MinNumber":     {reason: "Every duration has the rule.", object: `minValidLifetime: 4000`, want: between("minValidLifetime")},
+		"MaxNumber":     {reason: "Every duration has the rule.", object: `maxValidLifetime: 4000`, want: between("maxValidLifetime")},
+		"RenewNumber":   {reason: "Every duration has the rule.", object: `renewTimer: 4000`, want: between("renewTimer")},
+		"RebindNumber":  {reason: "Every duration has the rule.", object: `rebindTimer: 4000`, want: between("rebindTimer")},
+		"TTLNumber":     {reason: "Every duration has the rule.", object: `ddnsTtl: 4000`, want: between("ddnsTtl")},
+		"TTLMinNumber":  {reason: "Every duration has the rule.", object: `ddnsTtlMin: 4000`, want: between("ddnsTtlMin")},
+		"TTLMaxNumber":  {reason: "Every duration has the rule.", object: `ddnsTtlMax: 4000`, want: between("ddnsTtlMax")},
+		"TTLOrder":      {reason: "Kea rejects it.", object: `ddnsTtlMin: 2h, ddnsTtlMax: 1h`, want: "ddnsTtlMin must not exceed ddnsTtlMax"},
+		"TTLAndLimit":   {reason: "Kea rejects it.", object: `ddnsTtl: 2h, ddnsTtlMax: 3h`, want: "ddnsTtl cannot be combined"},
 		"Empty":         {reason: "A template's empty variable.", object: `validLifetime: ""`, want: valid},
-		"Min":           {reason: "As above.", object: `minValidLifetime: 0s`, want: between("minValidLifetime", "30m")},
-		"Max":           {reason: "As above.", object: `maxValidLifetime: 0s`, want: between("maxValidLifetime", "2h")},
-		"Renew":         {reason: "As above.", object: `renewTimer: 0s`, want: between("renewTimer", "30m")},
-		"Rebind":        {reason: "As above.", object: `rebindTimer: 0s`, want: between("rebindTimer", "50m")},
+		"Min":           {reason: "As above.", object: `minValidLifetime: 0s`, want: between("minValidLifetime")},
+		"Max":           {reason: "As above.", object: `maxValidLifetime: 0s`, want: between("maxValidLifetime")},
+		"Renew":         {reason: "As above.", object: `renewTimer: 0s`, want: between("renewTimer")},
+		"Rebind":        {reason: "As above.", object: `rebindTimer: 0s`, want: between("rebindTimer")},
 		"Order":         {reason: "All in order.", object: `minValidLifetime: 30m, validLifetime: 1h, maxValidLifetime: 2h, renewTimer: 1800s, rebindTimer: 50m`},
 		"Equal":         {reason: "Every device gets the same.", object: `minValidLifetime: 1h, validLifetime: 60m, maxValidLifetime: 3600s`},
 		"MinOverValid":  {reason: "Kea refuses it.", object: `minValidLifetime: 61m, validLifetime: 1h`, want: wantLifetimes},
@@ -142,7 +201,8 @@ func TestKeaSubnetOtherFields(t *testing.T) {
 	}
 	var pools strings.Builder
 	for i := range 32 {
-		fmt.Fprintf(&pools, "{first: 10.64.%d.100, last: 10.64.%d.200, clientClasses: %s, evaluateAdditionalClasses: %s}, ", 100+i, 100+i, classes(16), classes(16))
+		fmt.Fprintf(&pools, "{first: 10.64.%d.100, last: 10.64.%d.200, clientClasses: %s, evaluateAdditionalClasses: %s, optionData: [%s]}, ",
+			100+i, 100+i, classes(16), classes(16), strings.Repeat("{code: 224, csvFormat: false, data: "+strings.Repeat("ab", 255)+"}, ", 16))
 	}
 	cases := map[string]check{
 		"Everything": {reason: "All fields, as a manifest has them.", object: `
@@ -151,7 +211,19 @@ func TestKeaSubnetOtherFields(t *testing.T) {
 			minValidLifetime: 30m, validLifetime: 1h, maxValidLifetime: 2h, renewTimer: 30m, rebindTimer: 50m,
 			nextServer: 10.0.0.5, serverHostname: boot.example.com, bootFileName: pxelinux.0,
 			matchClientId: false, reservationsInSubnet: true, reservationsOutOfPool: false, reservationsGlobal: false,
-			sharedNetworkName: floor1, haServerName: kea1`},
+			sharedNetworkName: floor1, haServerName: kea1, interface: eth1, authoritative: true, comment: "Büro, 1. Stock",
+			ddnsSendUpdates: true, ddnsOverrideNoUpdate: true, ddnsOverrideClientUpdate: true, ddnsUpdateOnRenew: true,
+			ddnsReplaceClientName: when-present, ddnsGeneratedPrefix: host, ddnsQualifyingSuffix: büro.example.com.,
+			ddnsConflictResolutionMode: no-check-with-dhcid, ddnsTtlPercent: 0.5, ddnsTtlMin: 10m, ddnsTtlMax: 1h`},
+		"EmptyStrings":      {reason: "They remove a setting or override an inherited one.", object: `interface: "", comment: "", ddnsGeneratedPrefix: "", ddnsQualifyingSuffix: ""`},
+		"Interface":         {reason: "Only interfaces-config accepts an address.", object: `interface: eth1/10.0.0.1`, want: "interface must be an interface name"},
+		"ConflictMode":      {reason: "Kea's command accepts any text, but Kea would not start with it.", object: `ddnsConflictResolutionMode: none`, want: "supported values"},
+		"Suffix":            {reason: "No label is empty.", object: `ddnsQualifyingSuffix: example..com`, want: "ddnsQualifyingSuffix must be a domain name"},
+		"GeneratedPrefix":   {reason: "It is a part of one label.", object: `ddnsGeneratedPrefix: my host`, want: "ddnsGeneratedPrefix must be"},
+		"TinyPercent":       {reason: "Kea would return it as 1e-05.0, which is not JSON.", object: `ddnsTtlPercent: 0.00001`, want: "greater than or equal to 0.001"},
+		"OptionNumber":      {reason: "The Go type cannot decode a number.", object: `optionData: [{name: interface-mtu, data: 9000}]`, want: wantOptionString},
+		"PoolOptionNumber":  {reason: "Pools have the same rules.", object: `pools: [{pool: 10.64.3.0/25, optionData: [{code: 224, csvFormat: false, data: 9000}]}]`, want: wantOptionString},
+		"PoolOptionHex":     {reason: "Pools have the same rules.", object: `pools: [{pool: 10.64.3.0/25, optionData: [{code: 224, csvFormat: false, data: xyz}]}]`, want: wantOptionHex},
 		"Most":              {reason: "Rules cost, and this is affordable.", object: `pools: [` + pools.String() + `]`},
 		"RouterOutside":     {reason: "Some networks have it there.", object: `optionData: [{name: routers, data: 10.0.0.1}]`},
 		"Option":            {reason: "As those of a KeaReservation.", object: `optionData: [{data: 10.0.0.1}]`, want: wantOption},

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	wantSameSubnet   = "subnet can be changed only to a prefix that contains the former one, or ipAddress: for another network, delete this KeaReservation and create one there"
-	wantSameSubnetID = "subnetId is immutable: delete this KeaReservation and create one in the other subnet"
-	wantSameMAC      = "hwAddress is immutable: delete this KeaReservation and create one for the other device"
-	wantWider        = "subnet can be changed only to a prefix that contains the former one: for another network, create another KeaSubnet"
-	wantSameNetID    = "subnetId is immutable: delete this KeaSubnet and create one with the other id"
+	wantSameSubnet   = "subnet can be changed only to a prefix that contains the current prefix or ipAddress: for a different network, delete this KeaReservation and create a new one"
+	wantSameSubnetID = "subnetId is immutable: for a different subnet, delete this KeaReservation and create a new one"
+	wantSameMAC      = "hwAddress is immutable: for a different client, create another KeaReservation"
+	wantWider        = "subnet can be changed only to a prefix that contains the current prefix: for a different network, create another KeaSubnet"
+	wantSameNetID    = "subnetId is immutable: to use another ID, delete this KeaSubnet and create a new one"
 )
 
 func TestKeaReservationUpdate(t *testing.T) {
@@ -75,7 +75,7 @@ func TestKeaSubnetUpdate(t *testing.T) {
 		"Wider":     {reason: "The network has become wider.", args: args{plain, `{subnet: 10.64.2.0/23}`}},
 		"Narrower":  {reason: "Devices may be in the part that goes.", args: args{plain, `{subnet: 10.64.3.0/25}`}, want: wantWider},
 		"Elsewhere": {reason: "Devices with reservations would get their old addresses in the new network.", args: args{plain, `{subnet: 10.64.4.0/24}`}, want: wantWider},
-		"HostBits":  {reason: "The rules for new ones hold.", args: args{plain, `{subnet: 10.64.3.0/23}`}, want: wantNetMasked},
+		"HostBits":  {reason: "Kea accepts host bits, so a spec can be copied from its configuration.", args: args{plain, `{subnet: 10.64.3.0/23}`}},
 		"SetID":     {reason: "That is the way out if the computed one is in use.", args: args{plain, withID}},
 		"OtherID":   {reason: "Leases and reservations are under the first one.", args: args{withID, `{subnet: 10.64.3.0/24, subnetId: 6}`}, want: wantSameNetID},
 		"NoID":      {reason: "It might be set to another one then.", args: args{withID, plain}, want: wantSameNetID},
@@ -101,9 +101,9 @@ func TestProviderConfigRefUpdate(t *testing.T) {
 		want       string
 	}{
 		"NotHeld":       {reason: "A mistake can be mended before Kea holds anything.", kind: v1alpha1.KeaReservationKind, spec: device},
-		"Held":          {reason: "Afterwards it cannot.", kind: v1alpha1.KeaReservationKind, spec: device, status: map[string]any{"ipAddress": "10.123.0.50"}, want: "providerConfigRef is immutable once Kea has the reservation"},
+		"Held":          {reason: "Afterwards it cannot.", kind: v1alpha1.KeaReservationKind, spec: device, status: map[string]any{"ipAddress": "10.123.0.50"}, want: "providerConfigRef is immutable once the reservation exists in Kea"},
 		"SubnetNotHeld": {reason: "As above.", kind: v1alpha1.KeaSubnetKind, spec: network},
-		"SubnetHeld":    {reason: "As above.", kind: v1alpha1.KeaSubnetKind, spec: network, status: map[string]any{"subnetId": int64(5)}, want: "providerConfigRef is immutable once Kea has the subnet"},
+		"SubnetHeld":    {reason: "As above.", kind: v1alpha1.KeaSubnetKind, spec: network, status: map[string]any{"subnetId": int64(5)}, want: "providerConfigRef is immutable once the subnet exists in Kea"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

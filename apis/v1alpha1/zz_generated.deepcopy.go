@@ -504,6 +504,11 @@ func (in *KeaSubnetObservation) DeepCopyInto(out *KeaSubnetObservation) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.Authoritative != nil {
+		in, out := &in.Authoritative, &out.Authoritative
+		*out = new(bool)
+		**out = **in
+	}
 	if in.MatchClientID != nil {
 		in, out := &in.MatchClientID, &out.MatchClientID
 		*out = new(bool)
@@ -522,6 +527,46 @@ func (in *KeaSubnetObservation) DeepCopyInto(out *KeaSubnetObservation) {
 	if in.ReservationsGlobal != nil {
 		in, out := &in.ReservationsGlobal, &out.ReservationsGlobal
 		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSSendUpdates != nil {
+		in, out := &in.DDNSSendUpdates, &out.DDNSSendUpdates
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSOverrideNoUpdate != nil {
+		in, out := &in.DDNSOverrideNoUpdate, &out.DDNSOverrideNoUpdate
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSOverrideClientUpdate != nil {
+		in, out := &in.DDNSOverrideClientUpdate, &out.DDNSOverrideClientUpdate
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSUpdateOnRenew != nil {
+		in, out := &in.DDNSUpdateOnRenew, &out.DDNSUpdateOnRenew
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSTTL != nil {
+		in, out := &in.DDNSTTL, &out.DDNSTTL
+		*out = new(v1.Duration)
+		**out = **in
+	}
+	if in.DDNSTTLPercent != nil {
+		in, out := &in.DDNSTTLPercent, &out.DDNSTTLPercent
+		*out = new(float64)
+		**out = **in
+	}
+	if in.DDNSTTLMin != nil {
+		in, out := &in.DDNSTTLMin, &out.DDNSTTLMin
+		*out = new(v1.Duration)
+		**out = **in
+	}
+	if in.DDNSTTLMax != nil {
+		in, out := &in.DDNSTTLMax, &out.DDNSTTLMax
+		*out = new(v1.Duration)
 		**out = **in
 	}
 	if in.InheritedFields != nil {
@@ -618,6 +663,11 @@ func (in *KeaSubnetParameters) DeepCopyInto(out *KeaSubnetParameters) {
 		*out = new(SubnetRelay)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Interface != nil {
+		in, out := &in.Interface, &out.Interface
+		*out = new(string)
+		**out = **in
+	}
 	if in.ClientClasses != nil {
 		in, out := &in.ClientClasses, &out.ClientClasses
 		*out = make([]string, len(*in))
@@ -627,6 +677,11 @@ func (in *KeaSubnetParameters) DeepCopyInto(out *KeaSubnetParameters) {
 		in, out := &in.EvaluateAdditionalClasses, &out.EvaluateAdditionalClasses
 		*out = make([]string, len(*in))
 		copy(*out, *in)
+	}
+	if in.Authoritative != nil {
+		in, out := &in.Authoritative, &out.Authoritative
+		*out = new(bool)
+		**out = **in
 	}
 	if in.MatchClientID != nil {
 		in, out := &in.MatchClientID, &out.MatchClientID
@@ -648,6 +703,66 @@ func (in *KeaSubnetParameters) DeepCopyInto(out *KeaSubnetParameters) {
 		*out = new(bool)
 		**out = **in
 	}
+	if in.DDNSSendUpdates != nil {
+		in, out := &in.DDNSSendUpdates, &out.DDNSSendUpdates
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSOverrideNoUpdate != nil {
+		in, out := &in.DDNSOverrideNoUpdate, &out.DDNSOverrideNoUpdate
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSOverrideClientUpdate != nil {
+		in, out := &in.DDNSOverrideClientUpdate, &out.DDNSOverrideClientUpdate
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSUpdateOnRenew != nil {
+		in, out := &in.DDNSUpdateOnRenew, &out.DDNSUpdateOnRenew
+		*out = new(bool)
+		**out = **in
+	}
+	if in.DDNSReplaceClientName != nil {
+		in, out := &in.DDNSReplaceClientName, &out.DDNSReplaceClientName
+		*out = new(string)
+		**out = **in
+	}
+	if in.DDNSGeneratedPrefix != nil {
+		in, out := &in.DDNSGeneratedPrefix, &out.DDNSGeneratedPrefix
+		*out = new(string)
+		**out = **in
+	}
+	if in.DDNSQualifyingSuffix != nil {
+		in, out := &in.DDNSQualifyingSuffix, &out.DDNSQualifyingSuffix
+		*out = new(string)
+		**out = **in
+	}
+	if in.DDNSConflictResolutionMode != nil {
+		in, out := &in.DDNSConflictResolutionMode, &out.DDNSConflictResolutionMode
+		*out = new(string)
+		**out = **in
+	}
+	if in.DDNSTTL != nil {
+		in, out := &in.DDNSTTL, &out.DDNSTTL
+		*out = new(v1.Duration)
+		**out = **in
+	}
+	if in.DDNSTTLPercent != nil {
+		in, out := &in.DDNSTTLPercent, &out.DDNSTTLPercent
+		*out = new(float64)
+		**out = **in
+	}
+	if in.DDNSTTLMin != nil {
+		in, out := &in.DDNSTTLMin, &out.DDNSTTLMin
+		*out = new(v1.Duration)
+		**out = **in
+	}
+	if in.DDNSTTLMax != nil {
+		in, out := &in.DDNSTTLMax, &out.DDNSTTLMax
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.SharedNetworkName != nil {
 		in, out := &in.SharedNetworkName, &out.SharedNetworkName
 		*out = new(string)
@@ -655,6 +770,11 @@ func (in *KeaSubnetParameters) DeepCopyInto(out *KeaSubnetParameters) {
 	}
 	if in.HAServerName != nil {
 		in, out := &in.HAServerName, &out.HAServerName
+		*out = new(string)
+		**out = **in
+	}
+	if in.Comment != nil {
+		in, out := &in.Comment, &out.Comment
 		*out = new(string)
 		**out = **in
 	}
@@ -1106,6 +1226,13 @@ func (in *SubnetPool) DeepCopyInto(out *SubnetPool) {
 		in, out := &in.EvaluateAdditionalClasses, &out.EvaluateAdditionalClasses
 		*out = make([]string, len(*in))
 		copy(*out, *in)
+	}
+	if in.OptionData != nil {
+		in, out := &in.OptionData, &out.OptionData
+		*out = make([]OptionData, len(*in))
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
 	}
 }
 

@@ -517,23 +517,20 @@ spec:
                       domain-name-servers.
                     items:
                       description: |-
-                        OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-                        "Standard DHCPv4 Options"). An option that is named here is managed as a
-                        whole: an attribute that is left out has Kea's default.
-
-                        What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-                        or not; one or two of them between colons or blanks; or text in quotes.
+                        OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
                       properties:
                         alwaysSend:
                           description: |-
-                            AlwaysSend sends the option even to a device that does not ask for it.
-                            Kea's default is false.
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
                           type: boolean
                         clientClasses:
                           description: |-
-                            ClientClasses limits the option to a device that is in one of these
-                            classes. Kea sends it to every device if the list is empty. A hosts-database
-                            keeps them from Kea 3.1 on.
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -543,69 +540,77 @@ spec:
                           x-kubernetes-list-type: atomic
                         code:
                           description: |-
-                            Code of the option, 1 to 254, for example 6. Needed only for an option
-                            that Kea has no name for.
+                            Code is the option code, from 1 to 254. It is required only for an option that has no name
+                            in Kea.
                           format: int32
                           maximum: 254
                           minimum: 1
                           type: integer
                         csvFormat:
                           description: |-
-                            CSVFormat says whether data holds values (true) or hexadecimal digits
-                            (false). Kea's default is true for an option that it has a definition of.
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option, at most 4096 bytes. Several values are separated by
-                            commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-                            hexadecimal digits or text in single quotes, of which a hosts-database keeps
-                            253 bytes. Write text with a comma so in an option that you have defined in Kea.
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                            csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                            option.
                           maxLength: 4096
-                          type: string
-                          x-kubernetes-validations:
-                          - message: 'data may not be more than 4096 bytes: letters
-                              outside ASCII have two to four'
-                            rule: size(bytes(self)) <= 4096
-                          - message: 'data may not have a null character: Kea''s hosts-database
-                              would cut it off there'
-                            rule: '!self.contains(''\u0000'')'
+                          x-kubernetes-int-or-string: true
                         name:
-                          description: Name of the option as Kea knows it, for example
+                          description: Name is the option's name in Kea, for example
                             domain-name-servers.
                           maxLength: 128
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'an option''s name has no blanks: write for example
-                              domain-name-servers'
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as domain-name-servers'
                             rule: '!self.contains('' '')'
                         neverSend:
                           description: |-
-                            NeverSend keeps the option from the device, even if the subnet or a client
-                            class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-                            and domain-name all the same.
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                            default is false.
                           type: boolean
                         space:
-                          description: Space that the option belongs to. Kea's default
-                            is dhcp4.
+                          description: Space is the option space. Kea's default is
+                            dhcp4.
                           maxLength: 128
                           type: string
                           x-kubernetes-validations:
-                          - message: 'space must be a DHCPv4 option space, letters,
-                              digits, dashes and underscores: write for example vendor-4491,
-                              or leave it out for dhcp4'
+                          - message: 'space must be a DHCPv4 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp4'
                             rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
                       type: object
                       x-kubernetes-validations:
-                      - message: 'an option needs a name or a code: write for example
-                          name: domain-name-servers, or code: 6'
+                      - message: 'an option needs a name or a code, such as name:
+                          domain-name-servers or code: 6'
                         rule: has(self.name) || has(self.code)
-                      - message: 'data must be hexadecimal digits if csvFormat is
-                          false: write for example 0a000002, or leave csvFormat out
-                          to write values'
-                        rule: '!has(self.csvFormat) || self.csvFormat || !has(self.data)
-                          || self.data.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
-                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$'')'
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
                     maxItems: 63
                     type: array
                     x-kubernetes-list-type: atomic
@@ -947,6 +952,8 @@ spec:
     kind: KeaReservation
     listKind: KeaReservationList
     plural: keareservations
+    shortNames:
+    - keares
     singular: keareservation
   scope: Namespaced
   versions:
@@ -969,6 +976,14 @@ spec:
     - jsonPath: .status.atProvider.subnet
       name: SUBNET
       type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
+    - jsonPath: .status.atProvider.lease.ipAddress
+      name: LEASE
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -976,8 +991,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A KeaReservation is a DHCPv4 host reservation in ISC Kea, which pins a device's
-          IPv4 address. It is removed from Kea when this resource is deleted.
+          A KeaReservation is a DHCPv4 host reservation in ISC Kea, which gives a client a fixed IPv4
+          address. An existing reservation for the same client is adopted if it has no owner. Deleting the
+          KeaReservation removes the reservation from Kea.
         properties:
           apiVersion:
             description: |-
@@ -997,29 +1013,28 @@ spec:
           metadata:
             type: object
           spec:
-            description: A KeaReservationSpec defines the wanted state of a KeaReservation.
+            description: A KeaReservationSpec defines the desired state of a KeaReservation.
             properties:
               forProvider:
-                description: ForProvider is the wanted host reservation.
+                description: ForProvider is the desired host reservation.
                 properties:
                   bootFileName:
-                    description: |-
-                      BootFileName is the file that the device boots (file, RFC 2131), at most
-                      127 bytes.
+                    description: BootFileName is the file that the client boots (file
+                      in RFC 2131). The limit is 127 bytes.
                     maxLength: 127
                     type: string
                     x-kubernetes-validations:
-                    - message: 'bootFileName may not be more than 127 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'bootFileName must not exceed 127 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 127
-                    - message: 'bootFileName may not have a control character: write
-                        for example pxelinux.0'
+                    - message: 'bootFileName must not contain control characters such
+                        as a line break: use a value such as pxelinux.0'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   clientClasses:
                     description: |-
-                      ClientClasses that Kea puts the device into, in order of evaluation. An
-                      empty list removes it from all classes. A hosts-database keeps 255 bytes of
-                      their names, with a comma between each two.
+                      ClientClasses lists the classes that Kea assigns to the client, in evaluation order. An
+                      empty list removes all classes from the reservation. A hosts database stores up to 255 bytes
+                      of class names, including a comma between names.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1028,91 +1043,88 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'the name of a class may have neither a comma nor a
-                        control character: name each class in an entry of its own'
+                    - message: 'a class name must not contain commas or control characters:
+                        list each class as a separate item'
                       rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
                   hostname:
-                    description: Hostname that Kea gives the device, for example vm01.
+                    description: |-
+                      Hostname is the name that Kea assigns to the client, for example vm01. Non-ASCII letters are
+                      accepted. Kea sends them as UTF-8 and does not convert them to Punycode.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: 'hostname must be a DNS name: labels of at most 63
-                        letters, digits, dashes and underscores, separated by dots:
-                        write for example vm01.example.com'
-                      rule: self == '' || self.matches('^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?([.][A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?)*[.]?$')
+                    - message: 'hostname must be a DNS name such as vm01.example.com:
+                        use labels of up to 63 bytes of letters, digits, hyphens and
+                        underscores, separated by dots'
+                      rule: self.matches(r'^([\pL\pM\pN_]([\pL\pM\pN_-]*[\pL\pM\pN_])?([.]|$))*$')
+                        && self.split('.').all(part, size(bytes(part)) <= 63)
+                    - message: 'hostname must not exceed 253 bytes: shorten it (a
+                        non-ASCII character takes 2 to 4 bytes)'
+                      rule: size(bytes(self)) <= 253
                   hwAddress:
                     description: |-
-                      HWAddress is the device's hardware (MAC) address, for example
-                      00:02:12:34:56:78. Other ways to write it are accepted, such as 00-02-12-34-56-78,
-                      0002.1234.5678 and 000212345678. Immutable.
+                      HWAddress is the client's hardware (MAC) address, for example 00:02:12:34:56:78. The forms
+                      00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Immutable.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'hwAddress has characters that only look like dashes
-                        or colons, as web pages do: type them anew'
+                    - message: 'hwAddress contains non-ASCII characters, such as dashes
+                        copied from a web page: retype the address'
                       rule: self.matches('^[[:ascii:]]*$')
-                    - message: 'hwAddress must be six bytes in hexadecimal: write
-                        for example 00:02:12:34:56:78'
+                    - message: hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78
                       rule: '!self.matches(''^[[:ascii:]]*$'') || self.matches(''^\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\s*$'')'
-                    - message: 'hwAddress is immutable: delete this KeaReservation
-                        and create one for the other device'
+                    - message: 'hwAddress is immutable: for a different client, create
+                        another KeaReservation'
                       rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
                         '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
                         '').replace('.', '').trim()
                   ipAddress:
                     description: |-
-                      IPAddress to reserve for the device, for example 10.123.0.50. If it is left
-                      out, the address that Kea already has reserved for the device is kept, or the
-                      address of the device's active lease is reserved once it has one. That
-                      address is then set here.
+                      IPAddress is the address to reserve, for example 10.123.0.50. If omitted, the provider keeps
+                      the address that Kea already reserves for the client, or else reserves the address of the
+                      client's lease as soon as there is one. The provider then writes that address to this field.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'ipAddress must be an IPv4 address: write for example
-                        10.123.0.50, or leave it out to reserve the address of the
-                        device''s lease'
+                    - message: 'ipAddress must be an IPv4 address, such as 10.123.0.50:
+                        omit it to reserve the address of the client''s lease'
                       rule: isIP(self) && ip(self).family() == 4
-                    - message: 'Kea reserves neither 0.0.0.0 nor 255.255.255.255:
-                        write for example 10.123.0.50, or leave ipAddress out to reserve
-                        the address of the device''s lease'
+                    - message: 'ipAddress must not be 0.0.0.0 or 255.255.255.255:
+                        choose a host address, or omit ipAddress to reserve the address
+                        of the client''s lease'
                       rule: '!(self in [''0.0.0.0'', ''255.255.255.255''])'
                   nextServer:
                     description: |-
-                      NextServer is the address of the device's boot server (siaddr, RFC 2131),
-                      for example 10.0.0.5.
+                      NextServer is the address of the client's boot server (siaddr in RFC 2131), for example
+                      10.0.0.5.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'nextServer must be an IPv4 address: write for example
-                        10.0.0.5'
+                    - message: nextServer must be an IPv4 address, such as 10.0.0.5
                       rule: self == '' || (isIP(self) && ip(self).family() == 4)
-                    - message: 'Kea refuses 255.255.255.255 as nextServer: write for
-                        example 10.0.0.5'
+                    - message: 'nextServer must not be 255.255.255.255: use the address
+                        of the boot server, such as 10.0.0.5'
                       rule: self != '255.255.255.255'
                   optionData:
                     description: |-
-                      OptionData are DHCPv4 options for this device alone. Options that are not
-                      named here stay as Kea has them. An option may be named several times, with
-                      other data or other clientClasses.
+                      OptionData lists DHCPv4 options for this client. Other options that the reservation has in
+                      Kea are kept. An option can be listed more than once, with different data or clientClasses.
                     items:
                       description: |-
-                        OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-                        "Standard DHCPv4 Options"). An option that is named here is managed as a
-                        whole: an attribute that is left out has Kea's default.
-
-                        What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-                        or not; one or two of them between colons or blanks; or text in quotes.
+                        OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
                       properties:
                         alwaysSend:
                           description: |-
-                            AlwaysSend sends the option even to a device that does not ask for it.
-                            Kea's default is false.
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
                           type: boolean
                         clientClasses:
                           description: |-
-                            ClientClasses limits the option to a device that is in one of these
-                            classes. Kea sends it to every device if the list is empty. A hosts-database
-                            keeps them from Kea 3.1 on.
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -1122,105 +1134,109 @@ spec:
                           x-kubernetes-list-type: atomic
                         code:
                           description: |-
-                            Code of the option, 1 to 254, for example 6. Needed only for an option
-                            that Kea has no name for.
+                            Code is the option code, from 1 to 254. It is required only for an option that has no name
+                            in Kea.
                           format: int32
                           maximum: 254
                           minimum: 1
                           type: integer
                         csvFormat:
                           description: |-
-                            CSVFormat says whether data holds values (true) or hexadecimal digits
-                            (false). Kea's default is true for an option that it has a definition of.
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option, at most 4096 bytes. Several values are separated by
-                            commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-                            hexadecimal digits or text in single quotes, of which a hosts-database keeps
-                            253 bytes. Write text with a comma so in an option that you have defined in Kea.
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                            csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                            option.
                           maxLength: 4096
-                          type: string
-                          x-kubernetes-validations:
-                          - message: 'data may not be more than 4096 bytes: letters
-                              outside ASCII have two to four'
-                            rule: size(bytes(self)) <= 4096
-                          - message: 'data may not have a null character: Kea''s hosts-database
-                              would cut it off there'
-                            rule: '!self.contains(''\u0000'')'
+                          x-kubernetes-int-or-string: true
                         name:
-                          description: Name of the option as Kea knows it, for example
+                          description: Name is the option's name in Kea, for example
                             domain-name-servers.
                           maxLength: 128
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'an option''s name has no blanks: write for example
-                              domain-name-servers'
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as domain-name-servers'
                             rule: '!self.contains('' '')'
                         neverSend:
                           description: |-
-                            NeverSend keeps the option from the device, even if the subnet or a client
-                            class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-                            and domain-name all the same.
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                            default is false.
                           type: boolean
                         space:
-                          description: Space that the option belongs to. Kea's default
-                            is dhcp4.
+                          description: Space is the option space. Kea's default is
+                            dhcp4.
                           maxLength: 128
                           type: string
                           x-kubernetes-validations:
-                          - message: 'space must be a DHCPv4 option space, letters,
-                              digits, dashes and underscores: write for example vendor-4491,
-                              or leave it out for dhcp4'
+                          - message: 'space must be a DHCPv4 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp4'
                             rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
                       type: object
                       x-kubernetes-validations:
-                      - message: 'an option needs a name or a code: write for example
-                          name: domain-name-servers, or code: 6'
+                      - message: 'an option needs a name or a code, such as name:
+                          domain-name-servers or code: 6'
                         rule: has(self.name) || has(self.code)
-                      - message: 'data must be hexadecimal digits if csvFormat is
-                          false: write for example 0a000002, or leave csvFormat out
-                          to write values'
-                        rule: '!has(self.csvFormat) || self.csvFormat || !has(self.data)
-                          || self.data.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
-                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$'')'
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
                   serverHostname:
                     description: |-
-                      ServerHostname is the name of the device's boot server (sname, RFC 2131),
-                      at most 63 bytes.
+                      ServerHostname is the name of the client's boot server (sname in RFC 2131). The limit is 63
+                      bytes.
                     maxLength: 63
                     type: string
                     x-kubernetes-validations:
-                    - message: 'serverHostname may not be more than 63 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'serverHostname must not exceed 63 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 63
-                    - message: 'serverHostname may not have a control character: write
-                        for example boot.example.com'
+                    - message: 'serverHostname must not contain control characters
+                        such as a line break: use a value such as boot.example.com'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   subnet:
                     description: |-
-                      Subnet of the reservation, as the IPv4 prefix in Kea's configuration, for
-                      example 10.123.0.0/24. Set this or subnetId. It can be changed to a prefix that
-                      contains the former one, or ipAddress: the network has become wider or narrower.
+                      Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24.
+                      Host bits are ignored. Set either subnet or subnetId. When the network is widened or
+                      narrowed, subnet can be changed to a prefix that contains the current prefix or ipAddress.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'subnet must be an IPv4 prefix: write it as address/length,
-                        for example 10.123.0.0/24'
+                    - message: subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
-                    - message: 'subnet has host bits set: write the network address,
-                        for example 10.123.0.0/24 and not 10.123.0.5/24'
-                      rule: '!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked())
-                        == self'
                   subnetId:
                     description: |-
-                      SubnetID is Kea's subnet-id of the subnet, for example 1. Use it if Kea does
-                      not load libdhcp_subnet_cmds.so, and subnet otherwise: the ids of one prefix
-                      may differ between servers. Immutable.
+                      SubnetID is Kea's ID of the subnet, for example 1. Use it only if Kea does not load
+                      libdhcp_subnet_cmds.so, because the same prefix can have different IDs on different servers.
+                      Immutable.
                     format: int64
                     maximum: 4294967294
                     minimum: 1
@@ -1229,33 +1245,33 @@ spec:
                 - hwAddress
                 type: object
                 x-kubernetes-validations:
-                - message: set exactly one of subnet (for example 10.123.0.0/24) and
-                    subnetId (for example 1)
+                - message: set exactly one of subnet (such as 10.123.0.0/24) and subnetId
+                    (such as 1)
                   rule: has(self.subnet) != has(self.subnetId)
                 - message: 'subnet can be changed only to a prefix that contains the
-                    former one, or ipAddress: for another network, delete this KeaReservation
-                    and create one there'
+                    current prefix or ipAddress: for a different network, delete this
+                    KeaReservation and create a new one'
                   rule: has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet)
                     || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet)
-                    && (cidr(self.subnet).containsCIDR(oldSelf.subnet) || (has(oldSelf.ipAddress)
-                    && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))
-                - message: 'subnetId is immutable: delete this KeaReservation and
-                    create one in the other subnet'
+                    && (cidr(self.subnet).containsIP(cidr(oldSelf.subnet).ip()) &&
+                    cidr(self.subnet).prefixLength() <= cidr(oldSelf.subnet).prefixLength()
+                    || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))
+                - message: 'subnetId is immutable: for a different subnet, delete
+                    this KeaReservation and create a new one'
                   rule: has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId)
                     || self.subnetId == oldSelf.subnetId)
-                - message: 'ipAddress is not inside subnet: choose an address of that
-                    subnet, or leave ipAddress out to reserve the address of the device''s
-                    lease'
+                - message: 'ipAddress must be inside the subnet: choose another address,
+                    or omit ipAddress to reserve the address of the client''s lease'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
                     cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)'
-                - message: 'ipAddress is the network address of subnet: choose a host
-                    address'
+                - message: 'ipAddress must not be the network address of the subnet:
+                    choose a host address'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() >
                     30 || self.ipAddress != string(cidr(self.subnet).masked().ip())'
-                - message: 'ipAddress is the broadcast address of subnet: choose a
-                    host address'
+                - message: 'ipAddress must not be the broadcast address of the subnet:
+                    choose a host address'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
                     !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength()
@@ -1552,9 +1568,9 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'providerConfigRef is immutable once Kea has the reservation, which
-            would stay there: delete this KeaReservation and create one with the other
-            configuration'
+        - message: 'providerConfigRef is immutable once the reservation exists in
+            Kea: to move the reservation, delete this KeaReservation and create a
+            new one'
           rule: self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status)
             || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.ipAddress)
     selectableFields:
@@ -1581,6 +1597,8 @@ spec:
     kind: KeaSubnet
     listKind: KeaSubnetList
     plural: keasubnets
+    shortNames:
+    - keasub
     singular: keasubnet
   scope: Namespaced
   versions:
@@ -1600,6 +1618,10 @@ spec:
     - jsonPath: .status.atProvider.subnetId
       name: ID
       type: integer
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -1607,9 +1629,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A KeaSubnet is a DHCPv4 subnet on all servers of a provider configuration. It is
-          removed from Kea when this resource is deleted, once no reservation and no active lease
-          is left in it.
+          A KeaSubnet is a DHCPv4 subnet on every Kea server of a provider configuration. An existing
+          subnet with the same prefix and no owner is adopted. Deleting the KeaSubnet removes the subnet
+          from Kea once it contains no reservations and no active leases.
         properties:
           apiVersion:
             description: |-
@@ -1629,26 +1651,32 @@ spec:
           metadata:
             type: object
           spec:
-            description: A KeaSubnetSpec defines the wanted state of a KeaSubnet.
+            description: A KeaSubnetSpec defines the desired state of a KeaSubnet.
             properties:
               forProvider:
-                description: ForProvider is the wanted subnet.
+                description: ForProvider is the desired subnet.
                 properties:
+                  authoritative:
+                    description: |-
+                      Authoritative makes Kea reject (DHCPNAK) a request for an address that it has not leased to
+                      the client, instead of ignoring the request. All subnets of a shared network must use the
+                      same value. Kea's default is false.
+                    type: boolean
                   bootFileName:
-                    description: BootFileName is the file that devices boot (file,
-                      RFC 2131), at most 127 bytes.
+                    description: BootFileName is the file that clients boot (file
+                      in RFC 2131). The limit is 127 bytes.
                     maxLength: 127
                     type: string
                     x-kubernetes-validations:
-                    - message: 'bootFileName may not be more than 127 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'bootFileName must not exceed 127 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 127
-                    - message: 'bootFileName may not have a control character: write
-                        for example pxelinux.0'
+                    - message: 'bootFileName must not contain control characters such
+                        as a line break: use a value such as pxelinux.0'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   clientClasses:
-                    description: ClientClasses limits the subnet to devices in one
-                      of these classes.
+                    description: ClientClasses restricts the subnet to clients in
+                      at least one of these classes.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1657,13 +1685,123 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'the name of a class may have neither a comma nor a
-                        control character: name each class in an entry of its own'
+                    - message: 'a class name must not contain commas or control characters:
+                        list each class as a separate item'
                       rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
+                  comment:
+                    description: |-
+                      Comment is free text for administrators, which Kea stores as comment in the subnet's
+                      user-context. An empty string removes the comment.
+                    maxLength: 1024
+                    type: string
+                  ddnsConflictResolutionMode:
+                    description: |-
+                      DDNSConflictResolutionMode controls how DHCID records keep clients from overwriting each
+                      other's DNS records (RFC 4703). Kea's default is check-with-dhcid.
+                    enum:
+                    - check-with-dhcid
+                    - no-check-with-dhcid
+                    - check-exists-with-dhcid
+                    - no-check-without-dhcid
+                    type: string
+                  ddnsGeneratedPrefix:
+                    description: |-
+                      DDNSGeneratedPrefix is the start of the names that Kea generates, as in myhost-10-64-3-100.
+                      Kea's default is myhost.
+                    maxLength: 47
+                    type: string
+                    x-kubernetes-validations:
+                    - message: ddnsGeneratedPrefix must be at most 47 bytes of letters,
+                        digits, hyphens and underscores, such as host
+                      rule: size(bytes(self)) <= 47 && self.matches(r'^[\pL\pM\pN_-]*$')
+                  ddnsOverrideClientUpdate:
+                    description: |-
+                      DDNSOverrideClientUpdate makes Kea update the forward DNS record even if the client asks to
+                      update the record itself. Kea's default is false.
+                    type: boolean
+                  ddnsOverrideNoUpdate:
+                    description: |-
+                      DDNSOverrideNoUpdate makes Kea update DNS even if the client asks for no updates. Kea's
+                      default is false.
+                    type: boolean
+                  ddnsQualifyingSuffix:
+                    description: |-
+                      DDNSQualifyingSuffix is the domain that Kea appends to unqualified hostnames, for example
+                      example.com. An empty string overrides an inherited suffix.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: ddnsQualifyingSuffix must be a domain name, such as
+                        example.com
+                      rule: self.matches(r'^([\pL\pM\pN_-]+([.]|$))*$') && self.split('.').all(part,
+                        size(bytes(part)) <= 63)
+                  ddnsReplaceClientName:
+                    description: |-
+                      DDNSReplaceClientName controls when Kea generates a name instead of using the name that the
+                      client sends. Kea's default is never.
+                    enum:
+                    - never
+                    - always
+                    - when-present
+                    - when-not-present
+                    type: string
+                  ddnsSendUpdates:
+                    description: |-
+                      DDNSSendUpdates makes Kea send DNS updates for leases in this subnet. Updates also require
+                      dhcp-ddns to be enabled in Kea. Kea's default is true.
+                    type: boolean
+                  ddnsTtl:
+                    description: |-
+                      DDNSTTL is a fixed TTL for DNS records, for example 10m. It cannot be combined with
+                      ddnsTtlPercent, ddnsTtlMin or ddnsTtlMax.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'ddnsTtl must be from 1s to 4294967294s, in whole hours
+                        (h), minutes (m) or seconds (s): for example, write 4000s
+                        instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                  ddnsTtlMax:
+                    description: |-
+                      DDNSTTLMax is the upper limit for a TTL that Kea calculates from the lease lifetime, for
+                      example 1h.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'ddnsTtlMax must be from 1s to 4294967294s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                  ddnsTtlMin:
+                    description: |-
+                      DDNSTTLMin is the lower limit for a TTL that Kea calculates from the lease lifetime, for
+                      example 10m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'ddnsTtlMin must be from 1s to 4294967294s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                  ddnsTtlPercent:
+                    description: |-
+                      DDNSTTLPercent is the TTL of DNS records as a fraction of the lease lifetime: 0.5 means 50%.
+                      Kea keeps six significant digits.
+                    maximum: 1000
+                    minimum: 0.001
+                    type: number
+                  ddnsUpdateOnRenew:
+                    description: |-
+                      DDNSUpdateOnRenew makes Kea update DNS on every lease renewal, even if nothing has changed.
+                      Kea's default is false.
+                    type: boolean
                   evaluateAdditionalClasses:
                     description: |-
-                      EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-                      subnet for a device.
+                      EvaluateAdditionalClasses lists classes that Kea evaluates after it selects this subnet for
+                      a client. They do not restrict which clients are served.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1672,71 +1810,82 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'the name of a class may have neither a comma nor a
-                        control character: name each class in an entry of its own'
+                    - message: 'a class name must not contain commas or control characters:
+                        list each class as a separate item'
                       rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
                   haServerName:
                     description: |-
-                      HAServerName is the server of a high-availability relationship that serves the
-                      subnet. It is needed where a server has several relationships.
+                      HAServerName selects the high-availability relationship that serves the subnet, by the name
+                      of one of its servers. It is required if a server is in several relationships (hub and
+                      spoke). Set it on all subnets of a server or on none.
                     maxLength: 128
                     type: string
-                  matchClientId:
+                  interface:
                     description: |-
-                      MatchClientID says whether Kea knows a device by its client-id first (true), or by
-                      its hardware address alone (false). Kea's default is true.
-                    type: boolean
-                  maxValidLifetime:
-                    description: MaxValidLifetime is the longest lease that a device
-                      may ask for.
-                    type: string
-                    x-kubernetes-validations:
-                    - message: 'maxValidLifetime must be between 1s and 4294967294s,
-                        in whole seconds and with a unit: write for example 2h'
-                      rule: size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
-                  minValidLifetime:
-                    description: MinValidLifetime is the shortest lease that a device
-                      may ask for.
-                    type: string
-                    x-kubernetes-validations:
-                    - message: 'minValidLifetime must be between 1s and 4294967294s,
-                        in whole seconds and with a unit: write for example 30m'
-                      rule: size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
-                  nextServer:
-                    description: |-
-                      NextServer is the address of the boot server (siaddr, RFC 2131), for example
-                      10.0.0.5.
+                      Interface is the network interface of the Kea host, for example eth1, whose directly
+                      connected clients select this subnet. It must exist on every server. An empty string removes
+                      the setting.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'nextServer must be an IPv4 address: write for example
-                        10.0.0.5'
+                    - message: interface must be an interface name without spaces
+                        or an address, such as eth1
+                      rule: self.matches('^[^/[:space:][:cntrl:]]*$')
+                  matchClientId:
+                    description: |-
+                      MatchClientID makes Kea identify a client by its client identifier first. If false, Kea uses
+                      only the hardware address. Kea's default is true.
+                    type: boolean
+                  maxValidLifetime:
+                    description: MaxValidLifetime is the longest lease that a client
+                      can request, for example 2h.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'maxValidLifetime must be from 1s to 4294967294s, in
+                        whole hours (h), minutes (m) or seconds (s): for example,
+                        write 4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                  minValidLifetime:
+                    description: MinValidLifetime is the shortest lease that a client
+                      can request, for example 30m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'minValidLifetime must be from 1s to 4294967294s, in
+                        whole hours (h), minutes (m) or seconds (s): for example,
+                        write 4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                  nextServer:
+                    description: NextServer is the address of the boot server (siaddr
+                      in RFC 2131), for example 10.0.0.5.
+                    maxLength: 64
+                    type: string
+                    x-kubernetes-validations:
+                    - message: nextServer must be an IPv4 address, such as 10.0.0.5
                       rule: self == '' || (isIP(self) && ip(self).family() == 4)
                   optionData:
                     description: |-
-                      OptionData are DHCPv4 options for the devices of the subnet. Options that are not
-                      named here stay as Kea has them.
+                      OptionData lists DHCPv4 options for the subnet's clients. Other options that the subnet has
+                      in Kea are kept.
                     items:
                       description: |-
-                        OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-                        "Standard DHCPv4 Options"). An option that is named here is managed as a
-                        whole: an attribute that is left out has Kea's default.
-
-                        What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-                        or not; one or two of them between colons or blanks; or text in quotes.
+                        OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
                       properties:
                         alwaysSend:
                           description: |-
-                            AlwaysSend sends the option even to a device that does not ask for it.
-                            Kea's default is false.
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
                           type: boolean
                         clientClasses:
                           description: |-
-                            ClientClasses limits the option to a device that is in one of these
-                            classes. Kea sends it to every device if the list is empty. A hosts-database
-                            keeps them from Kea 3.1 on.
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -1746,85 +1895,97 @@ spec:
                           x-kubernetes-list-type: atomic
                         code:
                           description: |-
-                            Code of the option, 1 to 254, for example 6. Needed only for an option
-                            that Kea has no name for.
+                            Code is the option code, from 1 to 254. It is required only for an option that has no name
+                            in Kea.
                           format: int32
                           maximum: 254
                           minimum: 1
                           type: integer
                         csvFormat:
                           description: |-
-                            CSVFormat says whether data holds values (true) or hexadecimal digits
-                            (false). Kea's default is true for an option that it has a definition of.
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option, at most 4096 bytes. Several values are separated by
-                            commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-                            hexadecimal digits or text in single quotes, of which a hosts-database keeps
-                            253 bytes. Write text with a comma so in an option that you have defined in Kea.
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                            csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                            option.
                           maxLength: 4096
-                          type: string
-                          x-kubernetes-validations:
-                          - message: 'data may not be more than 4096 bytes: letters
-                              outside ASCII have two to four'
-                            rule: size(bytes(self)) <= 4096
-                          - message: 'data may not have a null character: Kea''s hosts-database
-                              would cut it off there'
-                            rule: '!self.contains(''\u0000'')'
+                          x-kubernetes-int-or-string: true
                         name:
-                          description: Name of the option as Kea knows it, for example
+                          description: Name is the option's name in Kea, for example
                             domain-name-servers.
                           maxLength: 128
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'an option''s name has no blanks: write for example
-                              domain-name-servers'
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as domain-name-servers'
                             rule: '!self.contains('' '')'
                         neverSend:
                           description: |-
-                            NeverSend keeps the option from the device, even if the subnet or a client
-                            class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-                            and domain-name all the same.
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                            default is false.
                           type: boolean
                         space:
-                          description: Space that the option belongs to. Kea's default
-                            is dhcp4.
+                          description: Space is the option space. Kea's default is
+                            dhcp4.
                           maxLength: 128
                           type: string
                           x-kubernetes-validations:
-                          - message: 'space must be a DHCPv4 option space, letters,
-                              digits, dashes and underscores: write for example vendor-4491,
-                              or leave it out for dhcp4'
+                          - message: 'space must be a DHCPv4 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp4'
                             rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
                       type: object
                       x-kubernetes-validations:
-                      - message: 'an option needs a name or a code: write for example
-                          name: domain-name-servers, or code: 6'
+                      - message: 'an option needs a name or a code, such as name:
+                          domain-name-servers or code: 6'
                         rule: has(self.name) || has(self.code)
-                      - message: 'data must be hexadecimal digits if csvFormat is
-                          false: write for example 0a000002, or leave csvFormat out
-                          to write values'
-                        rule: '!has(self.csvFormat) || self.csvFormat || !has(self.data)
-                          || self.data.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
-                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$'')'
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
                   pools:
                     description: |-
-                      Pools of addresses for devices without a reservation, in order of their addresses.
-                      An empty list is none. A device whose address is in no pool any more has it until its
-                      lease ends, as Kea does not answer its renewals, and gets another one then.
+                      Pools lists the address ranges for clients without a reservation, in any order. The ranges
+                      must not overlap. An empty list removes all pools. Kea does not renew a lease whose address
+                      is no longer in a pool: the client keeps the address until the lease expires, and then gets
+                      a new address.
                     items:
-                      description: A SubnetPool is a range of addresses that Kea gives
-                        to devices without a reservation.
+                      description: |-
+                        A SubnetPool is a range of addresses that Kea leases to clients without a reservation. Set
+                        either first and last, or pool. Settings that the pool already has in Kea and that are not set
+                        here are kept, even if the range changes.
                       properties:
                         clientClasses:
                           description: |-
-                            ClientClasses limits the pool to devices in one of these classes. Without them, it
-                            is divided between two servers that share the load.
+                            ClientClasses restricts the pool to clients in at least one of these classes. If omitted,
+                            the pool keeps the classes that were set directly in Kea; an empty list removes them. In a
+                            load-balancing pair, a pool without classes is divided between the two servers.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -1833,14 +1994,13 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                           x-kubernetes-validations:
-                          - message: 'the name of a class may have neither a comma
-                              nor a control character: name each class in an entry
-                              of its own'
+                          - message: 'a class name must not contain commas or control
+                              characters: list each class as a separate item'
                             rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
                         evaluateAdditionalClasses:
                           description: |-
-                            EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-                            pool for a device.
+                            EvaluateAdditionalClasses lists classes that Kea evaluates after it selects this pool for a
+                            client. They do not restrict which clients are served.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -1849,186 +2009,344 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                           x-kubernetes-validations:
-                          - message: 'the name of a class may have neither a comma
-                              nor a control character: name each class in an entry
-                              of its own'
+                          - message: 'a class name must not contain commas or control
+                              characters: list each class as a separate item'
                             rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
                         first:
-                          description: First address of the pool, for example 10.64.3.100.
+                          description: First is the first address of the pool, for
+                            example 10.64.3.100.
                           maxLength: 64
                           type: string
                           x-kubernetes-validations:
-                          - message: 'first must be an IPv4 address: write for example
-                              10.64.3.100'
+                          - message: first must be an IPv4 address, such as 10.64.3.100
                             rule: isIP(self) && ip(self).family() == 4
                         last:
-                          description: Last address of the pool, which belongs to
-                            it, for example 10.64.3.200.
+                          description: Last is the last address of the pool (inclusive),
+                            for example 10.64.3.200.
                           maxLength: 64
                           type: string
                           x-kubernetes-validations:
-                          - message: 'last must be an IPv4 address: write for example
-                              10.64.3.200'
+                          - message: last must be an IPv4 address, such as 10.64.3.200
                             rule: isIP(self) && ip(self).family() == 4
-                      required:
-                      - first
-                      - last
+                        optionData:
+                          description: |-
+                            OptionData lists DHCPv4 options for clients with an address in this pool. They take
+                            precedence over the subnet's options. Other options that the pool has in Kea are kept.
+                          items:
+                            description: |-
+                              OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                              Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                              defaults.
+                            properties:
+                              alwaysSend:
+                                description: |-
+                                  AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                                  is false.
+                                type: boolean
+                              clientClasses:
+                                description: |-
+                                  ClientClasses restricts the option to clients in at least one of these classes. If the list
+                                  is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                                  later.
+                                items:
+                                  maxLength: 128
+                                  minLength: 1
+                                  type: string
+                                maxItems: 16
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              code:
+                                description: |-
+                                  Code is the option code, from 1 to 254. It is required only for an option that has no name
+                                  in Kea.
+                                format: int32
+                                maximum: 254
+                                minimum: 1
+                                type: integer
+                              csvFormat:
+                                description: |-
+                                  CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                                  (false). Kea's default is true for options that have a definition.
+                                type: boolean
+                              data:
+                                description: |-
+                                  Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                                  in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                                  csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                                  up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                                  option.
+                                maxLength: 4096
+                                x-kubernetes-int-or-string: true
+                              name:
+                                description: Name is the option's name in Kea, for
+                                  example domain-name-servers.
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'an option name must not contain spaces:
+                                    use Kea''s name, such as domain-name-servers'
+                                  rule: '!self.contains('' '')'
+                              neverSend:
+                                description: |-
+                                  NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                                  or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                                  default is false.
+                                type: boolean
+                              space:
+                                description: Space is the option space. Kea's default
+                                  is dhcp4.
+                                maxLength: 128
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'space must be a DHCPv4 option space made
+                                    of letters, digits, hyphens and underscores, such
+                                    as vendor-4491: omit it to use dhcp4'
+                                  rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'an option needs a name or a code, such as
+                                name: domain-name-servers or code: 6'
+                              rule: has(self.name) || has(self.code)
+                            - fieldPath: .data
+                              message: 'data must be a string: put a number in quotes,
+                                as in data: "9000"'
+                              rule: '[?self.?data].all(d, type(d) == string)'
+                            - fieldPath: .data
+                              message: 'data must not exceed 4096 bytes: shorten it
+                                (a non-ASCII character takes 2 to 4 bytes)'
+                              rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                                <= 4096)'
+                            - fieldPath: .data
+                              message: 'data must not contain a null character, at
+                                which Kea''s hosts database would truncate it: remove
+                                the character'
+                              rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                            - fieldPath: .data
+                              message: 'with csvFormat: false, data must be hexadecimal
+                                digits such as 0a000002, or text in single quotes:
+                                omit csvFormat to use comma-separated values'
+                              rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                                type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                                [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        pool:
+                          description: |-
+                            Pool is the range in Kea's notation: "10.64.3.100 - 10.64.3.200", or a prefix such as
+                            10.64.3.64/26. As in Kea, every address in the range can be leased, including the subnet's
+                            network and broadcast addresses.
+                          maxLength: 64
+                          type: string
+                          x-kubernetes-validations:
+                          - message: pool must be an IPv4 range such as 10.64.3.100
+                              - 10.64.3.200, or a prefix such as 10.64.3.64/26
+                            rule: self.matches('^[0-9.]+( *- *[0-9.]+|/[0-9]+)$')
+                              && (isCIDR(self) || isIP(self.find('^[0-9.]+')) && isIP(self.find('[0-9.]+$')))
                       type: object
+                      x-kubernetes-validations:
+                      - message: 'a pool needs either first and last, or pool: for
+                          example, {first: 10.64.3.100, last: 10.64.3.200} or {pool:
+                          10.64.3.64/26}'
+                        rule: 'has(self.pool) ? !has(self.first) && !has(self.last)
+                          : has(self.first) && has(self.last)'
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'pools must be in order, each from its first to its
-                        last address, and may not overlap: write for example [{first:
-                        10.64.3.20, last: 10.64.3.99}, {first: 10.64.3.150, last:
-                        10.64.3.200}]'
-                      rule: '!self.all(p, isIP(p.first) && ip(p.first).family() ==
-                        4 && isIP(p.last) && ip(p.last).family() == 4) || self.all(p,
-                        self.filter(q, ((int(q.first.split(''.'')[0]) * 256 + int(q.first.split(''.'')[1]))
-                        * 256 + int(q.first.split(''.'')[2])) * 256 + int(q.first.split(''.'')[3])
-                        <= ((int(p.last.split(''.'')[0]) * 256 + int(p.last.split(''.'')[1]))
-                        * 256 + int(p.last.split(''.'')[2])) * 256 + int(p.last.split(''.'')[3])).size()
-                        == self.indexOf(p) + 1)'
+                    - message: 'first must not be higher than last: swap the two addresses'
+                      rule: self.all(p, !(has(p.first) && has(p.last) && isIP(p.first)
+                        && ip(p.first).family() == 4 && isIP(p.last) && ip(p.last).family()
+                        == 4) || ((int(p.first.split('.')[0]) * 256 + int(p.first.split('.')[1]))
+                        * 256 + int(p.first.split('.')[2])) * 256 + int(p.first.split('.')[3])
+                        <= ((int(p.last.split('.')[0]) * 256 + int(p.last.split('.')[1]))
+                        * 256 + int(p.last.split('.')[2])) * 256 + int(p.last.split('.')[3]))
+                    - message: 'pools must not overlap: change the ranges so that
+                        each address is in one pool only'
+                      rule: '!self.all(p, has(p.pool) || has(p.first) && has(p.last)
+                        && isIP(p.first) && ip(p.first).family() == 4 && isIP(p.last)
+                        && ip(p.last).family() == 4) || self.all(p, has(p.pool) ||
+                        self.filter(q, !has(q.pool) && ((int(q.first.split(''.'')[0])
+                        * 256 + int(q.first.split(''.'')[1])) * 256 + int(q.first.split(''.'')[2]))
+                        * 256 + int(q.first.split(''.'')[3]) <= ((int(p.last.split(''.'')[0])
+                        * 256 + int(p.last.split(''.'')[1])) * 256 + int(p.last.split(''.'')[2]))
+                        * 256 + int(p.last.split(''.'')[3]) && ((int(p.first.split(''.'')[0])
+                        * 256 + int(p.first.split(''.'')[1])) * 256 + int(p.first.split(''.'')[2]))
+                        * 256 + int(p.first.split(''.'')[3]) <= ((int(q.last.split(''.'')[0])
+                        * 256 + int(q.last.split(''.'')[1])) * 256 + int(q.last.split(''.'')[2]))
+                        * 256 + int(q.last.split(''.'')[3])).size() <= 1)'
                   rebindTimer:
-                    description: RebindTimer is when a device asks every server to
-                      renew the lease (T2).
-                    type: string
+                    description: |-
+                      RebindTimer is the time after which a client asks any server to renew the lease (T2), for
+                      example 50m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'rebindTimer must be between 1s and 4294967294s, in
-                        whole seconds and with a unit: write for example 50m'
-                      rule: size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                    - message: 'rebindTimer must be from 1s to 4294967294s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
                         && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
                   relay:
                     description: |-
-                      Relay has in ipAddresses the relays that ask for the devices of the subnet, beside
-                      those with an address in it.
+                      Relay lists the relay agent addresses (giaddr) that select this subnet. Relays inside the
+                      subnet need no entry.
                     properties:
                       ipAddresses:
-                        description: IPAddresses of relays outside of the subnet,
+                        description: IPAddresses lists relay agent addresses (giaddr),
                           for example 10.0.0.1.
                         items:
                           maxLength: 64
                           type: string
                           x-kubernetes-validations:
-                          - message: 'a relay must be an IPv4 address: write for example
-                              10.0.0.1'
+                          - message: a relay address must be an IPv4 address, such
+                              as 10.0.0.1
                             rule: isIP(self) && ip(self).family() == 4
                         maxItems: 16
                         type: array
                         x-kubernetes-list-type: set
                     type: object
                   renewTimer:
-                    description: RenewTimer is when a device asks its server to renew
-                      the lease (T1).
-                    type: string
+                    description: |-
+                      RenewTimer is the time after which a client asks its server to renew the lease (T1), for
+                      example 30m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'renewTimer must be between 1s and 4294967294s, in
-                        whole seconds and with a unit: write for example 30m'
-                      rule: size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                    - message: 'renewTimer must be from 1s to 4294967294s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
                         && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
                   reservationsGlobal:
-                    description: |-
-                      ReservationsGlobal says whether Kea looks for global reservations, too. Kea's
-                      default is false.
+                    description: ReservationsGlobal makes Kea also look up global
+                      host reservations. Kea's default is false.
                     type: boolean
                   reservationsInSubnet:
                     description: |-
-                      ReservationsInSubnet says whether Kea looks for reservations of the subnet. Kea's
-                      default is true, and KeaReservations need it.
+                      ReservationsInSubnet makes Kea look up the subnet's host reservations. KeaReservations
+                      require it. Kea's default is true.
                     type: boolean
                   reservationsOutOfPool:
                     description: |-
-                      ReservationsOutOfPool says that all reserved addresses are outside of the pools,
-                      which saves Kea some work. Kea's default is false.
+                      ReservationsOutOfPool tells Kea that all reserved addresses are outside the pools, which
+                      saves a lookup when it allocates an address. Kea's default is false.
                     type: boolean
                   serverHostname:
-                    description: ServerHostname is the name of the boot server (sname,
-                      RFC 2131), at most 63 bytes.
+                    description: ServerHostname is the name of the boot server (sname
+                      in RFC 2131). The limit is 63 bytes.
                     maxLength: 63
                     type: string
                     x-kubernetes-validations:
-                    - message: 'serverHostname may not be more than 63 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'serverHostname must not exceed 63 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 63
-                    - message: 'serverHostname may not have a control character: write
-                        for example boot.example.com'
+                    - message: 'serverHostname must not contain control characters
+                        such as a line break: use a value such as boot.example.com'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   sharedNetworkName:
                     description: |-
-                      SharedNetworkName is the shared network of Kea that the subnet is in. Each server
-                      must have it.
+                      SharedNetworkName is the shared network that the subnet belongs to. The shared network must
+                      already exist on every server. An empty string removes the subnet from its shared network.
                     maxLength: 128
                     type: string
                   subnet:
                     description: |-
-                      Subnet is the IPv4 prefix of the network, for example 10.64.3.0/24. It can be
-                      changed to one that contains it.
+                      Subnet is the IPv4 prefix of the network, for example 10.64.3.0/24. Host bits are ignored:
+                      10.64.3.7/24 names the same subnet, and an existing subnet keeps the spelling that it has in
+                      Kea. The prefix can be changed only to a wider prefix that contains it.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'subnet must be an IPv4 prefix: write it as address/length,
-                        for example 10.64.3.0/24'
+                    - message: subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.64.3.0/24
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
-                    - message: 'subnet has host bits set: write the network address,
-                        for example 10.64.3.0/24 and not 10.64.3.5/24'
-                      rule: '!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked())
-                        == self'
                     - message: 'subnet can be changed only to a prefix that contains
-                        the former one: for another network, create another KeaSubnet'
+                        the current prefix: for a different network, create another
+                        KeaSubnet'
                       rule: self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) ||
-                        cidr(self).containsCIDR(oldSelf)
+                        cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength()
+                        <= cidr(oldSelf).prefixLength()
                   subnetId:
                     description: |-
-                      SubnetID is Kea's subnet-id, the same on all servers. If it is left out, that is the
-                      one that Kea has given the subnet already, or one that follows from the prefix.
-                      Immutable once it is set.
+                      SubnetID is Kea's subnet ID, which is the same on all servers. If omitted, an existing
+                      subnet keeps its ID, and a new subnet gets an ID derived from its prefix. Immutable once
+                      set.
                     format: int64
                     maximum: 4294967294
                     minimum: 1
                     type: integer
                   validLifetime:
-                    description: ValidLifetime is how long a lease is valid, for example
-                      1h. Kea's default is 2h.
-                    type: string
+                    description: |-
+                      ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. Kea's
+                      default is 2h.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'validLifetime must be between 1s and 4294967294s,
-                        in whole seconds and with a unit: write for example 1h'
-                      rule: size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                    - message: 'validLifetime must be from 1s to 4294967294s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
                         && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
                 required:
                 - subnet
                 type: object
                 x-kubernetes-validations:
-                - message: 'subnetId is immutable: delete this KeaSubnet and create
-                    one with the other id'
+                - message: 'subnetId is immutable: to use another ID, delete this
+                    KeaSubnet and create a new one'
                   rule: '!has(oldSelf.subnetId) || (has(self.subnetId) && self.subnetId
                     == oldSelf.subnetId)'
-                - message: 'pools must be inside subnet, without its network and broadcast
-                    address: write for example first: 10.64.3.1 and last: 10.64.3.254
-                    in 10.64.3.0/24'
+                - message: 'pools must be inside the subnet: correct the pool or the
+                    subnet'
                   rule: '!has(self.pools) || !isCIDR(self.subnet) || cidr(self.subnet).ip().family()
-                    != 4 || self.pools.all(p, !(isIP(p.first) && ip(p.first).family()
-                    == 4 && isIP(p.last) && ip(p.last).family() == 4) || (cidr(self.subnet).containsIP(p.first)
-                    && cidr(self.subnet).containsIP(p.last) && (cidr(self.subnet).prefixLength()
-                    > 30 || (p.first != string(cidr(self.subnet).masked().ip()) &&
-                    (((int(p.last.split(''.'')[0]) * 256 + int(p.last.split(''.'')[1]))
+                    != 4 || self.pools.all(p, !(has(p.first) && has(p.last) && isIP(p.first)
+                    && ip(p.first).family() == 4 && isIP(p.last) && ip(p.last).family()
+                    == 4) || cidr(self.subnet).containsIP(p.first) && cidr(self.subnet).containsIP(p.last))'
+                - message: 'pools must be inside the subnet: correct the pool or the
+                    subnet'
+                  rule: '!has(self.pools) || !isCIDR(self.subnet) || cidr(self.subnet).ip().family()
+                    != 4 || self.pools.all(p, !has(p.pool) || (isCIDR(p.pool) ? !isIP(p.pool.find(''^[0-9.]+''))
+                    || cidr(self.subnet).containsIP(cidr(p.pool).ip()) && cidr(self.subnet).prefixLength()
+                    <= cidr(p.pool).prefixLength() : !isIP(p.pool.find(''^[0-9.]+''))
+                    || !isIP(p.pool.find(''[0-9.]+$'')) || cidr(self.subnet).containsIP(p.pool.find(''^[0-9.]+''))
+                    && cidr(self.subnet).containsIP(p.pool.find(''[0-9.]+$''))))'
+                - message: 'first must not be the network address of the subnet: in
+                    10.64.3.0/24, start at 10.64.3.1 or later'
+                  rule: '!has(self.pools) || !isCIDR(self.subnet) || cidr(self.subnet).ip().family()
+                    != 4 || cidr(self.subnet).prefixLength() > 30 || self.pools.all(p,
+                    !has(p.first) || p.first != string(cidr(self.subnet).masked().ip()))'
+                - message: 'last must not be the broadcast address of the subnet:
+                    in 10.64.3.0/24, end at 10.64.3.254 or earlier'
+                  rule: '!has(self.pools) || !isCIDR(self.subnet) || cidr(self.subnet).ip().family()
+                    != 4 || cidr(self.subnet).prefixLength() > 30 || self.pools.all(p,
+                    !has(p.last) || !isIP(p.last) || !cidr(self.subnet).containsIP(p.last)
+                    || (((int(p.last.split(''.'')[0]) * 256 + int(p.last.split(''.'')[1]))
                     * 256 + int(p.last.split(''.'')[2])) * 256 + int(p.last.split(''.'')[3])
                     + 1) % [4294967296, 2147483648, 1073741824, 536870912, 268435456,
                     134217728, 67108864, 33554432, 16777216, 8388608, 4194304, 2097152,
                     1048576, 524288, 262144, 131072, 65536, 32768, 16384, 8192, 4096,
                     2048, 1024, 512, 256, 128, 64, 32, 16, 8, 4][cidr(self.subnet).prefixLength()]
-                    != 0))))'
-                - message: 'validLifetime must be between minValidLifetime and maxValidLifetime:
-                    write for example 1h, 30m and 2h'
+                    != 0)'
+                - message: lifetimes must satisfy minValidLifetime <= validLifetime
+                    <= maxValidLifetime, for example 30m, 1h and 2h
                   rule: '[?self.?minValidLifetime, ?self.?validLifetime, ?self.?maxValidLifetime].filter(d,
-                    size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                    type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
                     duration(d)).isSorted()'
-                - message: 'renewTimer may not be longer than rebindTimer, nor that
-                    than validLifetime, as Kea would ignore it: write for example
-                    30m, 50m and 1h'
+                - message: timers must satisfy renewTimer <= rebindTimer <= validLifetime,
+                    for example 30m, 50m and 1h
                   rule: '[?self.?renewTimer, ?self.?rebindTimer, ?self.?validLifetime].filter(d,
-                    size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                    type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
                     duration(d)).isSorted()'
+                - message: ddnsTtlMin must not exceed ddnsTtlMax, for example 10m
+                    and 1h
+                  rule: '[?self.?ddnsTtlMin, ?self.?ddnsTtlMax].filter(d, type(d)
+                    == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                    duration(d)).isSorted()'
+                - message: 'ddnsTtl cannot be combined with ddnsTtlPercent, ddnsTtlMin
+                    or ddnsTtlMax: remove either ddnsTtl or the others'
+                  rule: '!has(self.ddnsTtl) || !(has(self.ddnsTtlPercent) || has(self.ddnsTtlMin)
+                    || has(self.ddnsTtlMax))'
               managementPolicies:
                 default:
                 - '*'
@@ -2092,59 +2410,117 @@ spec:
               observedGeneration: -1
             description: |-
               A KeaSubnetStatus is the observed state of a KeaSubnet. Its observedGeneration is -1
-              until the provider has seen the resource, so that Flux and Helm wait for that.
+              until the provider first reconciles the resource, so that Flux and Helm wait for the result.
             properties:
               atProvider:
-                description: |-
-                  AtProvider is the subnet as Kea last returned it. It stays while Kea cannot be
-                  reached.
+                description: AtProvider is the subnet as Kea last reported it. It
+                  is kept while Kea is unavailable.
                 properties:
+                  authoritative:
+                    description: |-
+                      Authoritative reports whether Kea rejects requests for addresses that it has not leased to
+                      the client.
+                    type: boolean
                   bootFileName:
-                    description: BootFileName is the file that devices boot.
+                    description: BootFileName is the file that clients boot.
                     type: string
                   clientClasses:
-                    description: ClientClasses that the subnet is limited to.
+                    description: ClientClasses lists the classes that the subnet is
+                      restricted to.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
-                  evaluateAdditionalClasses:
+                  comment:
+                    description: Comment is the comment in the subnet's user-context.
+                    type: string
+                  ddnsConflictResolutionMode:
+                    description: DDNSConflictResolutionMode reports how conflicts
+                      between DNS records are resolved.
+                    type: string
+                  ddnsGeneratedPrefix:
+                    description: DDNSGeneratedPrefix is the start of the names that
+                      Kea generates.
+                    type: string
+                  ddnsOverrideClientUpdate:
                     description: |-
-                      EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-                      subnet for a device.
+                      DDNSOverrideClientUpdate reports whether Kea updates the forward DNS record even if the
+                      client asks to update the record itself.
+                    type: boolean
+                  ddnsOverrideNoUpdate:
+                    description: DDNSOverrideNoUpdate reports whether Kea updates
+                      DNS even if the client asks for no updates.
+                    type: boolean
+                  ddnsQualifyingSuffix:
+                    description: DDNSQualifyingSuffix is the domain that Kea appends
+                      to unqualified hostnames.
+                    type: string
+                  ddnsReplaceClientName:
+                    description: |-
+                      DDNSReplaceClientName reports when Kea generates a name instead of using the name that the
+                      client sends.
+                    type: string
+                  ddnsSendUpdates:
+                    description: DDNSSendUpdates reports whether Kea sends DNS updates
+                      for the subnet.
+                    type: boolean
+                  ddnsTtl:
+                    description: DDNSTTL is the fixed TTL of DNS records.
+                    type: string
+                  ddnsTtlMax:
+                    description: DDNSTTLMax is the upper limit for a calculated TTL.
+                    type: string
+                  ddnsTtlMin:
+                    description: DDNSTTLMin is the lower limit for a calculated TTL.
+                    type: string
+                  ddnsTtlPercent:
+                    description: DDNSTTLPercent is the TTL of DNS records as a fraction
+                      of the lease lifetime.
+                    type: number
+                  ddnsUpdateOnRenew:
+                    description: DDNSUpdateOnRenew reports whether Kea updates DNS
+                      on every lease renewal.
+                    type: boolean
+                  evaluateAdditionalClasses:
+                    description: EvaluateAdditionalClasses lists the classes that
+                      Kea evaluates after it selects this subnet.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   haServerName:
-                    description: HAServerName is the server of a high-availability
+                    description: HAServerName names a server of the high-availability
                       relationship that serves the subnet.
                     type: string
                   inheritedFields:
                     description: |-
-                      InheritedFields lists the settings that the subnet inherits from its shared network or
-                      from Kea's global configuration, by their names in Kea, for example valid-lifetime.
+                      InheritedFields lists the settings that the subnet inherits from its shared network or from
+                      Kea's global configuration, by their names in Kea, for example valid-lifetime.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  interface:
+                    description: Interface is the network interface whose directly
+                      connected clients select this subnet.
+                    type: string
                   matchClientId:
-                    description: MatchClientID says whether Kea knows a device by
-                      its client-id first.
+                    description: MatchClientID reports whether Kea identifies a client
+                      by its client identifier first.
                     type: boolean
                   maxValidLifetime:
-                    description: MaxValidLifetime is the longest lease that a device
-                      may ask for.
+                    description: MaxValidLifetime is the longest lease that a client
+                      can request.
                     type: string
                   minValidLifetime:
-                    description: MinValidLifetime is the shortest lease that a device
-                      may ask for.
+                    description: MinValidLifetime is the shortest lease that a client
+                      can request.
                     type: string
                   nextServer:
                     description: NextServer is the address of the boot server.
                     type: string
                   optionData:
-                    description: OptionData are the DHCPv4 options of the subnet.
+                    description: OptionData lists the subnet's DHCPv4 options.
                     items:
                       description: OptionObservation is a DHCPv4 option of a reservation,
                         as Kea returns it.
@@ -2189,44 +2565,51 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  otherSettings:
+                    description: |-
+                      OtherSettings is a JSON object, in Kea's format, with the subnet's settings that the other
+                      fields cannot represent, such as allocator and user-context. The limit is 64 KiB for the
+                      subnet and its pools together. A setting that does not fit is omitted and cannot be restored
+                      from the status.
+                    type: string
                   overlappingSubnets:
                     description: |-
-                      OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie
-                      inside it. The provider accepts these overlaps when it restores the subnet.
+                      OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie inside
+                      it. The provider accepts these overlaps when it restores the subnet.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   pools:
-                    description: 'Pools as Kea has them: one that is divided between
-                      two servers is there twice.'
+                    description: |-
+                      Pools lists the pools in address order. A pool that is divided between two load-balancing
+                      servers appears as two pools.
                     items:
-                      description: A SubnetPoolObservation is a pool of a subnet,
-                        as Kea returns it.
+                      description: A SubnetPoolObservation is a pool as Kea reports
+                        it.
                       properties:
                         clientClasses:
-                          description: ClientClasses that the pool is limited to.
+                          description: ClientClasses lists the classes that the pool
+                            is restricted to.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         evaluateAdditionalClasses:
-                          description: |-
-                            EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-                            pool for a device.
+                          description: EvaluateAdditionalClasses lists the classes
+                            that Kea evaluates after it selects this pool.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         first:
-                          description: First address of the pool.
+                          description: First is the first address of the pool.
                           type: string
                         last:
-                          description: Last address of the pool, which belongs to
-                            it.
+                          description: Last is the last address of the pool (inclusive).
                           type: string
                         optionData:
-                          description: OptionData are the DHCPv4 options of the pool.
+                          description: OptionData lists the pool's DHCPv4 options.
                           items:
                             description: OptionObservation is a DHCPv4 option of a
                               reservation, as Kea returns it.
@@ -2272,57 +2655,65 @@ spec:
                             type: object
                           type: array
                           x-kubernetes-list-type: atomic
+                        otherSettings:
+                          description: |-
+                            OtherSettings is a JSON object, in Kea's format, with the pool's settings that the other
+                            fields cannot represent, such as its comment and pool-id.
+                          type: string
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
                   rebindTimer:
-                    description: RebindTimer is when a device asks every server to
-                      renew the lease (T2).
+                    description: RebindTimer is the time after which a client asks
+                      any server to renew the lease (T2).
                     type: string
                   relay:
-                    description: Relay has the relays that ask for the devices of
-                      the subnet.
+                    description: Relay lists the relay agent addresses that select
+                      this subnet.
                     properties:
                       ipAddresses:
-                        description: IPAddresses of the relays.
+                        description: IPAddresses lists the relay agent addresses (giaddr).
                         items:
                           type: string
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
                   renewTimer:
-                    description: RenewTimer is when a device asks its server to renew
-                      the lease (T1).
+                    description: RenewTimer is the time after which a client asks
+                      its server to renew the lease (T1).
                     type: string
                   reservationsGlobal:
-                    description: ReservationsGlobal says whether Kea looks for global
-                      reservations, too.
+                    description: ReservationsGlobal reports whether Kea also looks
+                      up global host reservations.
                     type: boolean
                   reservationsInSubnet:
-                    description: ReservationsInSubnet says whether Kea looks for reservations
-                      of the subnet.
+                    description: ReservationsInSubnet reports whether Kea looks up
+                      the subnet's host reservations.
                     type: boolean
                   reservationsOutOfPool:
-                    description: ReservationsOutOfPool says that all reserved addresses
-                      are outside of the pools.
+                    description: |-
+                      ReservationsOutOfPool reports whether Kea assumes that all reserved addresses are outside
+                      the pools.
                     type: boolean
                   serverHostname:
                     description: ServerHostname is the name of the boot server.
                     type: string
                   servers:
-                    description: Servers are the subnet's states on each Kea server.
+                    description: Servers lists the state of the subnet on each Kea
+                      server.
                     items:
-                      description: A SubnetServerObservation is the subnet as one
-                        Kea server has it.
+                      description: A SubnetServerObservation is the state of the subnet
+                        on one Kea server.
                       properties:
                         message:
-                          description: Message says why state is not Served.
+                          description: Message explains a state other than Served.
                           type: string
                         name:
-                          description: Name of the server in the provider configuration.
+                          description: Name is the name of the server in the provider
+                            configuration.
                           type: string
                         state:
-                          description: State of the subnet on this server.
+                          description: State is the state of the subnet on this server.
                           enum:
                           - Served
                           - OutOfDate
@@ -2339,17 +2730,17 @@ spec:
                     x-kubernetes-list-type: map
                   sharedNetworkName:
                     description: SharedNetworkName is the shared network that the
-                      subnet is in.
+                      subnet belongs to.
                     type: string
                   subnet:
-                    description: Subnet is the prefix.
+                    description: Subnet is the prefix, without host bits.
                     type: string
                   subnetId:
-                    description: SubnetID is Kea's subnet-id.
+                    description: SubnetID is Kea's subnet ID.
                     format: int64
                     type: integer
                   validLifetime:
-                    description: ValidLifetime of a lease.
+                    description: ValidLifetime is the duration of a lease.
                     type: string
                 type: object
               conditions:
@@ -2417,9 +2808,8 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'providerConfigRef is immutable once Kea has the subnet, which
-            would stay there: delete this KeaSubnet and create one with the other
-            configuration'
+        - message: 'providerConfigRef is immutable once the subnet exists in Kea:
+            to move the subnet, delete this KeaSubnet and create a new one'
           rule: self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status)
             || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.subnetId)
     selectableFields:

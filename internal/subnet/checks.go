@@ -34,7 +34,7 @@ type situation struct {
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
 	checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse, checkLeft,
-	checkNetwork, checkReach, checkConflict, checkHAName, checkOptions,
+	checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
 }
 
 func (s *situation) check() *finding {

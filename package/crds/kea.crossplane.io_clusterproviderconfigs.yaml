@@ -517,23 +517,20 @@ spec:
                       domain-name-servers.
                     items:
                       description: |-
-                        OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-                        "Standard DHCPv4 Options"). An option that is named here is managed as a
-                        whole: an attribute that is left out has Kea's default.
-
-                        What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-                        or not; one or two of them between colons or blanks; or text in quotes.
+                        OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
                       properties:
                         alwaysSend:
                           description: |-
-                            AlwaysSend sends the option even to a device that does not ask for it.
-                            Kea's default is false.
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
                           type: boolean
                         clientClasses:
                           description: |-
-                            ClientClasses limits the option to a device that is in one of these
-                            classes. Kea sends it to every device if the list is empty. A hosts-database
-                            keeps them from Kea 3.1 on.
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -543,69 +540,77 @@ spec:
                           x-kubernetes-list-type: atomic
                         code:
                           description: |-
-                            Code of the option, 1 to 254, for example 6. Needed only for an option
-                            that Kea has no name for.
+                            Code is the option code, from 1 to 254. It is required only for an option that has no name
+                            in Kea.
                           format: int32
                           maximum: 254
                           minimum: 1
                           type: integer
                         csvFormat:
                           description: |-
-                            CSVFormat says whether data holds values (true) or hexadecimal digits
-                            (false). Kea's default is true for an option that it has a definition of.
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option, at most 4096 bytes. Several values are separated by
-                            commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-                            hexadecimal digits or text in single quotes, of which a hosts-database keeps
-                            253 bytes. Write text with a comma so in an option that you have defined in Kea.
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                            csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                            option.
                           maxLength: 4096
-                          type: string
-                          x-kubernetes-validations:
-                          - message: 'data may not be more than 4096 bytes: letters
-                              outside ASCII have two to four'
-                            rule: size(bytes(self)) <= 4096
-                          - message: 'data may not have a null character: Kea''s hosts-database
-                              would cut it off there'
-                            rule: '!self.contains(''\u0000'')'
+                          x-kubernetes-int-or-string: true
                         name:
-                          description: Name of the option as Kea knows it, for example
+                          description: Name is the option's name in Kea, for example
                             domain-name-servers.
                           maxLength: 128
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'an option''s name has no blanks: write for example
-                              domain-name-servers'
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as domain-name-servers'
                             rule: '!self.contains('' '')'
                         neverSend:
                           description: |-
-                            NeverSend keeps the option from the device, even if the subnet or a client
-                            class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-                            and domain-name all the same.
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                            default is false.
                           type: boolean
                         space:
-                          description: Space that the option belongs to. Kea's default
-                            is dhcp4.
+                          description: Space is the option space. Kea's default is
+                            dhcp4.
                           maxLength: 128
                           type: string
                           x-kubernetes-validations:
-                          - message: 'space must be a DHCPv4 option space, letters,
-                              digits, dashes and underscores: write for example vendor-4491,
-                              or leave it out for dhcp4'
+                          - message: 'space must be a DHCPv4 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp4'
                             rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
                       type: object
                       x-kubernetes-validations:
-                      - message: 'an option needs a name or a code: write for example
-                          name: domain-name-servers, or code: 6'
+                      - message: 'an option needs a name or a code, such as name:
+                          domain-name-servers or code: 6'
                         rule: has(self.name) || has(self.code)
-                      - message: 'data must be hexadecimal digits if csvFormat is
-                          false: write for example 0a000002, or leave csvFormat out
-                          to write values'
-                        rule: '!has(self.csvFormat) || self.csvFormat || !has(self.data)
-                          || self.data.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
-                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$'')'
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
                     maxItems: 63
                     type: array
                     x-kubernetes-list-type: atomic

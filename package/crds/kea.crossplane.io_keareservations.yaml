@@ -15,6 +15,8 @@ spec:
     kind: KeaReservation
     listKind: KeaReservationList
     plural: keareservations
+    shortNames:
+    - keares
     singular: keareservation
   scope: Namespaced
   versions:
@@ -37,6 +39,14 @@ spec:
     - jsonPath: .status.atProvider.subnet
       name: SUBNET
       type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
+    - jsonPath: .status.atProvider.lease.ipAddress
+      name: LEASE
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -44,8 +54,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A KeaReservation is a DHCPv4 host reservation in ISC Kea, which pins a device's
-          IPv4 address. It is removed from Kea when this resource is deleted.
+          A KeaReservation is a DHCPv4 host reservation in ISC Kea, which gives a client a fixed IPv4
+          address. An existing reservation for the same client is adopted if it has no owner. Deleting the
+          KeaReservation removes the reservation from Kea.
         properties:
           apiVersion:
             description: |-
@@ -65,29 +76,28 @@ spec:
           metadata:
             type: object
           spec:
-            description: A KeaReservationSpec defines the wanted state of a KeaReservation.
+            description: A KeaReservationSpec defines the desired state of a KeaReservation.
             properties:
               forProvider:
-                description: ForProvider is the wanted host reservation.
+                description: ForProvider is the desired host reservation.
                 properties:
                   bootFileName:
-                    description: |-
-                      BootFileName is the file that the device boots (file, RFC 2131), at most
-                      127 bytes.
+                    description: BootFileName is the file that the client boots (file
+                      in RFC 2131). The limit is 127 bytes.
                     maxLength: 127
                     type: string
                     x-kubernetes-validations:
-                    - message: 'bootFileName may not be more than 127 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'bootFileName must not exceed 127 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 127
-                    - message: 'bootFileName may not have a control character: write
-                        for example pxelinux.0'
+                    - message: 'bootFileName must not contain control characters such
+                        as a line break: use a value such as pxelinux.0'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   clientClasses:
                     description: |-
-                      ClientClasses that Kea puts the device into, in order of evaluation. An
-                      empty list removes it from all classes. A hosts-database keeps 255 bytes of
-                      their names, with a comma between each two.
+                      ClientClasses lists the classes that Kea assigns to the client, in evaluation order. An
+                      empty list removes all classes from the reservation. A hosts database stores up to 255 bytes
+                      of class names, including a comma between names.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -96,91 +106,88 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'the name of a class may have neither a comma nor a
-                        control character: name each class in an entry of its own'
+                    - message: 'a class name must not contain commas or control characters:
+                        list each class as a separate item'
                       rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
                   hostname:
-                    description: Hostname that Kea gives the device, for example vm01.
+                    description: |-
+                      Hostname is the name that Kea assigns to the client, for example vm01. Non-ASCII letters are
+                      accepted. Kea sends them as UTF-8 and does not convert them to Punycode.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
-                    - message: 'hostname must be a DNS name: labels of at most 63
-                        letters, digits, dashes and underscores, separated by dots:
-                        write for example vm01.example.com'
-                      rule: self == '' || self.matches('^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?([.][A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?)*[.]?$')
+                    - message: 'hostname must be a DNS name such as vm01.example.com:
+                        use labels of up to 63 bytes of letters, digits, hyphens and
+                        underscores, separated by dots'
+                      rule: self.matches(r'^([\pL\pM\pN_]([\pL\pM\pN_-]*[\pL\pM\pN_])?([.]|$))*$')
+                        && self.split('.').all(part, size(bytes(part)) <= 63)
+                    - message: 'hostname must not exceed 253 bytes: shorten it (a
+                        non-ASCII character takes 2 to 4 bytes)'
+                      rule: size(bytes(self)) <= 253
                   hwAddress:
                     description: |-
-                      HWAddress is the device's hardware (MAC) address, for example
-                      00:02:12:34:56:78. Other ways to write it are accepted, such as 00-02-12-34-56-78,
-                      0002.1234.5678 and 000212345678. Immutable.
+                      HWAddress is the client's hardware (MAC) address, for example 00:02:12:34:56:78. The forms
+                      00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Immutable.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'hwAddress has characters that only look like dashes
-                        or colons, as web pages do: type them anew'
+                    - message: 'hwAddress contains non-ASCII characters, such as dashes
+                        copied from a web page: retype the address'
                       rule: self.matches('^[[:ascii:]]*$')
-                    - message: 'hwAddress must be six bytes in hexadecimal: write
-                        for example 00:02:12:34:56:78'
+                    - message: hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78
                       rule: '!self.matches(''^[[:ascii:]]*$'') || self.matches(''^\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\s*$'')'
-                    - message: 'hwAddress is immutable: delete this KeaReservation
-                        and create one for the other device'
+                    - message: 'hwAddress is immutable: for a different client, create
+                        another KeaReservation'
                       rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
                         '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
                         '').replace('.', '').trim()
                   ipAddress:
                     description: |-
-                      IPAddress to reserve for the device, for example 10.123.0.50. If it is left
-                      out, the address that Kea already has reserved for the device is kept, or the
-                      address of the device's active lease is reserved once it has one. That
-                      address is then set here.
+                      IPAddress is the address to reserve, for example 10.123.0.50. If omitted, the provider keeps
+                      the address that Kea already reserves for the client, or else reserves the address of the
+                      client's lease as soon as there is one. The provider then writes that address to this field.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'ipAddress must be an IPv4 address: write for example
-                        10.123.0.50, or leave it out to reserve the address of the
-                        device''s lease'
+                    - message: 'ipAddress must be an IPv4 address, such as 10.123.0.50:
+                        omit it to reserve the address of the client''s lease'
                       rule: isIP(self) && ip(self).family() == 4
-                    - message: 'Kea reserves neither 0.0.0.0 nor 255.255.255.255:
-                        write for example 10.123.0.50, or leave ipAddress out to reserve
-                        the address of the device''s lease'
+                    - message: 'ipAddress must not be 0.0.0.0 or 255.255.255.255:
+                        choose a host address, or omit ipAddress to reserve the address
+                        of the client''s lease'
                       rule: '!(self in [''0.0.0.0'', ''255.255.255.255''])'
                   nextServer:
                     description: |-
-                      NextServer is the address of the device's boot server (siaddr, RFC 2131),
-                      for example 10.0.0.5.
+                      NextServer is the address of the client's boot server (siaddr in RFC 2131), for example
+                      10.0.0.5.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'nextServer must be an IPv4 address: write for example
-                        10.0.0.5'
+                    - message: nextServer must be an IPv4 address, such as 10.0.0.5
                       rule: self == '' || (isIP(self) && ip(self).family() == 4)
-                    - message: 'Kea refuses 255.255.255.255 as nextServer: write for
-                        example 10.0.0.5'
+                    - message: 'nextServer must not be 255.255.255.255: use the address
+                        of the boot server, such as 10.0.0.5'
                       rule: self != '255.255.255.255'
                   optionData:
                     description: |-
-                      OptionData are DHCPv4 options for this device alone. Options that are not
-                      named here stay as Kea has them. An option may be named several times, with
-                      other data or other clientClasses.
+                      OptionData lists DHCPv4 options for this client. Other options that the reservation has in
+                      Kea are kept. An option can be listed more than once, with different data or clientClasses.
                     items:
                       description: |-
-                        OptionData is a DHCPv4 option that the device gets with its address (Kea ARM,
-                        "Standard DHCPv4 Options"). An option that is named here is managed as a
-                        whole: an attribute that is left out has Kea's default.
-
-                        What csvFormat: false takes is what Kea's OptionDataParser reads: digits, with 0x
-                        or not; one or two of them between colons or blanks; or text in quotes.
+                        OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
                       properties:
                         alwaysSend:
                           description: |-
-                            AlwaysSend sends the option even to a device that does not ask for it.
-                            Kea's default is false.
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
                           type: boolean
                         clientClasses:
                           description: |-
-                            ClientClasses limits the option to a device that is in one of these
-                            classes. Kea sends it to every device if the list is empty. A hosts-database
-                            keeps them from Kea 3.1 on.
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
                           items:
                             maxLength: 128
                             minLength: 1
@@ -190,105 +197,109 @@ spec:
                           x-kubernetes-list-type: atomic
                         code:
                           description: |-
-                            Code of the option, 1 to 254, for example 6. Needed only for an option
-                            that Kea has no name for.
+                            Code is the option code, from 1 to 254. It is required only for an option that has no name
+                            in Kea.
                           format: int32
                           maximum: 254
                           minimum: 1
                           type: integer
                         csvFormat:
                           description: |-
-                            CSVFormat says whether data holds values (true) or hexadecimal digits
-                            (false). Kea's default is true for an option that it has a definition of.
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
                           type: boolean
                         data:
                           description: |-
-                            Data of the option, at most 4096 bytes. Several values are separated by
-                            commas, for example "10.0.0.2, 10.0.0.3". If csvFormat is false, it is
-                            hexadecimal digits or text in single quotes, of which a hosts-database keeps
-                            253 bytes. Write text with a comma so in an option that you have defined in Kea.
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
+                            csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
+                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
+                            option.
                           maxLength: 4096
-                          type: string
-                          x-kubernetes-validations:
-                          - message: 'data may not be more than 4096 bytes: letters
-                              outside ASCII have two to four'
-                            rule: size(bytes(self)) <= 4096
-                          - message: 'data may not have a null character: Kea''s hosts-database
-                              would cut it off there'
-                            rule: '!self.contains(''\u0000'')'
+                          x-kubernetes-int-or-string: true
                         name:
-                          description: Name of the option as Kea knows it, for example
+                          description: Name is the option's name in Kea, for example
                             domain-name-servers.
                           maxLength: 128
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'an option''s name has no blanks: write for example
-                              domain-name-servers'
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as domain-name-servers'
                             rule: '!self.contains('' '')'
                         neverSend:
                           description: |-
-                            NeverSend keeps the option from the device, even if the subnet or a client
-                            class sets it. Kea's default is false. Kea sends routers, domain-name-servers
-                            and domain-name all the same.
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea ignores this for routers, domain-name-servers and domain-name. Kea's
+                            default is false.
                           type: boolean
                         space:
-                          description: Space that the option belongs to. Kea's default
-                            is dhcp4.
+                          description: Space is the option space. Kea's default is
+                            dhcp4.
                           maxLength: 128
                           type: string
                           x-kubernetes-validations:
-                          - message: 'space must be a DHCPv4 option space, letters,
-                              digits, dashes and underscores: write for example vendor-4491,
-                              or leave it out for dhcp4'
+                          - message: 'space must be a DHCPv4 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp4'
                             rule: self == '' || (self != 'dhcp6' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
                       type: object
                       x-kubernetes-validations:
-                      - message: 'an option needs a name or a code: write for example
-                          name: domain-name-servers, or code: 6'
+                      - message: 'an option needs a name or a code, such as name:
+                          domain-name-servers or code: 6'
                         rule: has(self.name) || has(self.code)
-                      - message: 'data must be hexadecimal digits if csvFormat is
-                          false: write for example 0a000002, or leave csvFormat out
-                          to write values'
-                        rule: '!has(self.csvFormat) || self.csvFormat || !has(self.data)
-                          || self.data.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
-                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$'')'
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
                   serverHostname:
                     description: |-
-                      ServerHostname is the name of the device's boot server (sname, RFC 2131),
-                      at most 63 bytes.
+                      ServerHostname is the name of the client's boot server (sname in RFC 2131). The limit is 63
+                      bytes.
                     maxLength: 63
                     type: string
                     x-kubernetes-validations:
-                    - message: 'serverHostname may not be more than 63 bytes: letters
-                        outside ASCII have two to four'
+                    - message: 'serverHostname must not exceed 63 bytes: shorten it
+                        (a non-ASCII character takes 2 to 4 bytes)'
                       rule: size(bytes(self)) <= 63
-                    - message: 'serverHostname may not have a control character: write
-                        for example boot.example.com'
+                    - message: 'serverHostname must not contain control characters
+                        such as a line break: use a value such as boot.example.com'
                       rule: self.matches('^[^[:cntrl:]]*$')
                   subnet:
                     description: |-
-                      Subnet of the reservation, as the IPv4 prefix in Kea's configuration, for
-                      example 10.123.0.0/24. Set this or subnetId. It can be changed to a prefix that
-                      contains the former one, or ipAddress: the network has become wider or narrower.
+                      Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24.
+                      Host bits are ignored. Set either subnet or subnetId. When the network is widened or
+                      narrowed, subnet can be changed to a prefix that contains the current prefix or ipAddress.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: 'subnet must be an IPv4 prefix: write it as address/length,
-                        for example 10.123.0.0/24'
+                    - message: subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
-                    - message: 'subnet has host bits set: write the network address,
-                        for example 10.123.0.0/24 and not 10.123.0.5/24'
-                      rule: '!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked())
-                        == self'
                   subnetId:
                     description: |-
-                      SubnetID is Kea's subnet-id of the subnet, for example 1. Use it if Kea does
-                      not load libdhcp_subnet_cmds.so, and subnet otherwise: the ids of one prefix
-                      may differ between servers. Immutable.
+                      SubnetID is Kea's ID of the subnet, for example 1. Use it only if Kea does not load
+                      libdhcp_subnet_cmds.so, because the same prefix can have different IDs on different servers.
+                      Immutable.
                     format: int64
                     maximum: 4294967294
                     minimum: 1
@@ -297,33 +308,33 @@ spec:
                 - hwAddress
                 type: object
                 x-kubernetes-validations:
-                - message: set exactly one of subnet (for example 10.123.0.0/24) and
-                    subnetId (for example 1)
+                - message: set exactly one of subnet (such as 10.123.0.0/24) and subnetId
+                    (such as 1)
                   rule: has(self.subnet) != has(self.subnetId)
                 - message: 'subnet can be changed only to a prefix that contains the
-                    former one, or ipAddress: for another network, delete this KeaReservation
-                    and create one there'
+                    current prefix or ipAddress: for a different network, delete this
+                    KeaReservation and create a new one'
                   rule: has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet)
                     || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet)
-                    && (cidr(self.subnet).containsCIDR(oldSelf.subnet) || (has(oldSelf.ipAddress)
-                    && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))
-                - message: 'subnetId is immutable: delete this KeaReservation and
-                    create one in the other subnet'
+                    && (cidr(self.subnet).containsIP(cidr(oldSelf.subnet).ip()) &&
+                    cidr(self.subnet).prefixLength() <= cidr(oldSelf.subnet).prefixLength()
+                    || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))
+                - message: 'subnetId is immutable: for a different subnet, delete
+                    this KeaReservation and create a new one'
                   rule: has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId)
                     || self.subnetId == oldSelf.subnetId)
-                - message: 'ipAddress is not inside subnet: choose an address of that
-                    subnet, or leave ipAddress out to reserve the address of the device''s
-                    lease'
+                - message: 'ipAddress must be inside the subnet: choose another address,
+                    or omit ipAddress to reserve the address of the client''s lease'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
                     cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)'
-                - message: 'ipAddress is the network address of subnet: choose a host
-                    address'
+                - message: 'ipAddress must not be the network address of the subnet:
+                    choose a host address'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() >
                     30 || self.ipAddress != string(cidr(self.subnet).masked().ip())'
-                - message: 'ipAddress is the broadcast address of subnet: choose a
-                    host address'
+                - message: 'ipAddress must not be the broadcast address of the subnet:
+                    choose a host address'
                   rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
                     || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
                     !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength()
@@ -620,9 +631,9 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'providerConfigRef is immutable once Kea has the reservation, which
-            would stay there: delete this KeaReservation and create one with the other
-            configuration'
+        - message: 'providerConfigRef is immutable once the reservation exists in
+            Kea: to move the reservation, delete this KeaReservation and create a
+            new one'
           rule: self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status)
             || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.ipAddress)
     selectableFields:

@@ -11,6 +11,7 @@ import (
 	"math"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -29,6 +30,13 @@ var copied = map[string]json.RawMessage{
 	"allocator": json.RawMessage(`"iterative"`), "cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("false"),
 	"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.875"),
 }
+
+// optionalMembers are the members without a field in kea.SubnetConfig that Kea returns only if they
+// are set.
+var optionalMembers = strings.Fields(`cache-max-age offer-lifetime hostname-char-set hostname-char-replacement
+	ddns-send-updates ddns-override-no-update ddns-override-client-update ddns-update-on-renew
+	ddns-replace-client-name ddns-generated-prefix ddns-qualifying-suffix ddns-conflict-resolution-mode
+	ddns-ttl ddns-ttl-percent ddns-ttl-min ddns-ttl-max`)
 
 // loadSubnets has the server serve the subnets and shared networks of its options.
 func (s *Server) loadSubnets() {
@@ -201,8 +209,9 @@ func (o *Options) parseSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
 	if err := errors.Join(json.Unmarshal(raw, &n), json.Unmarshal(raw, &hosts)); err != nil {
 		return n, err
 	}
+	delete(n.Extra, kea.MemberComment) // Kea accepts it, but keeps only a comment in the user-context.
 	for name := range n.Extra {
-		if copied[name] == nil {
+		if copied[name] == nil && !slices.Contains(optionalMembers, name) {
 			return n, fmt.Errorf("spurious '%s' parameter", name)
 		}
 	}

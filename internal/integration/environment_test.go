@@ -97,7 +97,7 @@ func TestEnvironment(t *testing.T) {
 	edit(fx, network, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
 	keaSubnet := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: network.Name}}
 	fx.await(keaSubnet, isReady)
-	if got := keaSubnet.Spec.ForProvider.Pools[0].EvaluateAdditionalClasses; !cmp.Equal(got, []string{"pxe"}) {
+	if got := keaSubnet.Spec.ForProvider.EvaluateAdditionalClasses; !cmp.Equal(got, []string{"pxe"}) {
 		t.Errorf("the pool evaluates the classes %q, want pxe", got)
 	}
 	subnetID := *keaSubnet.Status.AtProvider.SubnetID

@@ -225,7 +225,7 @@ func made(fx *fixture) {
 	})
 	nn := fx.network("net", "10.1.0.0/24")
 	got := fx.subnets("10.1.0.0/24")[0]
-	want := asKeaOperator("10.1.0.0/24", "10.1.0.4", "10.1.0.254", "10.1.0.1")
+	want := byDefault("10.1.0.0/24", "10.1.0.4", "10.1.0.254", "10.1.0.1")
 	want.OptionData = append(want.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.2"})
 	fx.same("name", "net", got.Name)
 	fx.same("spec", want, got.Spec.ForProvider)
@@ -258,7 +258,7 @@ func wider(fx *fixture) {
 	fx.prefix(nn, "10.1.0.0/23")
 	got := fx.subnets("10.1.0.0/23")[0]
 	fx.same("UID", before.UID, got.UID)
-	fx.same("spec", asKeaOperator("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
+	fx.same("spec", byDefault("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
 }
 
 // moved: the machines of the old network keep it, and the new one gets a KeaSubnet, too. Back again, nothing is to be done.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -26,6 +27,10 @@ var (
 	keaOperatorClasses = []string{"biosclients", "ueficlients", "ipxeclients"}
 )
 
+// defaultClasses are kea-operator's classes with iPXE first. iPXE also matches the architecture
+// tests of the other two, and Kea takes the boot file from the first class that matches.
+var defaultClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
+
 // valuesOf returns what a template makes of a network. An error if its pool or router is not in the network.
 func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetParameters, error) {
 	pool := ptr.Deref(t.Pool, keaOperatorPool)
@@ -35,13 +40,15 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetPar
 			"change that in the ClusterProviderConfig, or create a KeaSubnet for this network", of, pool.First, pool.Last)
 	}
 	classes := t.EvaluateAdditionalClasses
-	if classes == nil {
-		classes = keaOperatorClasses
+	if classes == nil || slices.Equal(classes, keaOperatorClasses) { // Settings copied from kea-operator may spell out its default.
+		classes = defaultClasses
 	}
 	out := v1alpha1.KeaSubnetParameters{
 		Subnet:        of.String(),
 		ValidLifetime: ptr.To(ptr.Deref(t.ValidLifetime, metav1.Duration{Duration: keaOperatorLifetime})),
-		Pools:         []v1alpha1.SubnetPool{{First: first.String(), Last: last.String(), EvaluateAdditionalClasses: classes}},
+		Pools:         []v1alpha1.SubnetPool{{First: first.String(), Last: last.String()}},
+		// The classes of a pool would not apply to reserved addresses outside that pool.
+		EvaluateAdditionalClasses: slices.Clone(classes),
 	}
 	if n := ptr.Deref(t.Router, keaOperatorRouter); n != 0 {
 		router := addressIn(of, n)
@@ -70,13 +77,20 @@ func addressIn(of netip.Prefix, n int32) netip.Addr {
 	return netip.AddrFrom4(out)
 }
 
-// widen gives a KeaSubnet a wider prefix. Its pool grows with it if it is that of the template, and if the template leaves the
-// router where it is: a pool with the former router's address would take the network down.
+// widen sets a wider prefix in a KeaSubnet. The pool grows with the prefix only if it still is the
+// template's pool and the template keeps the router's address. Otherwise the new pool could contain
+// the router, and leasing that address would take the network down.
 func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate) {
 	before, errBefore := valuesOf(t, prefixOf(s.Subnet))
 	after, err := valuesOf(t, to)
 	s.Subnet = to.String()
-	if errBefore == nil && err == nil && equality.Semantic.DeepEqual(s.Pools, before.Pools) && equality.Semantic.DeepEqual(before.OptionData, after.OptionData) {
+	if errBefore != nil || err != nil || len(s.Pools) != 1 {
+		return
+	}
+	// KeaSubnets from earlier releases have the classes on the pool.
+	classes := s.Pools[0].EvaluateAdditionalClasses
+	before.Pools[0].EvaluateAdditionalClasses, after.Pools[0].EvaluateAdditionalClasses = classes, classes
+	if equality.Semantic.DeepEqual(s.Pools, before.Pools) && equality.Semantic.DeepEqual(before.OptionData, after.OptionData) {
 		s.Pools = after.Pools
 	}
 }

@@ -13,13 +13,14 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// asKeaOperator returns what kea-operator makes of a network, with a pool and a router.
-func asKeaOperator(subnet, first, last, router string) v1alpha1.KeaSubnetParameters {
+// byDefault returns the values that the default template gives a network.
+func byDefault(subnet, first, last, router string) v1alpha1.KeaSubnetParameters {
 	return v1alpha1.KeaSubnetParameters{
-		Subnet:        subnet,
-		ValidLifetime: &metav1.Duration{Duration: 4000 * time.Second},
-		Pools:         []v1alpha1.SubnetPool{{First: first, Last: last, EvaluateAdditionalClasses: []string{"biosclients", "ueficlients", "ipxeclients"}}},
-		OptionData:    []v1alpha1.OptionData{{Name: "routers", Data: router}},
+		Subnet:                    subnet,
+		ValidLifetime:             &metav1.Duration{Duration: 4000 * time.Second},
+		Pools:                     []v1alpha1.SubnetPool{{First: first, Last: last}},
+		EvaluateAdditionalClasses: []string{"ipxeclients", "biosclients", "ueficlients"},
+		OptionData:                []v1alpha1.OptionData{{Name: "routers", Data: router}},
 	}
 }
 
@@ -32,18 +33,23 @@ func TestValuesOf(t *testing.T) {
 		want     v1alpha1.KeaSubnetParameters
 		err      string
 	}{
-		"Default": {reason: "As kea-operator does.", of: "10.64.3.0/24", want: asKeaOperator("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")},
-		"Large":   {reason: "The end of the network counts.", of: "10.64.0.0/16", want: asKeaOperator("10.64.0.0/16", "10.64.0.4", "10.64.255.254", "10.64.0.1")},
-		"Small":   {reason: "The smallest that has a pool.", of: "10.64.3.8/29", want: asKeaOperator("10.64.3.8/29", "10.64.3.12", "10.64.3.14", "10.64.3.9")},
+		"Default": {reason: "As kea-operator does.", of: "10.64.3.0/24", want: byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")},
+		"Large":   {reason: "The end of the network counts.", of: "10.64.0.0/16", want: byDefault("10.64.0.0/16", "10.64.0.4", "10.64.255.254", "10.64.0.1")},
+		"Small":   {reason: "The smallest that has a pool.", of: "10.64.3.8/29", want: byDefault("10.64.3.8/29", "10.64.3.12", "10.64.3.14", "10.64.3.9")},
+		"KeaOperatorClasses": {
+			reason: "kea-operator's default list is reordered even if it is spelled out.", of: "10.64.3.0/24",
+			template: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"biosclients", "ueficlients", "ipxeclients"}},
+			want:     byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1"),
+		},
 		"Everything": {
 			reason: "Each field of the template takes the place of a default.", of: "10.64.3.0/24",
 			template: v1alpha1.SubnetTemplate{
 				ValidLifetime: &metav1.Duration{Duration: time.Hour}, Pool: &v1alpha1.PoolTemplate{First: 100, Last: 200}, Router: new(int32(-2)),
-				EvaluateAdditionalClasses: []string{"pxe"}, OptionData: []v1alpha1.OptionData{dns},
+				EvaluateAdditionalClasses: []string{"pxe", "ipxeclients"}, OptionData: []v1alpha1.OptionData{dns},
 			},
 			want: v1alpha1.KeaSubnetParameters{
 				Subnet: "10.64.3.0/24", ValidLifetime: &metav1.Duration{Duration: time.Hour},
-				Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200", EvaluateAdditionalClasses: []string{"pxe"}}},
+				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}, EvaluateAdditionalClasses: []string{"pxe", "ipxeclients"},
 				OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.254"}, dns},
 			},
 		},
@@ -52,7 +58,7 @@ func TestValuesOf(t *testing.T) {
 			template: v1alpha1.SubnetTemplate{Router: new(int32(0)), EvaluateAdditionalClasses: []string{}},
 			want: v1alpha1.KeaSubnetParameters{
 				Subnet: "10.64.3.0/24", ValidLifetime: &metav1.Duration{Duration: 4000 * time.Second},
-				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.4", Last: "10.64.3.254", EvaluateAdditionalClasses: []string{}}},
+				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.4", Last: "10.64.3.254"}}, EvaluateAdditionalClasses: []string{},
 			},
 		},
 		"TooSmall": {reason: "As with kea-operator.", of: "10.64.3.8/30", err: "10.64.3.8/30 has no room for the pool of spec.subnetTemplate, which is {first: 4, last: -2}: " +
@@ -78,19 +84,28 @@ func TestValuesOf(t *testing.T) {
 }
 
 func TestWiden(t *testing.T) {
-	edited := asKeaOperator("10.64.2.0/24", "10.64.2.100", "10.64.2.200", "10.64.2.1")
+	edited := byDefault("10.64.2.0/24", "10.64.2.100", "10.64.2.200", "10.64.2.1")
 	wider := edited
 	wider.Subnet = "10.64.2.0/23"
-	other := asKeaOperator("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")
+	other := byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")
 	below := other
 	below.Subnet = "10.64.2.0/23"
+	classesOnPool := func(s v1alpha1.KeaSubnetParameters) v1alpha1.KeaSubnetParameters {
+		s.Pools[0].EvaluateAdditionalClasses, s.EvaluateAdditionalClasses = []string{"biosclients", "ueficlients", "ipxeclients"}, nil
+		return s
+	}
 	cases := map[string]struct {
 		reason   string
 		observed v1alpha1.KeaSubnetParameters
 		want     v1alpha1.KeaSubnetParameters
 	}{
-		"Pool": {reason: "New devices need the new addresses.", observed: asKeaOperator("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
-			want: asKeaOperator("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")},
+		"Pool": {reason: "New devices need the new addresses.", observed: byDefault("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
+			want: byDefault("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")},
+		"ClassesOnPool": {
+			reason:   "The pool of a KeaSubnet from an earlier release grows and keeps its classes.",
+			observed: classesOnPool(byDefault("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1")),
+			want:     classesOnPool(byDefault("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")),
+		},
 		"Edited":  {reason: "A pool that a user has set stays.", observed: edited, want: wider},
 		"Router":  {reason: "The pool would have the address of the router, 10.64.3.1.", observed: other, want: below},
 		"Adopted": {reason: "What is not managed stays so.", observed: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/24"}, want: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/23"}},

@@ -25,7 +25,7 @@ func checkDatabase(s *situation) *finding {
 				continue
 			}
 			if why := unfitForDatabase(step.Want); why != "" {
-				return &finding{state: Refused, server: c.server.name(), steps: s.restoreFromTombstone(), message: s.on(c.server) + why}
+				return &finding{state: Refused, server: c.server.name(), steps: s.restoreLastGood(), message: s.on(c.server) + why}
 			}
 		}
 	}
@@ -45,6 +45,10 @@ func unfitForDatabase(r kea.Reservation) string {
 		if n := rawBytes(o); n > maxRawBytes {
 			return fmt.Sprintf("%s has %d bytes, and Kea's hosts-database keeps %d of what is written as bytes; values of an option that Kea has a definition of (option-def), and %s, may have more",
 				kea.OptionName(o), n, maxRawBytes, inMemory)
+		}
+		if (o.CSVFormat == nil || *o.CSVFormat) && strings.Contains(o.Data, `\,`) {
+			return fmt.Sprintf("Kea would cut %s at the escaped comma when it reads the option from its hosts-database; "+
+				"set csvFormat: false and put the text in single quotes", kea.OptionName(o))
 		}
 		if why := o.Unreadable(); why != "" {
 			return fmt.Sprintf("Kea could not read the reservation again from its hosts-database, as %s %s", kea.OptionName(o), why)

@@ -58,6 +58,7 @@ var checks = []func(*situation) *finding{
 	checkConflict,
 	checkOpaque,
 	checkDHCPv6,
+	checkOptions,
 	checkDatabase,
 	checkRefusal,
 	checkPending,
@@ -143,7 +144,7 @@ func checkAwaitingLease(s *situation) *finding {
 		return nil
 	}
 	if s.desired.setsMore() {
-		for _, check := range []func(*situation) *finding{checkDatabase, checkRefusal} {
+		for _, check := range []func(*situation) *finding{checkOptions, checkDatabase, checkRefusal} {
 			if f := check(s); f != nil {
 				return f
 			}
@@ -160,7 +161,7 @@ func checkAwaitingLease(s *situation) *finding {
 	if !known {
 		f.state = HookMissing
 		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: load it in hooks-libraries, or set ipAddress",
-			firstServer(s.views), kea.HookLeaseCmds, s.desired.Device)
+			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device)
 	}
 	return f
 }
@@ -182,31 +183,10 @@ func checkConflict(s *situation) *finding {
 		if holder == nil {
 			continue
 		}
-		return &finding{state: AddressConflict, server: server.name(), steps: s.restoreFromTombstone(),
+		return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
 			message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", s.address, describe(holder, s.owner), conflictRemedy(holder, s.owner))}
 	}
 	return nil
-}
-
-// restoreFromTombstone returns steps that restore a reservation from its tombstone, unchanged, on
-// every server that has lost it. While the desired reservation cannot be created, the device is
-// better off with its former reservation than with none.
-func (s *situation) restoreFromTombstone() []Step {
-	var steps []Step
-	for _, server := range s.servers {
-		lost := server.primary.Tombstone
-		if len(server.hosts()) > 0 || lost == nil || !lost.IPAddress.IsValid() || server.holder(lost.IPAddress) != nil {
-			continue
-		}
-		want := withoutOpaque(*lost, s.desired)
-		if server.primary.Refusal.covers(want) {
-			want.OptionData = nil // Kea may no longer know an option of it: the address alone is better than nothing.
-		}
-		if !server.primary.Refusal.covers(want) {
-			steps = append(steps, Step{Server: server.name(), Store: server.primary.Store, Action: Add, Want: want, Restore: true})
-		}
-	}
-	return steps
 }
 
 // conflictRemedy returns the remedy for an address that another host has.
@@ -264,7 +244,7 @@ func (c change) updatesSpared() bool {
 func checkRefusal(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.refused() {
-			return &finding{state: Refused, server: c.server.name(), steps: s.restoreFromTombstone(),
+			return &finding{state: Refused, server: c.server.name(), steps: s.restoreLastGood(),
 				message: s.on(c.server) + c.server.primary.Refusal.Message}
 		}
 	}

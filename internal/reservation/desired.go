@@ -74,6 +74,10 @@ type Desired struct {
 	// found up to date; nil if that is not known. Kea writes some values in its own way ("0xcafe"
 	// becomes "CAFE"): a managed field that still is as it was accepted has not drifted.
 	Accepted *kea.Reservation
+	// LastObserved is the resource's reservation as Kea last returned it, for this or an earlier
+	// desired state and without its user-context; nil if there is none. It outlives a restart of the
+	// provider, and is restored if Kea loses the reservation while the desired state is blocked.
+	LastObserved *kea.Reservation
 }
 
 // Cause names the resource as the cause of a change in Kea: it need not hear of that.

@@ -138,7 +138,7 @@ func (m *model) execute(t *rapid.T, step reservation.Step, i reservation.Desired
 	got := answer(st.hosts[k])
 	switch {
 	case reservation.Same(step.Want, *got):
-	case reservation.NotKept(step.Want, *got, i) != "":
+	case !step.Restore && reservation.NotKept(step.Want, *got, i) != "":
 		t.Fatalf("Kea of this model keeps everything, but %s: %+v", reservation.NotKept(step.Want, *got, i), got)
 	default:
 		st.normalizedForm = &reservation.NormalizedForm{Want: step.Want, Got: *got}

@@ -4,6 +4,7 @@ package reservation
 
 import (
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -34,6 +35,8 @@ type Observation struct {
 	// Occupant is the lease, active or declined, that another device has of the address; nil if
 	// none.
 	Occupant *kea.Lease
+	// OptionWarnings describe desired options that have no effect.
+	OptionWarnings []string
 }
 
 // ServerLease is a lease that a server knows of.
@@ -53,6 +56,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o.Lease = newestLease(views)
 	if all := byServer(views); len(all) > 0 {
 		o.Subnet = all[0].primary.Subnet
+		o.OptionWarnings = optionProblems(all[0], desired).Messages(option.Warning)
 	}
 	available, unavailable := split(views)
 	for _, s := range append(byServer(available), byServer(unavailable)...) {

@@ -16,6 +16,16 @@ func optionProblems(server serverViews, desired Desired) option.Problems {
 	return option.Check(desired.OptionData, observed, server.primary.OptionDefinitions)
 }
 
+// checkOptions finds an option that must not be written. A reservation that already has the option
+// stays in Kea.
+func checkOptions(s *situation) *finding {
+	f := s.optionFinding(option.Refused, InvalidOption)
+	if f != nil {
+		f.steps = s.restoreLastGood()
+	}
+	return f
+}
+
 // optionFinding reports the first option problem of a severity as the given state; nil if no server
 // has such a problem.
 func (s *situation) optionFinding(severity option.Severity, state State) *finding {

@@ -32,6 +32,8 @@ const (
 	OpaqueOption State = "OpaqueOption"
 	// Refused means that Kea did not accept the change when it was last sent.
 	Refused State = "Refused"
+	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut.
+	InvalidOption State = "InvalidOption"
 	// OwnedByAnother means that the reservation is marked as owned by another resource.
 	OwnedByAnother State = "OwnedByAnother"
 	// OwnedBySibling is OwnedByAnother where that is a resource of the same namespace, from which the
@@ -107,8 +109,9 @@ var states = map[State]Info{
 	},
 	AddressConflict: {Blocked: true, Reason: "AddressConflict", Server: serverBlocked},
 	OpaqueOption:    {Blocked: true, Reason: "OpaqueOption", Server: serverBlocked},
+	InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
 	Refused: {
-		Blocked: true, Reason: "Refused", Server: serverBlocked,
+		Blocked: true, Reason: string(Refused), Server: serverBlocked,
 		Remedy: "correct spec.forProvider, or what Kea refuses; the change is sent again when the spec changes or the provider restarts",
 	},
 	OwnedByAnother: {

@@ -3,6 +3,7 @@
 package reservation
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -247,8 +248,8 @@ func promisedAddress(views []View, desired Desired) netip.Addr {
 			return r.IPAddress
 		}
 	}
-	if desired.Accepted != nil {
-		return desired.Accepted.IPAddress
+	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil {
+		return r.IPAddress
 	}
 	return netip.Addr{}
 }

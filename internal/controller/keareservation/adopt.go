@@ -36,8 +36,6 @@ func (s *shared) rivals(mg *v1alpha1.KeaReservation) lifecycle.Rivals[*v1alpha1.
 	return lifecycle.Rivals[*v1alpha1.KeaReservation]{Self: mg, All: s.all.With(externalKeyOf(mg)), Sets: s.sets, IsBlocked: isBlocked}
 }
 
-func adopts(mg *v1alpha1.KeaReservation) bool { return lifecycle.Adopts(mg) }
-
 // sameSubnet reports whether two KeaReservations are in the same subnet. One may name the subnet by
 // its prefix and the other by its ID.
 func sameSubnet(a, b *v1alpha1.KeaReservation) bool {

@@ -32,10 +32,11 @@ func desiredOf(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
 		},
 		ClientClasses: kea.ClassNames(p.ClientClasses),
 		Resource:      lifecycle.Name(mg),
-		Adopt:         adopts(mg),
+		Adopt:         lifecycle.Adopts(mg),
 		Begun:         hasBegun(mg),
-		Abandon:       abandoned(mg),
+		Abandon:       lifecycle.Abandoned(mg),
 		Accepted:      acceptedOf(mg),
+		LastObserved:  lastObservedOf(mg),
 	}
 	var err error
 	if desired.Subnet, err = subnetOf(p); err != nil {
@@ -96,17 +97,6 @@ func lastSubnetID(id *int64) uint32 {
 	return uint32(*id) //nolint:gosec // It was written by this provider, from a uint32.
 }
 
-// abandoned returns the servers that a deletion does not wait for.
-func abandoned(mg *v1alpha1.KeaReservation) []string {
-	var out []string
-	for name := range strings.SplitSeq(mg.GetAnnotations()[v1alpha1.AnnotationKeyAbandon], ",") {
-		if name = strings.TrimSpace(name); name != "" {
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
 // noAddress is how Kea writes a next-server that is not set.
 const noAddress = "0.0.0.0"
 
@@ -151,6 +141,22 @@ func acceptedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() || !slices.ContainsFunc(p.Servers, reserved) || slices.ContainsFunc(p.Servers, differs) {
 		return nil
 	}
+	return reservationIn(p)
+}
+
+// lastObservedOf returns the reservation in the status, whichever spec it was written for. It
+// returns nil if the status has no address, or shows a reservation that the resource has not adopted.
+func lastObservedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
+	p := mg.Status.AtProvider
+	notAdopted := []xpv2.ConditionReason{v1alpha1.ReasonNotAllowed, v1alpha1.ReasonAddressDiffers, v1alpha1.ReasonMayServeDHCPv6}
+	if p.IPAddress == "" || lifecycle.ObserveOnly(mg) || slices.Contains(notAdopted, mg.GetCondition(xpv2.TypeReady).Reason) {
+		return nil
+	}
+	return reservationIn(p)
+}
+
+// reservationIn converts the status back to a reservation, without values that were not valid UTF-8.
+func reservationIn(p v1alpha1.KeaReservationObservation) *kea.Reservation {
 	r := &kea.Reservation{Identifier: kea.HWAddress(p.HWAddress), ClientClasses: slices.Clone(p.ClientClasses)}
 	for _, f := range textFields(&p, r) {
 		*f.kea = whole(*f.status)

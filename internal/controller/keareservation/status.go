@@ -43,6 +43,23 @@ func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, 
 		conditions[i] = conditions[i].WithObservedGeneration(mg.GetGeneration())
 	}
 	mg.SetConditions(conditions...)
+	setWarnings(mg, o)
+}
+
+// setWarnings reports settings that Kea honors but that are probably mistakes.
+func setWarnings(mg *v1alpha1.KeaReservation, o apply.Observation) {
+	reason, messages := v1alpha1.ReasonOptionProblem, o.OptionWarnings
+	if reservesRouter(mg, o) {
+		reason, messages = v1alpha1.ReasonRouterAddress, slices.Insert(messages, 0, fmt.Sprintf(
+			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
+	}
+	lifecycle.SetWarnings(&mg.Status.ConditionedStatus, mg.GetGeneration(), reason, messages)
+}
+
+// reservesRouter reports whether the address is one of the subnet's routers. The gateway in the
+// status covers the time after a start in which the subnet's options have not been read.
+func reservesRouter(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+	return o.Address.Is4() && (slices.Contains(o.Options.Routers, o.Address.As4()) || mg.Status.AtProvider.Gateway == o.Address.String())
 }
 
 // keepTransitions has conditions that are again as they were before the reconcile keep the time of
@@ -74,14 +91,17 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 		out.Subnet = o.Subnet.Prefix.String()
 	}
 	if o.State == reservation.SubnetNotFound {
-		// By it the network is known again that has become wider or narrower.
+		// The last subnet-id identifies the network if its prefix becomes wider or narrower. The
+		// prefix from the spec fills the SUBNET column of kubectl.
 		out.SubnetID = mg.Status.AtProvider.SubnetID
+		if ref, err := subnetOf(mg.Spec.ForProvider); err == nil && ref.Prefix.IsValid() {
+			out.Subnet = ref.Prefix.String()
+		}
 	}
 	switch {
 	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
 		setObserved(&out, o.Observed)
-	case o.Observed == nil && (o.State == reservation.Pending || o.State == reservation.AwaitingLease && len(o.Steps) > 0):
-		// Kea has lost it, and it is about to be restored.
+	case o.Observed == nil && awaitsRestore(mg, o):
 		found := out
 		out = mg.Status.AtProvider
 		out.SubnetID, out.Subnet, out.Lease, out.Servers = found.SubnetID, found.Subnet, found.Lease, nil
@@ -93,6 +113,17 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 		})
 	}
 	return out
+}
+
+// awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
+// reservation may have to be restored from the status.
+func awaitsRestore(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+	if o.State == reservation.SubnetNotFound {
+		// After a restart of Kea, the subnet may be restored a moment later. A spec that Kea has
+		// accepted is sufficient to restore the reservation then; any other spec may be refused.
+		return lastObservedOf(mg) != nil && acceptedOf(mg) == nil
+	}
+	return o.State == reservation.Pending || len(o.Steps) > 0
 }
 
 // lastSeen returns the states of the servers. For a server that has been down since the provider started, it takes the
@@ -296,6 +327,8 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	switch {
 	case o.State == reservation.NotAllowed:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "")
+	case !o.LeasesKnown && o.Subnet.ID == 0:
+		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition")
 	case !o.LeasesKnown:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up")
 	case o.Lease == nil && o.Occupant != nil:
@@ -380,7 +413,7 @@ func replicated(mg *v1alpha1.KeaReservation, o apply.Observation) xpv2.Condition
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
 	if reservation.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
-		return c.WithMessage("there is nothing to replicate before the reservation is made")
+		return c.WithMessage("the spec cannot be applied to any server; see the Ready condition")
 	}
 	var missing []string
 	for _, s := range o.Servers {

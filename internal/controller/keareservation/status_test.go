@@ -175,7 +175,7 @@ func TestSetStatus(t *testing.T) {
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, reservation.InfoOf(reservation.AwaitingLease).Remedy},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "there is nothing to replicate before the reservation is made"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
 			},
 		},
 		"Observed": {
@@ -213,10 +213,21 @@ func TestSetStatus(t *testing.T) {
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
+		"SubnetNotFound": {
+			reason: "A missing subnet is not reported as a missing lease hook.",
+			mg:     wanted(policies("*")),
+			o:      seen(reservation.SubnetNotFound, func(o *apply.Observation) { o.Message = "no subnet" }),
+			want: want{
+				stands{corev1.ConditionFalse, v1alpha1.ReasonSubnetNotFound, "no subnet: " + reservation.InfoOf(reservation.SubnetNotFound).Remedy},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
+			},
+		},
 		"Differs": {
 			reason: "What differs is not the address: the address is pinned.",
 			mg:     wanted(policies("*")),
 			o: seen(reservation.Pending, func(o *apply.Observation) {
+				o.Subnet.ID = 1
 				o.Exists, o.Observed, o.Servers, o.Differences = true, observed(ip50), servers(reservation.Pending), hostname
 				o.Steps = []reservation.Step{{Action: reservation.Update}}
 			}),
@@ -432,6 +443,22 @@ func TestRemedyOfMachine(t *testing.T) {
 	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "set spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the NetworkNamespace"} {
 		if c, _ := ready(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
+		}
+	}
+}
+
+// The status keeps a lost reservation while its subnet is missing, if the spec cannot replace it.
+func TestStatusKeepsLastGood(t *testing.T) {
+	for state, want := range map[reservation.State]string{reservation.Refused: ip50.String(), reservation.Reserved: ""} {
+		mg := wanted(policies("*"))
+		setStatus(mg, seen(state, func(o *apply.Observation) {
+			o.Observed, o.Servers = observed(ip50), []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
+		}), someTime, beforeWrite)
+		for range 2 {
+			setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+		}
+		if p := mg.Status.AtProvider; p.IPAddress != want || p.Subnet != mg.Spec.ForProvider.Subnet {
+			t.Errorf("after state %s: address %q in subnet %q, want %q in the spec's subnet", state, p.IPAddress, p.Subnet, want)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (e *executor) logChange(op servers.Operation) {
 // operation classifies the steps that Reserve took.
 func (e *executor) operation() servers.Operation {
 	op := servers.OperationCreate
-	if e.desired.WasReserved || e.desired.Accepted != nil {
+	if e.desired.WasReserved || e.desired.Accepted != nil || e.desired.LastObserved != nil {
 		op = servers.OperationRestore
 	}
 	for _, step := range e.accepted.steps {

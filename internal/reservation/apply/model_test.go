@@ -71,7 +71,7 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 		ip := fmt.Sprintf("10.64.0.%d", 50+rapid.IntRange(1, addresses).Draw(rt, "address"))
 		command := pick("command", "reservation-add", "reservation-update", "reservation-del", "reservation-get", "reservation-get-page", "status-get")
 		fault := pick("fault", "Refuse", "LoseAnswer", "CutJSON", "Unauthorized", "ServerError", "Hang", "Reject")
-		fields := pick("fields", "", " hostname=a", " hostname=b", " option=6:10.0.0.2", " hostname=a option=43:0102,hex")
+		fields := pick("fields", "", " hostname=a", " hostname=b", " option=6:10.0.0.2", " hostname=a option=43:010102,hex")
 		mark := ""
 		if every > 2 {
 			mark = pick("mark", "", " owner=c2:x", " option=43:0102,hex")

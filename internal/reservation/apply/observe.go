@@ -65,7 +65,7 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 // forgetRefusals drops the changes that Kea did not accept, unless they are still wanted.
 func (e *executor) forgetRefusals(state reservation.State, views []reservation.View) {
 	for _, v := range views {
-		if v.Refusal != nil && state != reservation.Refused {
+		if v.Refusal != nil && state != reservation.Refused && state != reservation.InvalidOption {
 			e.mirror.ForgetRefusal(v.Store, e.key(v))
 		}
 	}

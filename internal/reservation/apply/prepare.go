@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -115,7 +116,7 @@ func (e *executor) readHolders(ctx context.Context) error {
 	v := e.views((*servers.Server).CheckAnswers)
 	address := reservation.Address(v.stores, e.desired)
 	return e.onEach(v, func(s server, v reservation.View) error {
-		for _, a := range addressesToCheck(v, address) {
+		for _, a := range addressesToCheck(v, address, e.desired.LastObserved) {
 			for _, id := range subnetsOfHolders(v) {
 				if _, err := s.readHoldersOf(ctx, id, a, e.desired.Device); err != nil {
 					return err
@@ -155,8 +156,8 @@ func subnetsOfHolders(v reservation.View) []uint32 {
 }
 
 // addressesToCheck returns the addresses that may be written to a server and that the device does
-// not have there: the address to reserve, and the address in the device's tombstone.
-func addressesToCheck(v reservation.View, address netip.Addr) []netip.Addr {
+// not have there: the address to reserve, and the address of its last good reservation.
+func addressesToCheck(v reservation.View, address netip.Addr, lastObserved *kea.Reservation) []netip.Addr {
 	if !v.Primary || !v.SubnetFound {
 		return nil
 	}
@@ -164,8 +165,8 @@ func addressesToCheck(v reservation.View, address netip.Addr) []netip.Addr {
 	if address.IsValid() && (v.Host == nil || v.Host.IPAddress != address) {
 		out = append(out, address)
 	}
-	if v.Host == nil && v.Tombstone != nil && v.Tombstone.IPAddress.IsValid() && v.Tombstone.IPAddress != address {
-		out = append(out, v.Tombstone.IPAddress)
+	if last := cmp.Or(v.Tombstone, lastObserved); v.Host == nil && last != nil && last.IPAddress.IsValid() && last.IPAddress != address {
+		out = append(out, last.IPAddress)
 	}
 	return out
 }

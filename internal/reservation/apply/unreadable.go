@@ -88,7 +88,9 @@ func (s server) takeBack(ctx context.Context, step reservation.Step, cause error
 	message := "Kea accepted the reservation and cannot read it again, so it was taken back"
 	if step.Old == nil {
 		s.record(step, nil)
-		s.mirror.Forget(s.query(), s.owner) // It may be the lost one that was restored.
+		if !step.Restore { // The refusal of the desired reservation must outlast a failed restore.
+			s.mirror.Forget(s.query(), s.owner) // The tombstone may have the same unreadable content.
+		}
 	} else {
 		// The old one may have become unreadable before. It is back then, too.
 		if err := s.putOldBack(ctx, step); err != nil && !kea.IsUnreadable(err) {

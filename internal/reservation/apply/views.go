@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"cmp"
 	"errors"
 	"net/netip"
 	"slices"
@@ -42,8 +43,8 @@ func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.De
 // query selects the content of the mirror that concerns the desired reservation.
 func (e *executor) query() mirror.Query {
 	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: []netip.Addr{e.desired.Address}}
-	if e.desired.Accepted != nil {
-		q.Addresses = append(q.Addresses, e.desired.Accepted.IPAddress)
+	if r := cmp.Or(e.desired.Accepted, e.desired.LastObserved); r != nil {
+		q.Addresses = append(q.Addresses, r.IPAddress)
 	}
 	return q
 }
@@ -95,6 +96,9 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 		Identifiers: v.Settings.Identifiers, Host: v.Host, Unreadable: v.Unreadable,
 		NormalizedForm: (*reservation.NormalizedForm)(v.NormalizedForm), Refusal: (*reservation.Refusal)(v.Refusal), Holders: v.Holders,
 		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Occupants: v.Occupants,
+	}
+	if c := v.Settings.Configuration; c != nil {
+		out.OptionDefinitions = c.Globals.OptionDefinitions
 	}
 	if p, known := v.Settings.Policies[v.Subnet.ID]; known && v.SubnetFound {
 		out.Policy = &p

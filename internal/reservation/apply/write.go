@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -151,7 +152,7 @@ func (s server) judge(ctx context.Context, step reservation.Step, got *kea.Reser
 		// The nearest kind of error is a refusal: the plan is made again.
 		return &kea.RejectedError{Command: "the write", Text: "someone else has changed the reservation meanwhile"}
 	}
-	if field := reservation.NotKept(step.Want, *got, s.desired); field != "" {
+	if field := reservation.NotKept(step.Want, *got, s.desired); field != "" && !step.Restore {
 		return s.refuse(step, untilRestart, "Kea accepted the change, but did not keep "+field)
 	}
 	s.mirror.PutNormalizedForm(step.Store, keyOf(step.Want), mirror.NormalizedForm{Want: step.Want, Got: *got})
@@ -185,7 +186,8 @@ const (
 // refuse remembers a change that Kea does not accept.
 func (s server) refuse(step reservation.Step, period refusalPeriod, message string) error {
 	message = kea.Printable(message, kea.MaxMessage)
-	if step.Restore {
+	hasRefusal := func(v reservation.View) bool { return v.Store == step.Store && v.Refusal != nil }
+	if step.Restore && slices.ContainsFunc(s.views((*servers.Server).CheckAnswers).stores, hasRefusal) {
 		s.mirror.AddRefusal(step.Store, keyOf(step.Want), step.Want)
 		return &BlockedError{State: reservation.Refused, Message: message}
 	}

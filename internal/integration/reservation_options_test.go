@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// awaitOffer waits until a DHCP client is offered an address and a value of an option.
+func awaitOffer(t *testing.T, relay *testenv.Relay, hw, ip string, code byte, value string) {
+	t.Helper()
+	testenv.Eventually(t, fmt.Sprintf("an offer of %s with %q to %s", ip, value, hw), func(context.Context) error {
+		offer, err := relay.Offer(hw, addr(ip), time.Second, code)
+		if err == nil && (offer.Address != addr(ip) || string(offer.Options[code]) != value) {
+			err = fmt.Errorf("the offer has %s and %q", offer.Address, offer.Options[code])
+		}
+		return err
+	})
+}
+
+// A machine keeps its address and its last good options while its spec is refused, by Kea or by the
+// provider, across restarts of Kea and of the provider. Its subnet is restored from a KeaSubnet.
+func TestRefusedReservationIsRestored(t *testing.T) {
+	t.Parallel()
+	const prefix, domainName = "10.124.0.0/24", 15
+	c := newCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Verbs: []string{"*"}, Resources: []string{"keasubnets", "keasubnets/status"}})
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay.Configure(0, &options)
+	fx := c.newFixture(t, testenv.StartKea(t, options))
+	fx.create(fx.config())
+	fx.create(fx.network("net", v1alpha1.KeaSubnetParameters{Subnet: prefix}))
+
+	good := v1alpha1.OptionData{Name: "domain-name", Data: "a.example"}
+	machines := []struct {
+		ip, message string
+		options     []v1alpha1.OptionData
+		resource    *v1alpha1.KeaReservation
+	}{
+		{ip: "10.124.0.10", message: "time.example", options: []v1alpha1.OptionData{good, {Name: "ntp-servers", Data: "time.example"}}},
+		{ip: "10.124.0.11", message: "domain-search", options: []v1alpha1.OptionData{{Name: "domain-name", Data: "b.example,c.example"}}},
+	}
+	for i := range machines {
+		m := &machines[i]
+		m.resource = fx.reservation(fmt.Sprint("vm", i), params{Subnet: prefix, HWAddress: macOf(i), IPAddress: m.ip, OptionData: []v1alpha1.OptionData{good}})
+		fx.create(m.resource)
+		fx.await(m.resource, isReady)
+		edit(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = m.options })
+	}
+	awaitLastGood := func() {
+		t.Helper()
+		for i, m := range machines {
+			awaitOffer(t, relay, macOf(i), m.ip, domainName, good.Data)
+			fx.await(m.resource, notReady(v1alpha1.ReasonRefused, m.message)...)
+		}
+	}
+	awaitLastGood()
+
+	fx.kea.Restart(t)
+	awaitLastGood()
+
+	c.provider.stop()
+	fx.kea.Restart(t)
+	c.start()
+	awaitLastGood()
+
+	// The restored reservations are still managed: removing the option from the spec removes it from Kea.
+	for i, m := range machines {
+		edit(fx, m.resource, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.OptionData = nil })
+		fx.await(m.resource, isReady, isSynced)
+		awaitOffer(t, relay, macOf(i), m.ip, domainName, "")
+	}
+}
+
+// A subnet from the default template gives a reserved machine outside the pool the boot file of the
+// iPXE class, although the BIOS class matches too. Reserving its router's address causes a warning.
+func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
+	t.Parallel()
+	const prefix, bootFileName = "10.67.0.0/24", 67
+	class := func(name, file string) object {
+		return object{"name": name, "test": "member('ALL')", "only-in-additional-list": true, "option-data": []object{{"code": bootFileName, "data": file}}}
+	}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{Extra: object{"client-classes": []object{class("biosclients", "undionly.kpxe"), class("ipxeclients", "boot.ipxe")}}}
+	relay.Configure(0, &options)
+	fx := newFixture(t, options)
+	nn := fx.networkNamespace(prefix)
+	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations["kea.crossplane.io/subnet"] = "managed" })
+	fx.awaitSubnetOf(prefix)
+
+	r := fx.reservation("vm01", params{Subnet: prefix, HWAddress: mac, IPAddress: "10.67.0.1"})
+	fx.create(r)
+	fx.await(r, isReady, is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonRouterAddress, Message: "10.67.0.1"})
+
+	edit(fx, r, withAddress("10.67.0.2"))
+	fx.await(r, isReady, isSynced)
+	equal(t, "the reason of the Warning condition", r.GetCondition(v1alpha1.TypeWarning).Reason, "")
+	awaitOffer(t, relay, mac, "10.67.0.2", bootFileName, "boot.ipxe")
+}

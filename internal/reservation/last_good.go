@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reservation
+
+import (
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/option"
+)
+
+// restoreLastGood returns steps that restore the previous reservation on every server that has lost
+// it. While the desired reservation cannot be written, this lets the device keep its address.
+func (s *situation) restoreLastGood() []Step {
+	var steps []Step
+	for _, server := range s.servers {
+		v, last := server.primary, s.lastGood(server.primary)
+		if len(server.hosts()) > 0 || last == nil || !last.IPAddress.IsValid() || server.holder(last.IPAddress) != nil {
+			continue
+		}
+		// Kea does not return the content of some options, but the desired state may have it. If Kea
+		// refuses the options, the address alone is better than no reservation.
+		for _, options := range [][]kea.OptionData{option.PutBack(last.OptionData, s.desired.OptionData), last.OptionData, nil} {
+			want := *last
+			want.OptionData = option.WithoutLost(options, s.desired.OptionData)
+			if !v.Refusal.covers(want) {
+				steps = append(steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: want, Restore: true})
+				break
+			}
+		}
+	}
+	return steps
+}
+
+// lastGood returns the reservation that a store had before it lost it; nil if none is known. A
+// tombstone is complete, but does not outlive the provider's process.
+func (s *situation) lastGood(v *View) *kea.Reservation {
+	last := s.desired.LastObserved
+	if v.Tombstone != nil || v.ForeignTombstone || last == nil || unusable(v.Subnet.Prefix, last.IPAddress) != "" {
+		return v.Tombstone
+	}
+	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
+	// manages, so that removing one of them from the spec still removes it from Kea.
+	managed := Desired{Device: s.desired.Device, Texts: map[string]*string{}}
+	for _, f := range last.TextFields() {
+		if s.desired.Texts[f.Name] != nil {
+			managed.Texts[f.Name] = f.Text
+		}
+	}
+	if s.desired.ClientClasses != nil {
+		managed.ClientClasses = append([]string{}, last.ClientClasses...)
+	}
+	for _, o := range last.OptionData {
+		if slices.ContainsFunc(s.desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
+			managed.OptionData = append(managed.OptionData, o)
+		}
+	}
+	return new(merged(*last, v.Subnet.ID, last.IPAddress, managed, s.owner))
+}

@@ -16,8 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 )
 
-// reservationJSON is a KeaReservation of a machine as the API server sends it. %[1]d is the number of the machine,
-// %[2]s its hardware address, and %[3]s its address.
+// reservationJSON is a KeaReservation as the API server sends it. %[1]d is the machine's number,
+// %[2]s its MAC address and %[3]s its IP address.
 const reservationJSON = `{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaReservation",
 "metadata": {"name": "vm%06[1]d-%012[1]x", "namespace": "machines", "uid": "aaaaaaab-bbbb-cccc-dddd-%012[1]x", "resourceVersion": "%[1]d", "generation": 2,
   "creationTimestamp": "2026-11-26T06:05:00Z", "finalizers": ["finalizer.managedresource.crossplane.io"],

@@ -34,6 +34,17 @@ type Network struct {
 
 const askToList = "use an allowed host, or ask your platform administrator to add this one to the provider's flag --allowed-kea-hosts"
 
+// The settings that TLS errors refer to. The variables apply only to the environment's servers.
+var (
+	tlsFields = kea.TLSNames{CA: "tls.caSecretRef", ServerName: "tls.serverName", ClientCertificate: "tls.clientCertificateSecretRef"}
+
+	tlsFieldsAndVariables = kea.TLSNames{
+		CA:                tlsFields.CA + ", KEA_TLS_SECRET_NAME, or KEA_TLS_CA_FILE with KEA_TLS_ENABLED=true",
+		ServerName:        tlsFields.ServerName + ", or KEA_TLS_SERVER_NAME with KEA_TLS_ENABLED=true",
+		ClientCertificate: tlsFields.ClientCertificate + ", KEA_TLS_SECRET_NAME, or KEA_TLS_CERT_FILE and KEA_TLS_KEY_FILE with KEA_TLS_ENABLED=true",
+	}
+)
+
 // Apply adds the network settings to the servers of a provider configuration. A ProviderConfig's
 // hosts are checked twice: now by URL, and on each connection by the address that the name resolves
 // to.
@@ -50,6 +61,10 @@ func (n Network) Apply(ref Ref, cfg *servers.Config) {
 		}
 		inEnvironment := ref.Namespace == "" && slices.Contains(n.Environment.URLs, s.Kea.URL)
 		s.Kea.DisableKeepAlives = inEnvironment && n.Environment.DisableKeepAlives
+		s.Kea.TLSNames = tlsFields
+		if inEnvironment {
+			s.Kea.TLSNames = tlsFieldsAndVariables
+		}
 		if s.Kea.Username == "" {
 			s.Kea.LoginHint = "no login was sent: set spec.credentials"
 			if inEnvironment {

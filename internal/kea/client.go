@@ -59,6 +59,8 @@ type Config struct {
 	// CAHint describes CA certificates that could not be used. It is appended to "unknown CA"
 	// errors.
 	CAHint string
+	// TLSNames tells the user which setting to change after a TLS error. It is optional.
+	TLSNames TLSNames
 	// DisableKeepAlives opens a new connection for each command.
 	DisableKeepAlives bool
 	// Transport sends the requests. If it is nil, a transport is built from the fields above.
@@ -96,6 +98,7 @@ type Client struct {
 	clock     clock
 	loginHint string
 	caHint    string
+	tlsNames  TLSNames
 	// impliedPort is the scheme's default port if the URL has no port, and "" otherwise.
 	impliedPort string
 	advice      string
@@ -120,6 +123,7 @@ func NewClient(cfg Config) (*Client, error) {
 		logins:    append([]Login{{cfg.Username, cfg.Password}}, cfg.OtherLogins...),
 		loginHint: cfg.LoginHint,
 		caHint:    cfg.CAHint,
+		tlsNames:  cfg.TLSNames,
 		advice:    cfg.Advice,
 		timeout:   cfg.Timeout,
 		admit:     cfg.Admit,

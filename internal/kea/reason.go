@@ -17,7 +17,7 @@ import (
 // quotes net/http's errors, which contain ephemeral ports and addresses.
 func (c *Client) reason(err error) string {
 	for _, find := range []func(error) string{
-		proxyReason, dnsReason, c.certificateReason, tlsReason, timeoutReason, c.connectionReason,
+		proxyReason, dnsReason, c.certificateReason, c.tlsReason, timeoutReason, c.connectionReason,
 	} {
 		if r := find(err); r != "" {
 			return r
@@ -46,6 +46,17 @@ func dnsReason(err error) string {
 	}
 }
 
+// TLSNames contains the names under which a user configures the client's TLS settings.
+type TLSNames struct{ CA, ServerName, ClientCertificate string }
+
+// parenthesized returns a setting's name in parentheses, or "" if the name is empty.
+func parenthesized(name string) string {
+	if name == "" {
+		return ""
+	}
+	return " (" + name + ")"
+}
+
 func (c *Client) certificateReason(err error) string {
 	var (
 		verification *tls.CertificateVerificationError
@@ -57,15 +68,17 @@ func (c *Client) certificateReason(err error) string {
 	case !errors.As(err, &verification):
 		return ""
 	case errors.As(err, &unknown) && c.caHint != "":
-		return "its certificate is signed by an unknown CA: set the CA that signed it; " + c.caHint
+		return "its certificate is signed by an unknown CA: set the CA that signed it" + parenthesized(c.tlsNames.CA) + "; " + c.caHint
 	case errors.As(err, &unknown):
-		return "its certificate is signed by an unknown CA: set the CA that signed it"
+		return "its certificate is signed by an unknown CA: set the CA that signed it" + parenthesized(c.tlsNames.CA)
 	case errors.As(err, &name) && len(name.Certificate.DNSNames)+len(name.Certificate.IPAddresses) == 0:
 		return "its certificate has no subject alternative name (the common name is ignored): issue a certificate that lists the URL's host"
 	case errors.As(err, &name):
-		return "its certificate does not match the URL's host or the configured server name: set the server name to a name in the certificate"
+		return "its certificate does not match the URL's host or the configured server name: set the server name to a name in the certificate" +
+			parenthesized(c.tlsNames.ServerName)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && !isFirst(verification.UnverifiedCertificates, invalid.Cert):
-		return "the CA certificate that signed its certificate has expired or is not valid yet: configure the current CA certificate, and replace it in Kea too if Kea sends it"
+		return "the CA certificate that signed its certificate has expired or is not valid yet: configure the current CA certificate" +
+			parenthesized(c.tlsNames.CA) + ", and replace it in Kea too if Kea sends it"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return "its certificate has expired or is not valid yet: renew the certificate, or check the clocks"
 	default:
@@ -80,7 +93,7 @@ func isFirst(sent []*x509.Certificate, c *x509.Certificate) bool {
 
 // tlsReason explains TLS alerts from the server and plain HTTP responses. It matches on text
 // because Go exports no types for most of these errors.
-func tlsReason(err error) string {
+func (c *Client) tlsReason(err error) string {
 	var header tls.RecordHeaderError
 	text := err.Error()
 	switch {
@@ -89,11 +102,11 @@ func tlsReason(err error) string {
 	case errors.As(err, &header):
 		return "its port does not speak TLS: start the URL with http://, or turn on TLS in Kea"
 	case strings.Contains(text, "tls: certificate required"):
-		return "it requires a client certificate: set one"
+		return "it requires a client certificate: set one" + parenthesized(c.tlsNames.ClientCertificate)
 	case strings.Contains(text, "tls: expired certificate"):
 		return "it reports that the client certificate has expired, or that its CA certificate has: renew the expired certificate"
 	case strings.Contains(text, "remote error: tls: "):
-		return "it rejected the TLS handshake: check the client certificate and the CA that Kea trusts"
+		return "it rejected the TLS handshake: check the client certificate" + parenthesized(c.tlsNames.ClientCertificate) + " and the CA that Kea trusts"
 	default:
 		return ""
 	}

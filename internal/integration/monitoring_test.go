@@ -26,10 +26,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestMonitoring: a Prometheus that scrapes the provider has data for every expression of
-// monitoring/. The fixture has an example of everything that the expressions query: a machine that
-// waits for a lease, one that has another address, a conflict, and a server that is down, so that
-// its partner serves alone.
+// TestMonitoring checks that a Prometheus that scrapes the provider has data for every expression
+// in monitoring/. The fixture has an example of everything that the expressions query: a machine
+// that waits for a lease, a machine with a different lease, an address conflict, an overlapping
+// KeaSubnet, and a stopped server whose partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -50,6 +50,9 @@ func TestMonitoring(t *testing.T) {
 	p.create(elsewhere)
 	p.create(waits)
 	p.create(conflict)
+	overlap := p.network("overlap", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/25"})
+	p.create(overlap)
+	p.await(overlap, notReady(v1alpha1.ReasonSubnetOverlaps, "")...)
 	p.await(elsewhere, isReady, confirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, ""))
 	p.await(waits, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 	p.await(conflict, notReady(v1alpha1.ReasonAddressConflict, "")...)

@@ -61,7 +61,16 @@ spec:
         summary: "{{ $value }} KeaReservations of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
 
-    # A deleted KeaSubnet waits for its leases to expire, which can take hours.
+    - alert: KeaSubnetsBlocked
+      expr: sum by (config, reason) (provider_kea_keasubnet_conditions{condition="Ready",status="False",reason!~"Creating|Deleting"}) > 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} KeaSubnets of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+
+    # Also covers stuck deletions. The delay is long because a deleted KeaSubnet waits for its
+    # leases to expire, which can take hours.
     - alert: KeaSubnetsNotReady
       expr: sum(crossplane_managed_resource_exists{gvk=~".* Kind=KeaSubnet"}) - sum(crossplane_managed_resource_ready{gvk=~".* Kind=KeaSubnet"}) > 0
       for: 1d

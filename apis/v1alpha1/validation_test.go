@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -29,6 +30,9 @@ import (
 // kube is an administrator's client for the control plane that all tests share. Like kubectl, it
 // rejects unknown fields.
 var kube client.Client
+
+// restConfig is the configuration that kube uses.
+var restConfig *rest.Config
 
 func TestMain(m *testing.M) {
 	code, err := run(m)
@@ -63,6 +67,7 @@ func run(m *testing.M) (code int, err error) {
 		return 0, err
 	}
 	kube = client.WithFieldValidation(c, metav1.FieldValidationStrict)
+	restConfig = cp.Config
 	return m.Run(), nil
 }
 

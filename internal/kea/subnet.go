@@ -19,20 +19,21 @@ import (
 
 // Subnet is one configured IPv4 subnet.
 type Subnet struct {
-	// ID is Kea's subnet-id, never 0. Ids of one prefix may differ between servers.
+	// ID is Kea's subnet ID, which is never 0. The same prefix can have different IDs on different
+	// servers.
 	ID uint32 `json:"id"`
-	// Prefix is the subnet, masked.
+	// Prefix is the subnet's prefix without host bits.
 	Prefix netip.Prefix `json:"subnet"`
-	// SharedNetwork is the name of the shared network it is in, if any.
+	// SharedNetwork is the name of the subnet's shared network, or empty.
 	SharedNetwork string `json:"shared-network-name"`
 }
 
-// SubnetRef names a subnet: by prefix, or where that is the zero value by Kea's subnet-id.
+// SubnetRef identifies a subnet by its prefix, or by its subnet ID if Prefix is the zero value.
 type SubnetRef struct {
 	Prefix netip.Prefix
-	// ID is, beside a Prefix, the subnet-id that this had when it was last seen, and Address the one that is
-	// reserved there. Where Kea does not have the prefix, the subnet with this id is the same network, wider
-	// or narrower than it was, if it contains the address.
+	// If Prefix is set, ID is the subnet's last known ID and Address is the reserved address. They
+	// identify a subnet that was widened or narrowed: if Kea does not have the prefix, the subnet
+	// with this ID matches as long as it contains Address.
 	ID      uint32
 	Address netip.Addr
 }
@@ -45,7 +46,7 @@ func (r SubnetRef) String() string {
 	return "subnet-id " + strconv.FormatUint(uint64(r.ID), 10)
 }
 
-// Pool is a range of addresses, both ends included.
+// Pool is a range of addresses that includes both ends.
 type Pool struct {
 	First, Last netip.Addr
 }
@@ -55,9 +56,9 @@ func (p Pool) Contains(ip netip.Addr) bool {
 	return p.First.Compare(ip) <= 0 && ip.Compare(p.Last) <= 0
 }
 
-// Subnets returns every subnet, those in shared networks included (subnet4-list). A server without
-// subnets, or whose configuration has not arrived yet, returns an empty list. A *LimitError if there
-// are more than 100,000.
+// Subnets returns all subnets, including those in shared networks (subnet4-list). The list is empty
+// if the server has no subnets or has not received its configuration yet. Subnets returns a
+// *LimitError if there are more than 100,000.
 func (c *Client) Subnets(ctx context.Context) ([]Subnet, error) {
 	const command = "subnet4-list"
 	var answer struct {
@@ -80,7 +81,7 @@ func (c *Client) Subnets(ctx context.Context) ([]Subnet, error) {
 	return answer.Subnets, nil
 }
 
-// normalize masks the prefix. An error if the subnet has none, or no id.
+// normalize masks the prefix. It returns an error if the prefix or the ID is missing.
 func (s *Subnet) normalize() error {
 	switch {
 	case !s.Prefix.IsValid():
@@ -92,11 +93,11 @@ func (s *Subnet) normalize() error {
 	return nil
 }
 
-// errNoRange is the error for a pool without its addresses.
+// errNoRange is the error for a pool without an address range.
 var errNoRange = errors.New("cannot find the range of a pool")
 
-// String returns the pool as Kea writes it: as a prefix where it is one ("10.0.0.64/28"), else as its ends
-// ("10.0.0.100-10.0.0.200").
+// String returns the pool as Kea writes it: as a prefix if possible ("10.0.0.64/28"), and otherwise
+// as a range ("10.0.0.100-10.0.0.200").
 func (p Pool) String() string {
 	for bits := range p.First.BitLen() + 1 {
 		prefix := netip.PrefixFrom(p.First, bits)
@@ -110,7 +111,7 @@ func (p Pool) String() string {
 // MarshalText returns the pool as Kea writes it.
 func (p Pool) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-// UnmarshalText reads a pool in each form that Kea takes.
+// UnmarshalText parses a range or a prefix, the two forms that Kea accepts.
 func (p *Pool) UnmarshalText(text []byte) error {
 	s := string(text)
 	if prefix, err := netip.ParsePrefix(s); err == nil {
@@ -137,15 +138,15 @@ func LastAddress(p netip.Prefix) netip.Addr {
 	return last
 }
 
-// SubnetOptions are the DHCP options that every device with a reservation in a subnet gets. A nil list is not known, and an
-// empty one is none. Addresses are four bytes and equal lists are one, as there may be 100,000 subnets:
-// lists must not be modified.
+// SubnetOptions are the DHCP options that Kea sends to every client with a reservation in a subnet.
+// A nil list means unknown, and an empty list means none. To save memory with up to 100,000
+// subnets, addresses take four bytes and equal lists are shared, so callers must not modify them.
 type SubnetOptions struct {
 	Routers    [][4]byte
 	DNSServers [][4]byte
 }
 
-// Or returns the options, and others where these are not known.
+// Or returns o with its unknown lists taken from others.
 func (o SubnetOptions) Or(others SubnetOptions) SubnetOptions {
 	if o.Routers == nil {
 		o.Routers = others.Routers
@@ -156,8 +157,8 @@ func (o SubnetOptions) Or(others SubnetOptions) SubnetOptions {
 	return o
 }
 
-// SubnetOptions returns the options that a subnet sets itself (subnet4-get). Whether it inherits the others
-// is not known; Configuration has that. ErrNotFound if there is no such subnet.
+// SubnetOptions returns the options that are set on the subnet itself (subnet4-get). Use
+// Configuration for inherited options. It returns ErrNotFound if the subnet does not exist.
 func (c *Client) SubnetOptions(ctx context.Context, subnetID uint32) (SubnetOptions, error) {
 	subnet, err := c.SubnetConfig(ctx, subnetID)
 	if err != nil {
@@ -170,7 +171,7 @@ func (c *Client) SubnetOptions(ctx context.Context, subnetID uint32) (SubnetOpti
 	return options.forAll(addressLists{}), nil
 }
 
-// The codes of options (RFC 2132).
+// Option codes (RFC 2132).
 const (
 	codeRouters    = 3
 	codeDNSServers = 6
@@ -192,12 +193,13 @@ func Routers(options []OptionData) []netip.Addr {
 	return out
 }
 
-// levelOptions are the options of a level of the configuration, as far as this package needs them.
+// levelOptions holds the options that this package needs from one level of the configuration, such
+// as a subnet or a shared network.
 type levelOptions struct {
 	routers, dnsServers *OptionData
 	// boots is whether an option names a boot server or a boot file.
 	boots bool
-	// opaque has up to maxOpaque options.
+	// opaque holds up to maxOpaque options whose data Kea does not return.
 	opaque []OptionData
 }
 
@@ -213,9 +215,9 @@ func (l *levelOptions) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	})
 }
 
-// add adds the next option of the level. A device gets the first option of a code at the most specific level that
-// has one. That goes for an empty one, and for one with never-send, which Kea sends all the same. (Pinned by the
-// contract suite, "SubnetOptions".)
+// add records the level's next option. A client gets the first option with a code from the most
+// specific level that has that code. This also applies to an empty option and to one with
+// never-send, which Kea ignores for these codes (contract suite, SubnetOptions).
 func (l *levelOptions) add(o OptionData) {
 	if o.Opaque() && len(l.opaque) < maxOpaque {
 		l.opaque = append(l.opaque, o)
@@ -230,21 +232,21 @@ func (l *levelOptions) add(o OptionData) {
 	}
 }
 
-// forAll returns the options that every device with a reservation gets.
+// forAll returns the options that every client with a reservation gets.
 func (l *levelOptions) forAll(lists addressLists) SubnetOptions {
 	return SubnetOptions{Routers: lists.of(l.routers), DNSServers: lists.of(l.dnsServers)}
 }
 
-// isForAll reports whether every device with a reservation gets the option: it is in the built-in client
-// classes ALL and KNOWN.
+// isForAll reports whether every client with a reservation gets the option. Such clients are in the
+// built-in classes ALL and KNOWN.
 func (o OptionData) isForAll() bool {
 	return len(o.ClientClasses) == 0 || slices.Contains(o.ClientClasses, "ALL") || slices.Contains(o.ClientClasses, "KNOWN")
 }
 
-// addressLists has each list of addresses once, by the data of its option.
+// addressLists shares equal address lists. The key is the option's data.
 type addressLists map[string][][4]byte
 
-// of returns the addresses of an option; nil for none.
+// of returns the addresses in an option, or nil if the option is nil.
 func (l addressLists) of(d *OptionData) [][4]byte {
 	if d == nil {
 		return nil
@@ -257,14 +259,15 @@ func (l addressLists) of(d *OptionData) [][4]byte {
 	return list
 }
 
-// maxAddresses is how many addresses fit into an option, which has 255 bytes (RFC 2132, section 2).
+// maxAddresses is the number of addresses that fit into an option's 255 bytes (RFC 2132, section
+// 2).
 const maxAddresses = 63
 
-// addresses returns the addresses that an option consists of.
+// addresses returns the addresses in an option's data.
 func (o OptionData) addresses() [][4]byte {
 	out := [][4]byte{}
 	if o.CSVFormat != nil && !*o.CSVFormat {
-		raw, _ := hex.DecodeString(o.Data) // Kea writes nothing else.
+		raw, _ := hex.DecodeString(o.Data) // Kea always returns valid hexadecimal digits.
 		for len(raw) >= 4 && len(out) < maxAddresses {
 			out, raw = append(out, [4]byte(raw)), raw[4:]
 		}

@@ -10,38 +10,39 @@ import (
 	"slices"
 )
 
-// SubnetConfig is the configuration of one subnet, as Kea's commands take and return it. What is nil or empty is not
-// set: the subnet has it from its shared network or the global level. Strings hold exactly the bytes that Kea has.
-//
-// encoding/json decodes into a pointer and encodes a value.
+// SubnetConfig is the configuration of one subnet, in the form that Kea's commands accept and
+// return. A nil or empty field is not set, so the subnet inherits the value from its shared network
+// or the global configuration. Strings contain exactly the bytes that Kea stores.
 type SubnetConfig struct {
-	// ID is Kea's subnet-id, never 0.
+	// ID is Kea's subnet ID, which is never 0.
 	ID uint32 `json:"id"`
-	// Prefix is not masked: to Kea, 10.0.0.7/24 is another one than 10.0.0.0/24.
+	// Prefix can have host bits. Kea treats 10.0.0.7/24 and 10.0.0.0/24 as different subnets.
 	Prefix netip.Prefix `json:"subnet"`
 	Pools  []PoolConfig `json:"pools,omitempty"`
-	// OptionData can have an Opaque one, whose content an update with what was read erases.
+	// OptionData can contain Opaque options. Writing them back as they were read erases their data.
 	OptionData []OptionData `json:"option-data,omitempty"`
 
-	// Lifetimes and timers are in seconds. Kea copies those that are not set from the global level when the subnet is
-	// added or updated, and returns them as the subnet's own from then on.
+	// Lifetimes and timers are in seconds. When a subnet is added or updated, Kea copies the global
+	// values into those that are not set, and then returns them as the subnet's own.
 	ValidLifetime *uint32 `json:"valid-lifetime,omitzero"`
-	// MinValidLifetime and MaxValidLifetime are ValidLifetime where that alone is set. Kea refuses a ValidLifetime that is
-	// not between them, so whoever changes that of a subnet that was read must change them, too.
+	// MinValidLifetime and MaxValidLifetime default to ValidLifetime. Kea rejects a ValidLifetime
+	// outside them, so a caller that changes it in a subnet read from Kea must also change or clear
+	// them.
 	MinValidLifetime *uint32 `json:"min-valid-lifetime,omitzero"`
 	MaxValidLifetime *uint32 `json:"max-valid-lifetime,omitzero"`
 	RenewTimer       *uint32 `json:"renew-timer,omitzero"`
 	RebindTimer      *uint32 `json:"rebind-timer,omitzero"`
 
-	// NextServer is an IPv4 address. "0.0.0.0" is one: it hides that of the global level.
+	// NextServer is an IPv4 address. "0.0.0.0" overrides the global value.
 	NextServer     string `json:"next-server,omitempty"`
 	ServerHostname string `json:"server-hostname,omitempty"`
 	BootFileName   string `json:"boot-file-name,omitempty"`
-	// RelayAddresses are those of the relays whose clients the subnet is for, beside those inside of the prefix.
-	RelayAddresses []netip.Addr `json:"-"` // wireSubnetConfig has them.
-	// ClientClasses are those whose clients the subnet serves; nil means all clients.
+	// RelayAddresses are the relay agents outside the prefix that select the subnet.
+	RelayAddresses []netip.Addr `json:"-"` // Encoded by wireSubnetConfig.
+	// ClientClasses restricts the subnet to clients in these classes. Nil means all clients.
 	ClientClasses []string `json:"client-classes,omitempty"`
-	// AdditionalClasses are evaluated once the subnet is chosen. They do not restrict who is served.
+	// AdditionalClasses are evaluated after Kea selects the subnet. They do not restrict who is
+	// served.
 	AdditionalClasses []string `json:"evaluate-additional-classes,omitempty"`
 	MatchClientID     *bool    `json:"match-client-id,omitzero"`
 	// Interface is the network interface of the Kea host whose directly connected clients select the
@@ -50,18 +51,18 @@ type SubnetConfig struct {
 	// Authoritative makes Kea answer a request for an unknown address with DHCPNAK.
 	Authoritative *bool `json:"authoritative,omitzero"`
 
-	// The modes of host reservations: see SubnetPolicy.
+	// The host reservation modes; see SubnetPolicy.
 	ReservationsGlobal    *bool `json:"reservations-global,omitzero"`
 	ReservationsInSubnet  *bool `json:"reservations-in-subnet,omitzero"`
 	ReservationsOutOfPool *bool `json:"reservations-out-of-pool,omitzero"`
 
 	// UserContext is any JSON object; numbers are json.Number.
 	UserContext map[string]any `json:"user-context,omitempty"`
-	// Extra holds members that this client does not know, so that an update does not erase them.
+	// Extra holds the members that have no field here, so that an update does not erase them.
 	Extra map[string]stdjson.RawMessage `json:",embed"`
 }
 
-// PoolConfig is the configuration of one pool. Its fields mean the same as those of SubnetConfig.
+// PoolConfig is the configuration of one pool. Its fields have the same meaning as in SubnetConfig.
 type PoolConfig struct {
 	Range             Pool                          `json:"pool"`
 	OptionData        []OptionData                  `json:"option-data,omitempty"`
@@ -91,12 +92,13 @@ func (s SubnetConfig) Clone() SubnetConfig {
 	return s
 }
 
-// AsKept returns the subnet in the form in which Kea returns it once it is written, so that the two compare. All that is
-// set is in it, and Kea adds to that: the lifetimes that it copies, members of Extra, and the members of options that are
-// not set. The form differs in these points (contract suite, SubnetConfig):
-//   - Pools are sorted by address. (Kea also writes a range that is a prefix as one, which Pool reads alike.)
-//   - ValidLifetime alone sets its minimum and maximum.
-//   - Names of client classes are there once. Blanks around them, with which no class would match, are not sent.
+// AsKept returns the subnet in the form that Kea returns after writing it, so that the two can be
+// compared. It does not add what Kea fills in: copied lifetimes, members of Extra and unset
+// attributes of options. It makes these changes (contract suite, SubnetConfig):
+//   - Pools are sorted by address.
+//   - Unset bounds of the lifetime are set to ValidLifetime.
+//   - Class names are deduplicated and trimmed. A name with surrounding spaces would match no
+//     client.
 func (s SubnetConfig) AsKept() SubnetConfig {
 	s = s.Clone()
 	slices.SortFunc(s.Pools, func(a, b PoolConfig) int { return a.Range.First.Compare(b.Range.First) })
@@ -123,11 +125,11 @@ type wireRelay struct {
 // IsZero reports whether there is no address.
 func (r wireRelay) IsZero() bool { return len(r.Addresses) == 0 }
 
-// plainSubnetConfig is a SubnetConfig without its methods.
+// plainSubnetConfig is a SubnetConfig without its JSON methods.
 type plainSubnetConfig SubnetConfig
 
-// UnmarshalJSON reads a subnet as Kea writes it. Empty lists and maps become nil. Host reservations, which config-get
-// has with the subnet, are left out: no command that changes a subnet takes them.
+// UnmarshalJSON decodes a subnet from Kea. Empty lists and maps become nil. It drops the host
+// reservations that config-get includes, because the subnet commands reject them.
 func (s *SubnetConfig) UnmarshalJSON(raw []byte) error {
 	var w wireSubnetConfig
 	if err := decode(raw, &w); err != nil {
@@ -155,7 +157,7 @@ func (s *SubnetConfig) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// MarshalJSON writes a subnet as Kea reads it, without members that are not set.
+// MarshalJSON encodes a subnet for Kea, omitting the members that are not set.
 func (s SubnetConfig) MarshalJSON() ([]byte, error) {
 	return encode(wireSubnetConfig{wireRelay{s.RelayAddresses}, plainSubnetConfig(s)})
 }

@@ -158,11 +158,7 @@ func adjustOptions(want *kea.SubnetConfig, observed kea.SubnetConfig, adjust fun
 func opaque(s kea.SubnetConfig, desired Desired) []kea.OptionData {
 	out := option.Lost(s.OptionData, desired.Want.OptionData)
 	for _, p := range s.Pools {
-		var want []kea.OptionData
-		for _, w := range overlapping(desired.Want.Pools, p.Range) {
-			want = append(want, w.OptionData...)
-		}
-		out = append(out, option.Lost(p.OptionData, want)...)
+		out = append(out, option.Lost(p.OptionData, desired.poolOptions(p.Range))...)
 	}
 	return out
 }

@@ -81,6 +81,14 @@ func mergedPools(observed, want []kea.PoolConfig, before, peers []string) (pools
 	return pools, marks
 }
 
+// poolOptions returns the options of the desired pool that a range belongs to.
+func (desired Desired) poolOptions(r kea.Pool) []kea.OptionData {
+	if pools := overlapping(desired.Want.Pools, r); len(pools) > 0 {
+		return pools[0].OptionData
+	}
+	return nil
+}
+
 // managedInPools returns the settings of the pools that the marker lists. Its entries have the form
 // pools/FIRST-LAST/SETTING, with the range from the spec.
 func managedInPools(marks []string, pools ...kea.PoolConfig) (out []string) {

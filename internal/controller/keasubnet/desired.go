@@ -5,8 +5,6 @@ package keasubnet
 import (
 	"fmt"
 	"net/netip"
-	"strconv"
-	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
@@ -15,13 +13,10 @@ import (
 )
 
 // desiredOf returns the desired state of a KeaSubnet. It returns an error for a spec that the API
-// server would refuse.
+// server rejects.
 func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	p, last := mg.Spec.ForProvider, mg.Status.AtProvider
-	desired := subnet.Desired{
-		Resource: lifecycle.Name(mg), Adopt: isTrue(mg, v1alpha1.AnnotationKeyAdopt),
-		ID: lastID(p.SubnetID), SharedNetwork: p.SharedNetworkName,
-	}
+	desired := subnet.Desired{Resource: lifecycle.Name(mg), ID: lastID(p.SubnetID), SharedNetwork: p.SharedNetworkName}
 	var err error
 	if desired.Prefix, err = prefixOf(p.Subnet); err != nil {
 		return desired, err
@@ -37,20 +32,15 @@ func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 func prefixOf(text string) (netip.Prefix, error) {
 	prefix, err := netip.ParsePrefix(text)
 	if err != nil || !prefix.Addr().Is4() {
-		return netip.Prefix{}, fmt.Errorf("cannot use spec.forProvider.subnet %q: it must be an IPv4 prefix", text)
+		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an IPv4 prefix: use CIDR notation, such as 10.64.3.0/24", text)
 	}
 	return prefix.Masked(), nil
 }
 
-// lastID returns a subnet-id; 0 if there is none.
+// lastID returns a subnet ID from the spec or the status, or 0 if it is not set.
 func lastID(id *int64) uint32 {
 	if id == nil {
 		return 0
 	}
-	return uint32(*id) //nolint:gosec // The API bounds it, or this provider wrote it.
-}
-
-func isTrue(mg *v1alpha1.KeaSubnet, annotation string) bool {
-	yes, _ := strconv.ParseBool(strings.TrimSpace(mg.GetAnnotations()[annotation])) // People write True, too.
-	return yes
+	return uint32(*id) //nolint:gosec // The API server limits it, or the provider wrote it.
 }

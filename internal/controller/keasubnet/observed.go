@@ -4,7 +4,4 @@ package keasubnet
 
 import "github.com/vitistack/provider-kea/internal/convert"
 
-var (
-	observationOf = convert.SubnetStatus
-	lastConfig    = convert.SubnetFromStatus
-)
+var observationOf = convert.SubnetStatus

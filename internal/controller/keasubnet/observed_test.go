@@ -14,8 +14,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// TestLostWithTheProvider: Kea and the provider were restarted together. An adopted subnet, of which the spec has the prefix alone,
-// is made again with all its values, also if it was closed at that moment.
+// TestLostWithTheProvider restores an adopted subnet from the status after Kea and the provider
+// restarted together. The spec has only the prefix, and the subnet was closed when last observed.
 func TestLostWithTheProvider(t *testing.T) {
 	prefix := netip.MustParsePrefix("10.64.3.0/24")
 	me := ownership.Owner{Cluster: "c1", Resource: "web/web"}
@@ -45,6 +45,7 @@ func TestLostWithTheProvider(t *testing.T) {
 		t.Fatalf("the subnet is %s with %d steps, want one", p.State, len(p.Steps))
 	}
 	want := subnet.Step{Server: "kea1", Want: observed, To: "floor-1"}
+	want.Want.UserContext = ownership.AsCreated(observed.UserContext)
 	if diff := cmp.Diff(want, p.Steps[0], cmp.Comparer(func(a, b netip.Addr) bool { return a == b }), cmp.Comparer(func(a, b netip.Prefix) bool { return a == b })); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -16,15 +16,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// subnet is a subnet that the server has, in the form in which Kea returns it, and the name of its shared network.
+// subnet is a stored subnet, in the form that Kea returns, with the name of its shared network.
 type subnet struct {
 	kea.SubnetConfig
 
 	network string
 }
 
-// copied are the members that Kea copies from the global level, as far as kea.SubnetConfig does not know them, and those
-// that it always writes.
+// copied are the members without a field in kea.SubnetConfig that Kea returns for every subnet,
+// with their default values.
 var copied = map[string]json.RawMessage{
 	"4o6-interface": json.RawMessage(`""`), "4o6-interface-id": json.RawMessage(`""`), "4o6-subnet": json.RawMessage(`""`),
 	"allocator": json.RawMessage(`"iterative"`), "cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("false"),
@@ -38,7 +38,7 @@ var optionalMembers = strings.Fields(`cache-max-age offer-lifetime hostname-char
 	ddns-replace-client-name ddns-generated-prefix ddns-qualifying-suffix ddns-conflict-resolution-mode
 	ddns-ttl ddns-ttl-percent ddns-ttl-min ddns-ttl-max`)
 
-// loadSubnets has the server serve the subnets and shared networks of its options.
+// loadSubnets resets the subnets and shared networks to those in the server's options.
 func (s *Server) loadSubnets() {
 	s.subnets, s.networks = nil, map[string]bool{}
 	for name := range s.options.SharedNetworks {
@@ -63,7 +63,8 @@ func (s *Server) loadSubnets() {
 	}
 }
 
-// canonicalSubnet returns a subnet in the form in which Kea keeps it, with what Kea copies from the global level.
+// canonicalSubnet returns a subnet as Kea stores it, including the values copied from the global
+// configuration.
 func (o *Options) canonicalSubnet(n kea.SubnetConfig) (kea.SubnetConfig, error) {
 	n = n.AsKept()
 	lists := [][]kea.OptionData{n.OptionData}
@@ -87,14 +88,14 @@ func (o *Options) canonicalSubnet(n kea.SubnetConfig) (kea.SubnetConfig, error) 
 	return n, nil
 }
 
-// putSubnet adds or replaces a subnet. Kea has them by id.
+// putSubnet adds or replaces a subnet. Like Kea, it keeps the subnets sorted by ID.
 func (s *Server) putSubnet(n subnet) {
 	s.subnets = slices.DeleteFunc(s.subnets, func(other subnet) bool { return other.ID == n.ID })
 	s.subnets = append(s.subnets, n)
 	slices.SortFunc(s.subnets, func(a, b subnet) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// subnetByID returns nil if there is none.
+// subnetByID returns the subnet with an ID, or nil.
 func (s *Server) subnetByID(id uint32) *subnet {
 	for i := range s.subnets {
 		if s.subnets[i].ID == id {
@@ -104,7 +105,7 @@ func (s *Server) subnetByID(id uint32) *subnet {
 	return nil
 }
 
-// subnetOf finds the subnet that an address is in.
+// subnetOf returns the first subnet that contains an address, or nil.
 func (s *Server) subnetOf(ip netip.Addr) *subnet {
 	for i := range s.subnets {
 		if s.subnets[i].Prefix.Contains(ip) {
@@ -151,8 +152,8 @@ func (s *Server) subnetGet(raw json.RawMessage) answer {
 	return empty(fmt.Sprintf("No %s subnet found", *args.Subnet), nil)
 }
 
-// subnetObject is a subnet as subnet4-get writes it: without the name of its shared network, and without what it inherits
-// but for what is copied.
+// subnetObject returns a subnet as subnet4-get reports it: without the name of its shared network,
+// and without inherited values other than the copied ones.
 func (o *Options) subnetObject(n kea.SubnetConfig) object {
 	raw, err := n.MarshalJSON()
 	if err != nil {
@@ -187,7 +188,7 @@ func objectOf(members map[string]json.RawMessage) object {
 	return out
 }
 
-// levelObject has what is set at a level.
+// levelObject returns the members that are set at one level of the configuration.
 func (o *Options) levelObject(l Level) object {
 	out := object{memberOptionData: o.optionObjects(l.OptionData)}
 	for name, v := range map[string]*bool{
@@ -200,7 +201,7 @@ func (o *Options) levelObject(l Level) object {
 	return out
 }
 
-// parseSubnet reads a subnet as Kea's parser does, and refuses what that refuses.
+// parseSubnet parses a subnet and rejects the same input as Kea's parser.
 func (o *Options) parseSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
 	var n kea.SubnetConfig
 	var hosts struct {
@@ -252,7 +253,7 @@ func checkPools(n kea.SubnetConfig) error {
 	return nil
 }
 
-// checkNew refuses an id and a prefix that are in use, but for those of the subnet that is replaced.
+// checkNew rejects an ID or a prefix that is in use by a subnet other than the one being replaced.
 func (s *Server) checkNew(n kea.SubnetConfig, replaced uint32) error {
 	for _, other := range s.subnets {
 		switch {
@@ -322,7 +323,7 @@ func (s *Server) subnetDel(raw json.RawMessage) answer {
 	return s.subnetChanged(fmt.Sprintf("IPv4 subnet %s (id %d) deleted", deleted.Prefix, deleted.ID), deleted)
 }
 
-// subnetChanged counts all subnets again, as Kea does after each of these commands.
+// subnetChanged records that the statistics were recounted, as Kea does after every subnet command.
 func (s *Server) subnetChanged(text string, n kea.SubnetConfig) answer {
 	s.subnetsAt = newTime(s.options.Now())
 	return success(text, object{"subnets": []object{{"id": n.ID, "subnet": n.Prefix.String()}}})

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestHandWrittenSubnet adopts a subnet with host bits, changes it, and lets the provider restore it.
+// The settings that the spec does not name survive each step.
+func TestHandWrittenSubnet(t *testing.T) {
+	t.Parallel()
+	const id, prefix = 20, "10.20.0.7/24"
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: id, Prefix: prefix, Extra: object{
+		"comment": "office",
+		"pools":   []object{{"pool": "10.20.0.64/26", "pool-id": 7, "comment": "guests", "client-classes": []string{"KNOWN"}}},
+	}}}})
+	n := fx.createdSubnet("office", subnetParams{
+		Subnet: prefix, DDNSTTLPercent: new(0.3333333333), DDNSQualifyingSuffix: new("büro.example"),
+		Pools: []v1alpha1.SubnetPool{
+			{Pool: "10.20.0.100 - 10.20.0.200", OptionData: []v1alpha1.OptionData{{Name: "interface-mtu", Data: "9000"}}},
+			{Pool: "10.20.0.16/28"},
+		},
+	})
+	machine := fx.created(fx.reservation("vm", params{HWAddress: mac, Subnet: prefix, IPAddress: "10.20.0.10", Hostname: new("café")}))
+	equal(t, "the hostname", machine.Status.AtProvider.Hostname, "café")
+	check := func() {
+		t.Helper()
+		c := fx.inKea(n)
+		equal(t, "the prefix", c.Prefix.String(), prefix)
+		equal(t, "the comment", string(c.Members()[kea.MemberComment]), `"office"`)
+		equal(t, "the TTL", string(c.Extra["ddns-ttl-percent"]), "0.333333")
+		equal(t, "the number of pools", len(c.Pools), 2)
+		resized := c.Pools[len(c.Pools)-1]
+		equal(t, "the number of pool options", len(resized.OptionData), 1)
+		resized.OptionData = nil
+		equal(t, "the resized pool", resized.Members().String(),
+			`{"client-classes":["KNOWN"],"pool":"10.20.0.100-10.20.0.200","pool-id":7,"user-context":{"comment":"guests"}}`)
+	}
+	fx.await(n, isReady, isSynced)
+	check()
+	fx.checkSubnetQuiet(n)
+
+	// A spec that cannot be applied must not keep the subnet away, or change it when it returns.
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[1].Pool = "10.20.0.0/25" })
+	fx.await(n, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "overlaps pool 10.20.0.100-10.20.0.200"})
+	fx.command("subnet4-del", object{"id": id})
+	awaitSubnet(t, fx.at, id, true)
+	check()
+}

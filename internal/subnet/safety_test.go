@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package subnet_test
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/subnet"
+)
+
+// site is one server with one unrelated subnet, and a KeaSubnet that it does not have yet.
+type site struct {
+	view    subnet.View
+	desired subnet.Desired
+}
+
+func newSite() *site {
+	v := on("kea1", nil, other(1, "10.1.0.0/24"))
+	v.Configuration = &kea.Configuration{
+		Globals: kea.Globals{Defaults: lifetime(4000), Classes: map[string]kea.Class{"late": {OnlyAdditional: true}}},
+		Subnets: map[uint32]kea.SubnetPolicy{1: {}}, Selectors: map[uint32]kea.Selector{},
+	}
+	v.Networks = map[string]kea.SharedNetwork{}
+	return &site{view: v, desired: newDesired()}
+}
+
+func lifetime(seconds uint32) kea.Defaults {
+	return kea.SubnetConfig{ValidLifetime: &seconds}.Defaults()
+}
+
+// has gives the server the subnet, in a shared network unless that is "".
+func (s *site) has(network string, c kea.SubnetConfig) {
+	c.ID, c.Prefix, c.UserContext = id, prefix, ownership.WithMark(c.UserContext, me, nil)
+	s.view.Config = &c
+	s.view.Subnets = append(s.view.Subnets, kea.Subnet{ID: id, Prefix: prefix, SharedNetwork: network})
+}
+
+// had records the subnet in the resource's status.
+func (s *site) had(c kea.SubnetConfig, inherited ...string) {
+	s.desired.Last, s.desired.LastConfig, s.desired.LastInherited = kea.Subnet{ID: id, Prefix: prefix}, c, inherited
+}
+
+func (s *site) wants(field string, c kea.SubnetConfig) {
+	s.desired.Manages, s.desired.Want = []string{field}, c
+}
+
+func (s *site) joins(n kea.SharedNetwork) {
+	s.view.Networks["floor"], s.desired.SharedNetwork = n, new("floor")
+}
+
+// inPair makes the server "a" of a pair whose partner is down, so that the plan need not wait.
+func (s *site) inPair() { s.view = paired(s.view, "a", "primary", "partner-down", "b") }
+
+func (s *site) asHub() {
+	s.inPair()
+	s.view.HA = append(s.view.HA, kea.HAStatus{ServerName: "c", PeerName: "d", State: "partner-down"})
+}
+
+func (s *site) asTenant(reach ownership.Reach) {
+	rule := ownership.Rule{Prefixes: []netip.Prefix{netip.MustParsePrefix("10.64.0.0/16")}, Takeover: ownership.TakeUnmarked, Reach: reach}
+	s.desired.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{rule}, Others: []netip.Prefix{netip.MustParsePrefix("10.99.0.0/16")}}
+}
+
+func (s *site) decide() subnet.Plan { return subnet.Decide([]subnet.View{s.view}, s.desired, me) }
+
+func named(name string) kea.SubnetConfig {
+	return kea.SubnetConfig{UserContext: map[string]any{subnet.FieldHAServer: name}}
+}
+
+func relayed(address string) kea.SubnetConfig {
+	return kea.SubnetConfig{RelayAddresses: []netip.Addr{netip.MustParseAddr(address)}}
+}
+
+func TestSafetyChecks(t *testing.T) {
+	t.Parallel()
+	eth := func(name string) kea.SubnetConfig { return kea.SubnetConfig{Interface: name} }
+	foreign := []kea.NetworkMember{{ID: 1, Prefix: netip.MustParsePrefix("10.1.0.0/24"), Interface: "eth1"}}
+	cases := map[string]struct {
+		setup func(*site)
+		want  subnet.State
+		// text is part of the message, or else the reason of the only warning.
+		text string
+	}{
+		"UnknownHAName":         {func(s *site) { s.inPair(); s.wants(subnet.FieldHAServer, named("x")) }, subnet.Refused, "one of a, b"},
+		"UnknownHANameExists":   {func(s *site) { s.inPair(); s.has("", named("x")) }, subnet.Served, "HAServerName"},
+		"UnknownHANameRestored": {func(s *site) { s.inPair(); s.had(named("x")) }, subnet.Pending, ""},
+		"HubWithoutName":        {func(s *site) { s.asHub() }, subnet.Refused, "several high-availability relationships"},
+		"HubWithName":           {func(s *site) { s.asHub(); s.wants(subnet.FieldHAServer, named("d")) }, subnet.Pending, ""},
+		"HubWithNetworksName":   {func(s *site) { s.asHub(); s.joins(kea.SharedNetwork{HAServerName: "d"}) }, subnet.Pending, ""},
+		"NetworkCreatesMix":     {func(s *site) { s.inPair(); s.joins(kea.SharedNetwork{HAServerName: "a"}) }, subnet.Refused, "all subnets or on none"},
+		"MixExists":             {func(s *site) { s.inPair(); s.has("", named("a")) }, subnet.Served, "HAServerName"},
+
+		"AuthoritativeDiffers": {func(s *site) {
+			s.has("", kea.SubnetConfig{Authoritative: new(false)})
+			s.joins(kea.SharedNetwork{Authoritative: new(true)})
+		}, subnet.Refused, "authoritative"},
+		"AuthoritativeUnset": {func(s *site) { s.joins(kea.SharedNetwork{Authoritative: new(true)}) }, subnet.Pending, ""},
+		"InterfaceOfMember":  {func(s *site) { s.has("", eth("eth0")); s.joins(kea.SharedNetwork{Members: foreign}) }, subnet.Refused, `uses "eth1"`},
+		"MemberChangesInterface": {func(s *site) {
+			s.has("floor", eth("eth1"))
+			s.view.Networks["floor"] = kea.SharedNetwork{Selector: kea.Selector{Interface: "eth1"}}
+			s.wants("interface", eth("eth0"))
+		}, subnet.Refused, `uses "eth1"`},
+
+		"RelayOfOtherEntry":  {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("relay", relayed("10.99.0.1")) }, subnet.NotAllowed, "relays"},
+		"OwnRelay":           {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("relay", relayed("10.64.9.1")) }, subnet.Pending, ""},
+		"RelayWithoutAccess": {func(s *site) { s.wants("relay", relayed("10.1.0.1")) }, subnet.Pending, ""},
+		"RelayRestored":      {func(s *site) { s.asTenant(ownership.Reach{}); s.had(relayed("10.1.0.1")) }, subnet.Pending, ""},
+		"RelayUnverifiable": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.view.Configuration = nil
+			s.wants("relay", relayed("192.0.2.1"))
+		}, subnet.NotAllowed, "relays"},
+		"RelayOfEmptyNetwork": {func(s *site) {
+			s.asTenant(ownership.Reach{})
+			s.joins(kea.SharedNetwork{Selector: kea.Selector{Relays: relayed("10.1.0.1").RelayAddresses}})
+		}, subnet.NotAllowed, "relay 10.1.0.1"},
+		"Interface": {func(s *site) { s.asTenant(ownership.Reach{}); s.wants("interface", eth("eth0")) }, subnet.NotAllowed, "interfaces"},
+		"InterfaceAllowed": {func(s *site) {
+			s.asTenant(ownership.Reach{Interfaces: []string{"eth0"}})
+			s.wants("interface", eth("eth0"))
+		}, subnet.Pending, ""},
+
+		"NestedExists": {func(s *site) { s.has("", kea.SubnetConfig{}); s.view.Subnets[0] = other(1, "10.64.3.0/25") }, subnet.Served, ""},
+		"NestedRestored": {func(s *site) {
+			s.had(kea.SubnetConfig{})
+			s.view.Subnets[0] = other(1, "10.64.3.0/25")
+			s.desired.LastOverlaps = []netip.Prefix{s.view.Subnets[0].Prefix}
+		}, subnet.Pending, ""},
+		"NestedWhileLost": {func(s *site) { s.had(kea.SubnetConfig{}); s.view.Subnets[0] = other(1, "10.64.3.0/25") }, subnet.Overlaps, "10.64.3.0/25"},
+		"WidenedOverOther": {func(s *site) {
+			s.has("", kea.SubnetConfig{})
+			s.had(kea.SubnetConfig{})
+			s.view.Subnets[0], s.desired.Prefix = other(1, "10.64.2.0/24"), netip.MustParsePrefix("10.64.2.0/23")
+		}, subnet.Overlaps, "10.64.2.0/24"},
+
+		"BuiltInClass":    {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"KNOWN", "VENDOR_CLASS_x"}}) }, subnet.Served, ""},
+		"AdditionalGuard": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"late"}}) }, subnet.Served, "UndefinedClass"},
+		"BroadcastInPool": {func(s *site) {
+			s.has("", kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.128"), Last: kea.LastAddress(prefix)}}}})
+		}, subnet.Served, "PoolAddresses"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSite()
+			tc.setup(s)
+			p := s.decide()
+			got := p.Message
+			if got == "" && len(p.Warnings) > 0 {
+				got = p.Warnings[0].Reason
+			}
+			if p.State != tc.want || !strings.Contains(got, tc.text) || tc.text == "" && got != "" {
+				t.Errorf("got %s %q %v, want %s %q", p.State, p.Message, p.Warnings, tc.want, tc.text)
+			}
+		})
+	}
+}
+
+// TestHAGuardsWithUnknownName checks that a misspelled name in a single pair, which Kea ignores,
+// does not disable the wait for the partner.
+func TestHAGuardsWithUnknownName(t *testing.T) {
+	t.Parallel()
+	s := newSite()
+	s.had(named("kea-1"))
+	s.view = paired(s.view, "a", "primary", "hot-standby", "b")
+	if p := s.decide(); p.State != subnet.AwaitingServer {
+		t.Errorf("got %s %q, want AwaitingServer", p.State, p.Message)
+	}
+}
+
+func TestInherited(t *testing.T) {
+	t.Parallel()
+	lasting := func(seconds uint32) kea.SubnetConfig { return kea.SubnetConfig{}.WithDefaults(lifetime(seconds)) }
+	all := []string{kea.MemberMaxValidLifetime, kea.MemberMinValidLifetime, kea.MemberValidLifetime}
+	created := func(s *site) { s.view.Config.UserContext = ownership.AsCreated(s.view.Config.UserContext) }
+	cases := map[string]struct {
+		setup func(*site)
+		// written is the lifetime in the step ("none" without a step), and restored the lifetime
+		// after a restart. An empty one is left to Kea.
+		written, restored string
+	}{
+		"New":               {func(*site) {}, "", ""},
+		"NewMember":         {func(s *site) { s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "600", "600"},
+		"EqualsGlobal":      {func(s *site) { s.has("", lasting(4000)) }, "none", ""},
+		"Own":               {func(s *site) { s.has("", lasting(500)) }, "none", "500"},
+		"OwnJoins":          {func(s *site) { s.has("", lasting(500)); s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "500", "500"},
+		"MemberOwnsGlobal":  {func(s *site) { s.has("floor", lasting(4000)); s.joins(kea.SharedNetwork{Defaults: lifetime(600)}) }, "none", "4000"},
+		"InSpec":            {func(s *site) { s.wants(kea.MemberValidLifetime, lasting(4000)) }, "4000", "4000"},
+		"LostInherited":     {func(s *site) { s.had(lasting(900), all...) }, "", ""},
+		"LostOwn":           {func(s *site) { s.had(lasting(900)) }, "900", "900"},
+		"CreatedFollows":    {func(s *site) { s.has("", lasting(900)); created(s); s.had(lasting(900), all...) }, "4000", ""},
+		"CreatedThenEdited": {func(s *site) { s.has("", lasting(500)); created(s); s.had(lasting(900), all...) }, "none", "500"},
+		"AdoptedStays":      {func(s *site) { s.has("", lasting(900)); s.had(lasting(900), all...) }, "none", "900"},
+		"GlobalUnknown":     {func(s *site) { s.has("", lasting(4000)); s.view.Configuration = nil }, "none", "4000"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSite()
+			tc.setup(s)
+			p := s.decide()
+			written := "none"
+			if len(p.Steps) > 0 {
+				written = p.Steps[0].Want.Defaults()[kea.MemberValidLifetime]
+			}
+			got, want := []string{written, p.Servers[0].Want.Defaults()[kea.MemberValidLifetime]}, []string{tc.written, tc.restored}
+			if !slices.Equal(got, want) {
+				t.Errorf("written and restored: got %q, want %q", got, want)
+			}
+		})
+	}
+}

@@ -18,9 +18,9 @@ import (
 	subnets "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
-// Sets holds the set of Kea servers of each provider configuration. Its methods may be called by
-// several goroutines at once, except Resolve, Open, Fail, Close and Release of the same provider
-// configuration.
+// Sets holds the set of Kea servers of each provider configuration. It is safe for concurrent use,
+// except that calls of Resolve, Open, Fail, Close and Release for the same provider configuration
+// must not overlap.
 type Sets struct {
 	mu      sync.Mutex // guards all fields except running and lock
 	entries map[Ref]entry
@@ -42,15 +42,16 @@ type entry struct {
 	// fingerprint and servers describe the set's current configuration.
 	fingerprint string
 	servers     []servers.ServerConfig
-	// err is why there is no set, or why the running set reserves nothing new; it is usually nil.
-	// refused has the topics for which CheckNew has returned it.
+	// err is why there is no set, or why the running set must not create anything. It is usually
+	// nil. refused contains the topics for which CheckNew has returned err.
 	err     error
 	refused mirror.Changes
 }
 
 // usedSecrets are the Secrets in use for a provider configuration.
 type usedSecrets struct {
-	// uid of the provider configuration. Another one with the same name must not get its Secrets.
+	// uid is the UID of the provider configuration. A new configuration with the same name must not
+	// inherit the Secrets.
 	uid types.UID
 	// parts is resolver.used.
 	parts map[string]Secrets
@@ -61,12 +62,12 @@ func NewSets() *Sets {
 	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{}), lock: servers.NewLock()}
 }
 
-// Wait blocks until all sets have stopped. A set stops some time after its context ends, since it
-// may have reservations to save.
+// Wait blocks until all sets have stopped. A set may outlive its context by a few seconds, to save
+// its last changes.
 func (sets *Sets) Wait() { sets.running.Wait() }
 
-// Listen registers a function that is called with each change in Kea and its provider configuration. It must not
-// block.
+// Listen registers a function that is called with each change in Kea and its provider
+// configuration. It must not block.
 func (sets *Sets) Listen(fn func(Ref, mirror.Changes)) {
 	sets.mu.Lock()
 	defer sets.mu.Unlock()
@@ -82,8 +83,9 @@ func (sets *Sets) notify(ref Ref, c mirror.Changes) {
 	}
 }
 
-// Get returns the set of a provider configuration, or the reason why there is none. It blocks until the
-// configuration has been reconciled, or ctx ends. Call CheckNew, too, before something new is reserved.
+// Get returns the set of a provider configuration, or the reason why there is none. It blocks until
+// the configuration has been reconciled or ctx ends. Also call CheckNew before creating anything in
+// Kea.
 func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
 	for {
 		sets.mu.Lock()
@@ -104,9 +106,9 @@ func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
 	}
 }
 
-// CheckNew returns an error while a running set must not reserve anything new. Existing
-// reservations are kept and can be removed. Listeners are called with the topic when the error
-// changes. It does not block.
+// CheckNew returns an error while a running set must not create anything in Kea. Existing objects
+// are still maintained and can be deleted. Listeners are called with the topic when the error
+// changes. CheckNew does not block.
 func (sets *Sets) CheckNew(ref Ref, topic mirror.Topic) error {
 	sets.mu.Lock()
 	defer sets.mu.Unlock()
@@ -125,8 +127,8 @@ func (sets *Sets) Running(ref Ref) (*servers.Set, bool) {
 	return e.set, e.set != nil
 }
 
-// Sharing returns a provider configuration and all others that lead to one of its servers. Two resources of a device may
-// then concern the same reservation. It does not block.
+// Sharing returns ref and all other provider configurations that have a server in common with it.
+// Resources of these configurations may refer to the same object in Kea. Sharing does not block.
 func (sets *Sets) Sharing(ref Ref) []Ref {
 	out := []Ref{ref}
 	sets.mu.Lock()
@@ -140,7 +142,8 @@ func (sets *Sets) Sharing(ref Ref) []Ref {
 	return out
 }
 
-// Usable reports whether a server of a provider configuration can be used. Listeners are called when that changes.
+// Usable reports whether at least one server of a provider configuration is usable. Listeners are
+// called when the result changes.
 func (sets *Sets) Usable(ref Ref) bool {
 	running, ok := sets.Running(ref)
 	return ok && slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.Err == nil && st.State != "" })
@@ -237,7 +240,7 @@ func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, finger
 // reconfigure changes the configuration of a running set. After an error the set keeps its previous
 // configuration.
 func (sets *Sets) reconfigure(ref Ref, before entry, cfg servers.Config, fingerprint string) ([]servers.Departure, error) {
-	// The entry comes first, since commands to a new server count at once.
+	// Update the entry first, because the metrics count a new server's commands immediately.
 	sets.update(ref, func(e *entry) { e.fingerprint, e.servers = fingerprint, cfg.Servers })
 	departed, err := before.set.Reconfigure(cfg) // Servers that are added run as long as the set.
 	if err != nil {
@@ -290,7 +293,7 @@ func (sets *Sets) Close(ref Ref) {
 	forgetCommands(ref)
 }
 
-// Release stops the set of a provider configuration that another process serves from now on.
+// Release stops the set of a provider configuration that has moved to another shard.
 func (sets *Sets) Release(ref Ref) {
 	if _, ok := sets.entry(ref); ok {
 		sets.Close(ref)

@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// SubnetConfig reads the configuration of a subnet (subnet4-get). What it inherits is not in it, but for what Kea copies.
-// ErrNotFound if there is no such subnet.
+// SubnetConfig reads a subnet's configuration (subnet4-get). The result contains no inherited
+// settings, except the Defaults that Kea copies into the subnet. It returns ErrNotFound if the
+// subnet does not exist.
 func (c *Client) SubnetConfig(ctx context.Context, subnetID uint32) (SubnetConfig, error) {
 	const command = "subnet4-get"
 	var answer struct {
@@ -29,21 +30,23 @@ func (c *Client) SubnetConfig(ctx context.Context, subnetID uint32) (SubnetConfi
 
 func bySubnetID(id uint32) map[string]any { return map[string]any{"id": id} }
 
-// AddSubnet adds a subnet (subnet4-add), which is in no shared network then. A *RejectedError if its id or its prefix is
-// in use. Kea takes one that overlaps with another, and serves clients by the one with the lower id. The subnet is lost on
-// restart and reload unless it is written to the file: see WriteConfig.
+// AddSubnet adds a subnet outside any shared network (subnet4-add). It returns a *RejectedError if
+// the ID or the prefix is in use. Kea accepts overlapping subnets, and serves clients from the
+// subnet with the lower ID. A restart or reload loses the subnet unless WriteConfig has saved it.
 //
-// After any error from this method or the other methods that change subnets, read the subnet again.
-// While its lease database is unavailable, Kea executes the command but answers with a refusal
-// (contract suite, SubnetWithoutLeases).
+// After any error from a method that changes subnets, read the subnet again. While its lease
+// database is unavailable, Kea executes the command but answers with a refusal (contract suite,
+// SubnetWithoutLeases).
 func (c *Client) AddSubnet(ctx context.Context, s SubnetConfig) error {
 	return c.writeSubnet(ctx, "subnet4-add", s)
 }
 
-// UpdateSubnet replaces the configuration of a subnet, found by its id (subnet4-update). What s leaves out is erased. Host
-// reservations, leases, and the shared network that it is in stay. ErrNotFound if there is no such subnet.
+// UpdateSubnet replaces the configuration of the subnet with the same ID (subnet4-update). Settings
+// that s omits are erased. Host reservations, leases and the membership in a shared network are
+// kept. It returns ErrNotFound if the subnet does not exist.
 //
-// This is not subnet4-delta-add or -del: they erase the content of every opaque option, whatever they change.
+// subnet4-delta-add and subnet4-delta-del are no alternative: they erase the content of every
+// opaque option, whatever they change.
 func (c *Client) UpdateSubnet(ctx context.Context, s SubnetConfig) error {
 	err := c.writeSubnet(ctx, "subnet4-update", s)
 	if rejected, ok := errors.AsType[*RejectedError](err); ok && strings.HasPrefix(rejected.Text, noSuchSubnet) {
@@ -52,27 +55,30 @@ func (c *Client) UpdateSubnet(ctx context.Context, s SubnetConfig) error {
 	return err
 }
 
-// noSuchSubnet begins the text with which Kea refuses to update a subnet that is not there, with the result code of any
-// other refusal (contract suite, UpdateSubnet).
+// noSuchSubnet begins Kea's answer to the update of a missing subnet. The result code is the same
+// as for any other refusal (contract suite, UpdateSubnet).
 const noSuchSubnet = "Can't find subnet"
 
 func (c *Client) writeSubnet(ctx context.Context, command string, s SubnetConfig) error {
 	return c.run(ctx, request{Command: command, Arguments: map[string]any{"subnet4": []SubnetConfig{s.AsKept()}}, effect: once}, nil)
 }
 
-// DeleteSubnet deletes a subnet with its host reservations in memory, whatever is in it (subnet4-del). Its leases and its
-// host reservations in a database stay, and are those of the next subnet with this id. ErrNotFound if it is not there.
+// DeleteSubnet deletes a subnet and its host reservations in memory, even if the subnet is in use
+// (subnet4-del). Leases and reservations in a database remain, and belong to the next subnet with
+// the same ID. It returns ErrNotFound if the subnet does not exist.
 func (c *Client) DeleteSubnet(ctx context.Context, subnetID uint32) error {
 	return c.run(ctx, request{Command: "subnet4-del", Arguments: bySubnetID(subnetID), effect: once}, nil)
 }
 
-// AddToSharedNetwork puts a subnet into a shared network (network4-subnet-add). ErrNotFound if one of them is not there,
-// and a *RejectedError if the subnet is in a shared network already, be it this one.
+// AddToSharedNetwork adds a subnet to a shared network (network4-subnet-add). It returns
+// ErrNotFound if either does not exist, and a *RejectedError if the subnet is already in this or
+// another shared network.
 func (c *Client) AddToSharedNetwork(ctx context.Context, name string, subnetID uint32) error {
 	return c.run(ctx, request{Command: "network4-subnet-add", Arguments: inNetwork(name, subnetID), effect: once}, nil)
 }
 
-// RemoveFromSharedNetwork takes a subnet out of a shared network (network4-subnet-del). ErrNotFound if it is not in it.
+// RemoveFromSharedNetwork removes a subnet from a shared network (network4-subnet-del). It returns
+// ErrNotFound if the subnet is not a member.
 func (c *Client) RemoveFromSharedNetwork(ctx context.Context, name string, subnetID uint32) error {
 	return c.run(ctx, request{Command: "network4-subnet-del", Arguments: inNetwork(name, subnetID), effect: once}, nil)
 }
@@ -81,8 +87,9 @@ func inNetwork(name string, subnetID uint32) map[string]any {
 	return map[string]any{memberName: name, "id": subnetID}
 }
 
-// TemporaryNetwork is the name of the shared network that subnets are in while AddSubnets adds them. If it is there at any
-// other time, a client has ended in between, and devices of one member get addresses of another: dissolve it.
+// TemporaryNetwork is the name of the shared network that AddSubnets creates and deletes. If it
+// exists at any other time, the provider exited during AddSubnets, and clients of one member can
+// get addresses of another member. Call DissolveTemporaryNetwork in that case.
 const TemporaryNetwork = "provider-kea-temporary"
 
 // pauseOrigin is the origin-id under which AddSubnets disables DHCP. Kea tracks each origin
@@ -91,13 +98,15 @@ const TemporaryNetwork = "provider-kea-temporary"
 // shows. High-availability partners use it from 2000 upwards (TestPauseKeepsDHCPDisabled).
 const pauseOrigin = 2999
 
-// AddSubnets adds many subnets at once, as members of a temporary shared network that it dissolves. One after the other,
-// each would cost Kea the time to count all subnets and leases: 1,000 take 8.5 s, and 0.2 s in this way. Meanwhile DHCP is
-// disabled, as the members would share their addresses; Kea enables it by itself if the client ends in between.
+// AddSubnets adds many subnets with one command, as members of a temporary shared network that it
+// then dissolves. Kea recounts all subnets and leases after each command, so 1,000 subnets take 8.5
+// s individually but 0.2 s this way. DHCP is paused meanwhile, because the members would share
+// their addresses. Kea ends the pause itself if the provider exits. An administrator's dhcp-disable
+// stays in effect.
 //
-// After a *RejectedError, some of them can be there. Kea refuses all of them for a subnet that it cannot read, and for an id
-// or a prefix that is in use it leaves out those with a higher id. Once DHCP is disabled, the end of ctx ends only the
-// command that is under way. DHCP that somebody else has disabled stays disabled.
+// After a *RejectedError, some of the subnets may exist. An invalid subnet makes Kea refuse all of
+// them. An ID or prefix that is in use makes Kea skip the subnets with higher IDs. Once DHCP is
+// paused, canceling ctx interrupts only the running command, not the cleanup.
 func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	members := make([]SubnetConfig, 0, len(subnets))
 	for _, s := range subnets {
@@ -105,10 +114,10 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	}
 	network := map[string]any{memberName: TemporaryNetwork, "subnet4": members}
 	add := request{Command: "network4-add", Arguments: map[string]any{"shared-networks": []any{network}}, effect: once}
-	period := int(math.Ceil((2 * c.timeout).Seconds())) // That is for two commands.
+	period := int(math.Ceil((2 * c.timeout).Seconds())) // The pause covers two commands.
 	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period, "origin-id": pauseOrigin}, effect: once}
 	return c.admitted(ctx, disable, func() error {
-		// What was begun is ended also where the caller has given up, or where it is not known whether a command arrived.
+		// Clean up even if the caller has given up, or if a command may not have arrived.
 		ending := context.WithoutCancel(ctx)
 		err := c.send(ctx, disable, nil)
 		if err == nil {
@@ -124,11 +133,12 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	})
 }
 
-// dissolve keeps the members of the temporary network. (To delete them would delete other subnets with their ids.)
+// dissolve deletes the temporary network and keeps its members. Deleting the members could delete
+// other subnets with the same IDs.
 var dissolve = request{Command: "network4-del", Arguments: map[string]string{memberName: TemporaryNetwork, "subnets-action": "keep"}, effect: once}
 
-// DissolveTemporaryNetwork makes plain subnets of the members of the TemporaryNetwork (network4-del). ErrNotFound if it is
-// not there.
+// DissolveTemporaryNetwork deletes the TemporaryNetwork and keeps its members as plain subnets
+// (network4-del). It returns ErrNotFound if the network does not exist.
 func (c *Client) DissolveTemporaryNetwork(ctx context.Context) error {
 	return c.run(ctx, dissolve, nil)
 }

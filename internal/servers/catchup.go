@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// EnqueueOnReturn has topics notified once the server can be used and has been read.
+// EnqueueOnReturn notifies the topics once the server is usable and has been read.
 func (s *Server) EnqueueOnReturn(topics ...mirror.Topic) {
 	s.notifyOnReturn(mirror.TopicsChanged(topics...))
 }
@@ -33,7 +33,7 @@ func (s *Server) notifyOnReturn(c mirror.Changes) {
 	s.onReturn.Merge(c)
 }
 
-// takeOnReturn returns the changes that notifyOnReturn has collected, and forgets them.
+// takeOnReturn returns and clears the changes that notifyOnReturn has collected.
 func (s *Server) takeOnReturn() mirror.Changes {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +53,7 @@ func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 			continue
 		}
 		s.EnqueueOnReturn(topics...)
-		// Since it was asked, it may have come back, or have been taken out of the configuration.
+		// The server may have returned, or left the configuration, since the first check.
 		removed := !slices.Contains(set.All(), s)
 		some = some || s.CheckAnswers() != nil && !removed
 		all = all && s.CheckUsable() != nil && !removed
@@ -61,12 +61,13 @@ func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 	return some, all
 }
 
-// catchUpBeat is the least time between two portions of devices, and how often it is seen whether the next
-// one is due.
+// catchUpBeat is the minimum time between two batches of devices, and the interval at which catchUp
+// checks whether the next batch is due.
 const catchUpBeat = 100 * time.Millisecond
 
-// afterSnapshot reports the changes that a snapshot has found, and the changes that waited for the
-// server. If the server has returned, and others have served meanwhile, it is caught up gradually.
+// afterSnapshot notifies the changes that a snapshot found and the changes that waited for the
+// server. If the server has returned while another server kept serving, its devices are enqueued
+// gradually.
 func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Changes) {
 	c.Merge(s.takeOnReturn())
 	if !returned || !s.set.servesWithout(s) {
@@ -83,8 +84,8 @@ func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Chan
 	}
 	slices.Sort(devices)
 	if concernsOwned {
-		// Which devices the resources of a subnet have is not known here: all, rather than too many
-		// at once.
+		// The mapping from subnets to their resources is not known here. Enqueue all owned devices
+		// gradually, because notifying the subnet would enqueue its resources all at once.
 		for _, topic := range s.mirror.OwnedDevices() {
 			if _, first := c.Topics[topic]; !first {
 				devices = append(devices, topic)
@@ -92,12 +93,12 @@ func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Chan
 		}
 	}
 	s.Notify(mirror.Changes{Servers: c.Servers})
-	// Devices that wait for an address are enqueued last: most of them hold it already.
+	// Resources that wait for an address are enqueued last, because most already have that address.
 	c.Servers = false
 	maps.DeleteFunc(c.Topics, func(t mirror.Topic, _ string) bool { return t.IsDevice() })
 	ctx, cancel := context.WithCancel(ctx)
 	if s.endCatchUp != nil {
-		s.endCatchUp() // It had more to do when the server went again: that is notified at once.
+		s.endCatchUp() // The previous catch-up was interrupted; its remainder is notified now.
 	}
 	s.endCatchUp = cancel
 	s.background.Go(func() {
@@ -106,15 +107,16 @@ func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Chan
 	})
 }
 
-// servesWithout reports whether another server serves beside one.
+// servesWithout reports whether a server other than the given server is usable.
 func (set *Set) servesWithout(one *Server) bool {
 	return slices.ContainsFunc(set.All(), func(s *Server) bool { return s != one && s.CheckUsable() == nil })
 }
 
-// catchUp enqueues devices a few at a time, so that Kea has at least half of its time for DHCP, and
-// users do not wait for their changes. The last changes are notified after that. If the context
-// ends, since the server is removed or has come back again, all remaining devices are enqueued at
-// once. If the server ceases to serve, they are enqueued when it returns.
+// catchUp enqueues devices in batches and then notifies the last changes. Batches leave Kea at
+// least half of its time for DHCP, and keep users' own changes from waiting in a long queue.
+//
+// If the context ends, because the server was removed or has returned again, all remaining devices
+// are enqueued at once. If the server becomes unusable, they are enqueued when it returns.
 func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirror.Changes) {
 	began, before := time.Now(), s.busy.Load()
 	for n := 4; len(devices) > 0; {
@@ -123,7 +125,7 @@ func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirro
 		if devices = devices[len(portion):]; len(devices) == 0 {
 			break
 		}
-		// Twice as long as Kea has worked since the beginning, and at least a beat.
+		// Wait at least one beat, and until the elapsed time is twice the time that Kea was busy.
 		for again := true; again; again = time.Since(began) < 2*time.Duration(s.busy.Load()-before) {
 			if !sleep(ctx, catchUpBeat) {
 				last.Merge(mirror.TopicsChanged(devices...))
@@ -131,7 +133,7 @@ func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirro
 				return
 			}
 			if s.CheckUsable() != nil {
-				addresses := mirror.Changes{Topics: maps.Clone(last.Topics)} // Other servers may have them.
+				addresses := mirror.Changes{Topics: maps.Clone(last.Topics)} // Other servers may hold these addresses.
 				maps.DeleteFunc(addresses.Topics, func(t mirror.Topic, _ string) bool { return t.IsSubnet() })
 				maps.DeleteFunc(last.Topics, func(t mirror.Topic, _ string) bool { return !t.IsSubnet() })
 				last.Merge(mirror.TopicsChanged(devices...))
@@ -140,7 +142,7 @@ func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirro
 				return
 			}
 		}
-		// As many as keep Kea busy for half a beat, by what these have taken.
+		// Size the next batch to keep Kea busy for half a beat, based on this batch.
 		fit := time.Duration(n) * catchUpBeat / 2 / time.Duration(max(1, s.busy.Load()-start))
 		n = max(1, min(2*n, pageSize, int(fit)))
 	}

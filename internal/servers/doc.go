@@ -1,49 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package servers makes the Kea servers of one provider configuration one unit: it reads what they hold into a mirror,
-// and lets others read and write through them. It knows nothing of Kubernetes, nor of any kind of resources.
+// Package servers manages the Kea servers of one provider configuration as a Set. It tracks their
+// health, reads their content into a mirror, polls their leases, saves their configuration files,
+// and limits the commands that callers send to them. It does not depend on Kubernetes.
 //
 //	                              ┌─────────────── Set ───────────────┐
-//	reservation/apply             │ Mirror ◀── pages, single reads    │
-//	  Each, EachForWrite ────────▶│ Server.Client: semaphore of three │──▶ Kea   the commands of callers
-//	  Outcome, EnqueueOnReturn ──▶│ onReturn: who waits for a server  │
+//	reservation/apply,            │ Mirror ◀── pages, single reads    │
+//	subnet/apply                  │                                   │
+//	  Each, EachForWrite ────────▶│ Server.Client: three at a time    │──▶ Kea
+//	  Outcome, EnqueueOnReturn ──▶│ resources that wait for a server  │
 //	                              │                                   │
-//	                              │ Server.run, one goroutine each:   │
-//	                              │  heartbeat, probe, snapshot, save │──▶ Kea   at the snapshot interval
+//	                              │ Server.run, one loop per server:  │
+//	  Restorer ◀──────────────────│  heartbeat, probe, snapshot, save │──▶ Kea
 //	                              └────────────────┬──────────────────┘
 //	                                               └──▶ Config.Notify(mirror.Changes)
 //
-// A kind brings its own function for one server, and has it called for each that can be used (each.go).
+// # Callers and restorers
 //
-// Every server has one goroutine, its loop (loop.go), and another one while it is caught up
-// (catchup.go). Only the loop probes, takes snapshots and saves. Which of these comes next, and when,
-// is a pure function of the server's state and the time (next.go). Callers send their commands
-// themselves, limited by a semaphore with three slots for each server. The loop needs no slot, so the
-// heartbeat never waits for callers. A command's timeout starts when the command acquires a slot.
-// Leases are looked up by device, or in pages where many devices need theirs (leases.go).
+// This package never adds or deletes a reservation or a subnet. Each resource kind sends its own
+// commands through [Server.Client], usually with [Each] or [EachForWrite]. A semaphore admits three
+// commands per server, and a command's timeout starts when it is admitted.
 //
-// The health of a server (health.go), fed by the outcome of callers' commands and by the loop:
+// Each kind also supplies a [Restorer], which the loop calls during snapshots to repair the effects
+// of a Kea restart. A set without restorers changes nothing in Kea. (To find out whether Kea has a
+// hosts-database, any set may send a reservation-del for a reservation that cannot exist.)
 //
-//	          heartbeats fail, or it cannot be used as it is
+// # The loop
+//
+// Every server has one goroutine, its loop (loop.go), and a second goroutine while it catches up
+// after an outage (catchup.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
+// Its next action is a pure function of the server's state and the time (next.go). The loop bypasses
+// the semaphore, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
+// the devices that wait for a lease (leases.go).
+//
+// # Saving
+//
+// With Config.Persist, the kinds report their writes with [Server.MarkUnsaved] (unsaved.go), and the
+// loop sends config-write once there has been no change for five seconds (save.go). The provider
+// cannot read Kea's file, so nothing counts as saved before the first config-write of a set.
+//
+// # Health
+//
+// The outcomes of callers' commands and of the loop's commands drive a state machine (health.go):
+//
+//	          heartbeats fail, or the server is unusable
 //	     ┌───────────────────────────────────────────────────────┐
 //	     │      a command fails                                  ▼
 //	┌─▶ Up ─────────────────────▶ Suspect ── heartbeats fail ──▶ Down
 //	│    ▲                          │                            │ ▲
 //	│    └── a heartbeat, or a ─────┘                            │ │
 //	│        command, is answered                                │ │
-//	└── read ────────────────────── Returning ◀── a heartbeat ───┘ │
+//	└── snapshot ────────────────── Returning ◀── a heartbeat ───┘ │
 //	                                   │          is answered      │
 //	                                   └── heartbeats fail ────────┘
 //
-// Only Up and Suspect serve: the last known content of the server holds. A Suspect server gets no commands
-// of callers. A Down one that answers all along, and could not be used, is Up once it has been
-// read. One that has come and gone twice stays Returning for a whole interval.
+// The mirror of a server is trusted only while the server is Up or Suspect. A Suspect server gets no
+// commands from callers, except read-backs. A server that was Down although it answered becomes Up
+// directly after a successful snapshot. A server that has flapped twice stays Returning for a whole
+// snapshot interval.
 //
-// Locking:
-//   - Set.mu guards the list of servers, which Reconfigure replaces as a whole, and shared. It is
-//     taken before Server.mu, and before the mirror's lock.
-//   - Server.mu guards the fields that callers and the loop share. Only the loop uses those of loopState, without
-//     a lock. Settings are swapped as a whole (Server.current).
-//   - No lock is held while a command is sent, nor while Config.Notify is called.
-//   - The mirror has its own lock, and is never called with Server.mu.
+// # Locking
+//
+//   - Lock.mu is taken before Set.mu and Server.mu.
+//   - Set.mu guards the list of servers, which Reconfigure replaces as a whole. It is taken before
+//     Server.mu and before the mirror's lock.
+//   - Server.mu guards the fields that callers and the loop share. The fields of loopState belong to
+//     the loop and need no lock. Settings are replaced atomically (Server.current).
+//   - No mutex is held while a command is sent, or while Config.Notify or a Restorer is called.
+//   - The mirror has its own lock, and is never called with Server.mu held.
 package servers

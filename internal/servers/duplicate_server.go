@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// sameServerError reports that two servers of the configuration are one.
+// sameServerError reports that two configured servers are the same kea-dhcp4 process.
 type sameServerError struct{ first string }
 
 // Error names the other server and the remedy.
@@ -17,8 +17,8 @@ func (e *sameServerError) Error() string {
 	return fmt.Sprintf("its url leads to the same kea-dhcp4 as that of server %s: set it to the url of another one, or remove it from spec.servers", e.first)
 }
 
-// checkDistinct returns an error if a server before this one in the configuration is the same Kea: that
-// one is used, and this one is not. Where a Kea does not say which one it is, nothing is known.
+// checkDistinct returns an error if an earlier server of the configuration is the same process.
+// Only the earlier server is used. A Kea that does not report its instance passes the check.
 func (s *Server) checkDistinct() error {
 	own := s.currentInstance()
 	if own == "" {
@@ -38,7 +38,7 @@ func (s *Server) currentInstance() string {
 	return s.instance
 }
 
-// before returns the servers before another one in the configuration.
+// before returns the servers that precede s in the configuration.
 func (set *Set) before(s *Server) []*Server {
 	all := set.All()
 	for i, other := range all {
@@ -49,8 +49,8 @@ func (set *Set) before(s *Server) []*Server {
 	return nil
 }
 
-// Shares reports whether a server of one set is known to be one of another: by its URL, or by
-// the identity of the running Kea.
+// Shares reports whether two sets are known to have a server in common, by its URL or by the
+// identity of the running process.
 func (set *Set) Shares(o *Set) bool {
 	theirs := o.All()
 	return slices.ContainsFunc(set.All(), func(s *Server) bool {
@@ -58,7 +58,7 @@ func (set *Set) Shares(o *Set) bool {
 	})
 }
 
-// Covers reports whether each server of another set is known to be one of this set.
+// Covers reports whether every server of o is known to be a server of this set too.
 func (set *Set) Covers(o *Set) bool {
 	own := set.All()
 	return !slices.ContainsFunc(o.All(), func(s *Server) bool { return !slices.ContainsFunc(own, s.isSame) })
@@ -72,7 +72,8 @@ func (s *Server) isSame(o *Server) bool {
 	return own != "" && own == o.currentInstance()
 }
 
-// endpointOf returns the host, port and path of a URL. The scheme makes no other server of it.
+// endpointOf returns the host, port and path of a URL. URLs that differ only in the scheme name the
+// same server.
 func endpointOf(text string) string {
 	u, err := url.Parse(text)
 	if err != nil {

@@ -10,17 +10,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// What a resource needs is done on every server that can be used: Each and EachForWrite do it, and
-// Outcome says what came of it. Nothing need be done about a server that does not answer: its
-// commands fail at once, and the resource is enqueued when the server returns.
+// Each and EachForWrite run a resource's task on the servers, and Outcome combines the results.
+// Callers need no special handling for an unavailable server: its commands fail immediately, and
+// the resource is enqueued when the server returns.
 
-// A Result is what came of a task on one server.
+// A Result is the outcome of a task on one server.
 type Result struct {
 	Server *Server
 	Err    error
 }
 
-// Each does something on some servers, at once on all of them. The results are in the order of the servers.
+// Each runs a task on the given servers concurrently. The results are in the order of the servers.
 func Each(some []*Server, do func(*Server) error) []Result {
 	out := make([]Result, len(some))
 	var wg sync.WaitGroup
@@ -31,9 +31,9 @@ func Each(some []*Server, do func(*Server) error) []Result {
 	return out
 }
 
-// EachForWrite is Each for writes. Servers that write to a database come one after the other, and get the results of
-// those before: two databases of which the configuration does not say so may be one, and two updates of a host at the
-// same time lose it.
+// EachForWrite is Each for writes. Servers that write to a database run sequentially, and receive
+// the errors of their predecessors. They may share the database without hosts.shared being set, and
+// two concurrent updates of one reservation would lose it.
 func EachForWrite(some []*Server, do func(s *Server, before []error) error) []Result {
 	out := make([]Result, len(some))
 	var wg sync.WaitGroup
@@ -54,8 +54,8 @@ func EachForWrite(some []*Server, do func(s *Server, before []error) error) []Re
 	return out
 }
 
-// Outcome returns the errors of servers that answered. Those of the others count only if no server is left: the topic
-// is notified when they return.
+// Outcome joins the errors of the servers that answered. If no server answered, it joins the errors
+// of the unavailable servers. The topic is notified when an unavailable server returns.
 func Outcome(results []Result, topic mirror.Topic) error {
 	var answered, unavailable []error
 	for _, r := range results {

@@ -11,20 +11,21 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// process is the running kea-dhcp4 that a heartbeat found. In a container every Kea has the same pid: the time of
-// its start identifies it.
+// process is the kea-dhcp4 process that answered a heartbeat. In containers every Kea has the same
+// PID, so the start time is part of its identity.
 type process struct {
 	pid  int
 	boot span
-	// reload is the latest time at which it can have read its configuration, and uptime the time since it did.
+	// reload is the latest possible time at which the process loaded its configuration, and uptime
+	// is the time since then.
 	reload time.Time
 	uptime time.Duration
 	// asked is when the heartbeat was sent.
 	asked time.Time
 }
 
-// processOf returns the process of an answer. Its start is known to a span, as an uptime is in whole seconds
-// and an answer takes time.
+// processOf returns the process that sent a status. Its start time is only known as a span, because
+// Kea reports whole seconds and the answer takes time to arrive.
 func processOf(st kea.Status, asked, answered time.Time) process {
 	return process{
 		pid: st.PID, boot: span{asked.Add(-st.Uptime - time.Second), answered.Add(-st.Uptime)},
@@ -43,18 +44,18 @@ func (p process) isBeside(last process) bool {
 	return last.pid != 0 && p.differs(last) && p.boot.latest.Before(last.asked)
 }
 
-// span is when something happened, as far as that is known.
+// span is the period within which an event happened.
 type span struct{ earliest, latest time.Time }
 
-// clockSlack is by how much two clocks may drift apart from one heartbeat to the next.
+// clockSlack is how far Kea's clock and the provider's may drift apart between two heartbeats.
 const clockSlack = time.Second
 
-// after reports whether it was later for certain, by more than the slack.
+// after reports whether s is certainly later than o by more than slack.
 func (s span) after(o span, slack time.Duration) bool { return s.earliest.After(o.latest.Add(slack)) }
 
-// heartbeat asks the server how it is, and reports whether it was restarted or reloaded since the
-// last time, which costs it its reservations in memory. It asks twice, because a single failure may
-// be transient and enqueuing 50,000 resources is costly.
+// heartbeat reads the server's status, and reports whether Kea has restarted or reloaded since the
+// previous heartbeat, which discards its unsaved changes. A failed command is retried once, because
+// the failure may be transient and an outage can enqueue 50,000 resources.
 func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	asked := time.Now()
 	st, err := s.Client().Status(ctx)
@@ -86,8 +87,9 @@ func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
 	return restarted, nil
 }
 
-// isSameProcess reports whether the kea-dhcp4 that answers is the identified one, although its start seems to be
-// another one: the clock was set, by which Kea counts its uptime.
+// isSameProcess reports whether the process that answers is the known process although its start
+// time seems to differ. That happens when Kea's clock is set, because Kea derives its uptime from
+// it.
 func (s *Server) isSameProcess(ctx context.Context, pid int) bool {
 	known := s.currentInstance()
 	if pid != s.process.pid || known == "" {

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestInspectLimit: config-get answers with all hosts in memory, and DHCP waits meanwhile. It is not sent
-// where there are many, and the server is used all the same.
+// TestInspectLimit checks that config-get is not sent to a Kea with many reservations in memory,
+// because DHCP waits for the answer, and that the server remains usable.
 func TestInspectLimit(t *testing.T) {
 	before := &kea.Configuration{Subnets: map[uint32]kea.SubnetPolicy{
 		1: {Prefix: netip.MustParsePrefix("10.1.0.0/24")}, 2: {Prefix: netip.MustParsePrefix("10.9.0.0/24")},
@@ -55,7 +55,7 @@ func TestInspectLimit(t *testing.T) {
 				page[i] = kea.HostOf(&kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:%02x:%02x", i/256, i%256))})
 			}
 			snapshot.AddHosts(kea.TargetMemory, page)
-			for range 2 { // The second time nothing has changed.
+			for range 2 { // The second call finds no change.
 				err = s.inspect(t.Context(), snapshot)
 			}
 			if sent := k.Commands()["config-get"]; err != nil || sent != tc.sent {
@@ -75,7 +75,7 @@ func TestInspectLimit(t *testing.T) {
 	}
 }
 
-// TestDatabaseReadOnly: Kea writes to one hosts-database after the other, until one refuses.
+// TestDatabaseReadOnly checks that only the first hosts-database decides whether Kea can write.
 func TestDatabaseReadOnly(t *testing.T) {
 	writable, readOnly := kea.HostDatabase{}, kea.HostDatabase{ReadOnly: true}
 	for name, tc := range map[string]struct {

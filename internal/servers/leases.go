@@ -16,27 +16,28 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// The leases of a device are needed when it waits for one, and when the address of one is reserved. One
-// rule decides how they are read: few devices are looked up one by one, and for many of them all leases are read, in
-// pages that everyone shares.
+// A device's leases are needed while it waits for a lease, and when its leased address is reserved.
+// In both cases a few devices are looked up individually. For many devices, all leases are read in
+// pages, and all callers share that read.
 const (
-	// freshLease is how old the known leases of a device may be when the address of one is reserved.
+	// freshLease is the maximum age of a device's known leases when its leased address is reserved.
 	freshLease = 2 * time.Second
-	// lookupsPerPage is how many devices are looked up within freshLease for each page that reading all
-	// leases would take.
+	// lookupsPerPage is the number of individual lookups allowed within freshLease, for each page
+	// that reading all leases would take.
 	lookupsPerPage = 5
 )
 
-// newLookups returns a limiter of lookups, for a server whose leases are some pages.
+// newLookups returns the limiter of lookups for a server with the given number of lease pages.
 func newLookups(pages int) *rate.Limiter {
 	lookups := max(pages, 1) * lookupsPerPage
 	return rate.NewLimiter(rate.Limit(float64(lookups)/freshLease.Seconds()), lookups)
 }
 
-// RefreshLeases reads the leases of a device whose address is about to be reserved, unless they have just
-// been read.
+// RefreshLeases reads the leases of a device whose address is about to be reserved, unless they
+// were read recently.
 func (s *Server) RefreshLeases(ctx context.Context, id kea.Identifier) error {
-	// Each need counts, also one that costs nothing: as many will come next.
+	// Count every request, even if the leases are fresh: the rate predicts the requests that
+	// follow.
 	few := s.lookups.Allow()
 	fresh := func() bool { return s.mirror.AgeOfLeases(s.Name, id, time.Now()) < freshLease }
 	if fresh() || !few && s.readAllLeases(ctx) == nil && fresh() {
@@ -74,7 +75,7 @@ func (s *Server) readAllLeases(ctx context.Context) error {
 	})
 }
 
-// pageLeases reads all leases, page by page, until add returns an error.
+// pageLeases passes every page of leases to add, and stops at the first error.
 func (s *Server) pageLeases(ctx context.Context, add func(kea.LeasePage) error) error {
 	pages, began := 0, time.Now()
 	for page, err := range s.Client().LeasePages(ctx, pageSize) {
@@ -95,21 +96,21 @@ func (s *Server) pageLeases(ctx context.Context, add func(kea.LeasePage) error) 
 	return nil
 }
 
-// AwaitLease says whether a device waits for a lease. The leases of those that do are checked more often.
+// AwaitLease records whether a device waits for a lease. The leases of waiting devices are checked
+// between snapshots.
 func (s *Server) AwaitLease(k mirror.Key, waits bool) { s.awaiting.set(k, waits) }
 
-// awaitingLease has the devices that wait for a lease. Its methods may be called by several goroutines at
-// once.
+// awaitingLease contains the devices that wait for a lease. It is safe for concurrent use.
 type awaitingLease struct {
-	// added receives a value when there are new ones.
+	// added receives a value when a device starts to wait.
 	added chan struct{}
 
 	mu sync.Mutex // guards devices
-	// devices says of each whether its leases have been checked since it began to wait.
+	// devices records for each device whether its leases were checked since it started to wait.
 	devices map[mirror.Key]bool
 }
 
-// set adds a device that waits, or removes one that does not.
+// set adds a device if it waits, and removes it otherwise.
 func (a *awaitingLease) set(k mirror.Key, waits bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -127,7 +128,7 @@ func (a *awaitingLease) set(k mirror.Key, waits bool) {
 	}
 }
 
-// take returns a copy of the devices, after which none of them is new.
+// take returns a copy of the devices, and marks all of them as checked.
 func (a *awaitingLease) take() map[mirror.Key]bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -138,7 +139,7 @@ func (a *awaitingLease) take() map[mirror.Key]bool {
 	return out
 }
 
-// state reports whether any device waits, and whether one is new.
+// state reports whether any device waits, and whether any has not been checked yet.
 func (a *awaitingLease) state() (some, isNew bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -150,21 +151,21 @@ func (a *awaitingLease) state() (some, isNew bool) {
 	return len(a.devices) > 0, false
 }
 
-// leaseChecks has the results of the last check for new leases.
+// leaseChecks contains the results of the latest check for new leases.
 type leaseChecks struct {
-	// ended is when the last check or snapshot ended, and took how long the check took.
+	// ended is when the latest check or snapshot ended, and took is the duration of that check.
 	ended time.Time
 	took  time.Duration
-	// active is when a device was last new, or leases had changed.
+	// active is when a check last found a new device or changed leases.
 	active time.Time
-	// changed is when the leases of each subnet with devices that wait last changed, in Kea's words; ""
-	// if Kea does not say.
+	// changed contains the result of LeasesChanged for each subnet with waiting devices.
 	changed map[uint32]string
 }
 
-// gap returns the time from the last check to the next one: a thirtieth of the snapshot interval, and up to
-// a heartbeat the longer nothing has happened, the longer a check takes, and the more subnets are asked
-// about. For a new device it is as short as leaves Kea most of its time.
+// gap returns the time between two checks. The minimum is the snapshot interval divided by 30 (1s
+// by default). It grows up to the heartbeat interval with the idle time, the duration of a check
+// and the number of subnets. For a new device, the gap is twice the duration of a check, which
+// leaves Kea most of its time.
 func (c *leaseChecks) gap(interval time.Duration, isNew bool) time.Duration {
 	if isNew {
 		return max(minGap, 2*c.took)
@@ -174,7 +175,7 @@ func (c *leaseChecks) gap(interval time.Duration, isNew bool) time.Duration {
 	return max(minGap, min(gap, interval/ticksPerSnapshot))
 }
 
-// nextLeaseCheck returns when leases are to be checked next; false if no device waits for one.
+// nextLeaseCheck returns when the next check is due, and false if no check is needed.
 func (s *Server) nextLeaseCheck() (time.Time, bool) {
 	some, isNew := s.awaiting.state()
 	if !some || s.CheckUsable() != nil || s.Lacks(kea.HookLeaseCmds) {
@@ -183,8 +184,8 @@ func (s *Server) nextLeaseCheck() (time.Time, bool) {
 	return s.leaseChecks.ended.Add(s.leaseChecks.gap(s.interval(), isNew)), true
 }
 
-// checkLeases reads the leases of the devices that may have got one, if that is due. It returns an error
-// only if Kea does not answer: the next check tries again.
+// checkLeases reads the leases of waiting devices if a check is due. It returns an error only if
+// Kea does not answer. After any error, the next check tries again.
 func (s *Server) checkLeases(ctx context.Context) error {
 	if next, ok := s.nextLeaseCheck(); !ok || time.Now().Before(next) {
 		return nil
@@ -192,7 +193,7 @@ func (s *Server) checkLeases(ctx context.Context) error {
 	began := time.Now()
 	err := s.readAwaited(ctx)
 	if err != nil {
-		s.leaseChecks.changed = nil // The next check reads the leases of all.
+		s.leaseChecks.changed = nil // The next check reads the leases of all waiting devices.
 	}
 	s.leaseChecks.ended, s.leaseChecks.took = time.Now(), time.Since(began)
 	if !IsUnavailable(err) {
@@ -201,8 +202,8 @@ func (s *Server) checkLeases(ctx context.Context) error {
 	return err
 }
 
-// readAwaited reads the leases of devices that wait for one: of those that are new, and of those in subnets
-// whose leases have changed.
+// readAwaited reads the leases of the waiting devices that are new, or whose subnet's leases have
+// changed.
 func (s *Server) readAwaited(ctx context.Context) error {
 	devices, last := s.awaiting.take(), s.leaseChecks.changed
 	changed, err := s.leasesChanged(ctx, devices)
@@ -224,12 +225,12 @@ func (s *Server) readAwaited(ctx context.Context) error {
 		due = append(due, k.ID)
 	}
 	s.leaseChecks.changed = changed
-	// A device that has waited before counts less: it may be looked up again and again, and a lookup takes
-	// Kea much less time than a page.
+	// A device that was checked before counts a quarter. Such devices may be looked up repeatedly,
+	// and a lookup takes Kea much less time than a page.
 	if !s.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
 		return s.readAllLeases(ctx)
 	}
-	slices.SortFunc(due, kea.Identifier.Compare) // Kea's log is easier to follow then.
+	slices.SortFunc(due, kea.Identifier.Compare) // A fixed order makes Kea's log easier to follow.
 	for _, id := range due {
 		if err := s.readLeasesOf(ctx, id); err != nil {
 			return err
@@ -238,8 +239,9 @@ func (s *Server) readAwaited(ctx context.Context) error {
 	return nil
 }
 
-// leasesChanged returns for each subnet in which devices wait when its leases last changed; "" if Kea does
-// not say, or if there are so many subnets that it is cheaper to read all leases.
+// leasesChanged returns the result of LeasesChanged for each subnet with waiting devices. A value
+// is "" if Kea does not report it, or if there are so many subnets that reading all leases is
+// cheaper.
 func (s *Server) leasesChanged(ctx context.Context, devices map[mirror.Key]bool) (map[uint32]string, error) {
 	changed := map[uint32]string{}
 	for k := range devices {
@@ -258,12 +260,12 @@ func (s *Server) leasesChanged(ctx context.Context, devices map[mirror.Key]bool)
 		if IsUnavailable(err) {
 			return nil, err
 		}
-		changed[id] = c // "" with an error
+		changed[id] = c // It is "" after an error.
 	}
 	return changed, nil
 }
 
-// once runs a function once for all callers that come with the same name meanwhile. All get its error.
+// once runs do once for all concurrent callers with the same name. All of them get its error.
 func (s *Server) once(name string, do func() error) error {
 	_, err, _ := s.shared.Do(name, func() (any, error) { return nil, do() })
 	return err

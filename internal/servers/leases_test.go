@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// TestLeaseChecks: leases are checked once a second, and less often where that takes much of Kea's time or
-// nothing happens.
+// TestLeaseChecks checks that leases are polled once a second, and less often if polling is
+// expensive or nothing changes.
 func TestLeaseChecks(t *testing.T) {
 	subnets := func(n int) map[uint32]string {
 		out := map[uint32]string{}

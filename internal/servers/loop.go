@@ -10,10 +10,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// refusalsInterval is how often changes that Kea has not accepted are sent again.
+// refusalsInterval is how often changes that Kea refused are sent again.
 const refusalsInterval = time.Hour
 
-// run does what is due about the server, one thing after the other, until the context ends.
+// run is the server's loop. It performs each action that is due, until the context ends.
 func (s *Server) run(ctx context.Context) {
 	defer func() { s.Client().Close() }()
 	defer s.background.Wait()
@@ -32,7 +32,7 @@ func (s *Server) run(ctx context.Context) {
 	}
 }
 
-// wait waits until a time, or until there may be something to do before.
+// wait blocks until the given time, or until something may be due earlier.
 func (s *Server) wait(ctx context.Context, until time.Time) {
 	s.tick.phase = tickEnded
 	select {
@@ -44,7 +44,7 @@ func (s *Server) wait(ctx context.Context, until time.Time) {
 	}
 }
 
-// requestTick asks the loop for a tick. Requests that are made at the same time share one.
+// requestTick asks the loop for an early tick. Concurrent requests share one tick.
 func (s *Server) requestTick() {
 	select {
 	case s.tickNow <- struct{}{}:
@@ -63,7 +63,7 @@ func (s *Server) setProbed() {
 	}
 }
 
-// advance takes an action of a tick, and records the health of the server by that.
+// advance performs one action of a tick, and updates the server's health with the result.
 func (s *Server) advance(ctx context.Context, what action) {
 	if what == heartbeat {
 		s.tick = tick{began: time.Now()}
@@ -78,7 +78,7 @@ func (s *Server) advance(ctx context.Context, what action) {
 		s.tick.phase = tickEnded
 		return
 	case err != nil || s.snapshotFailed:
-		s.tick.took = 0 // A command that was not answered has taken Kea no time.
+		s.tick.took = 0 // An unanswered command did not keep Kea busy.
 	default:
 		s.tick.took = s.tick.ended.Sub(s.tick.began)
 	}
@@ -98,7 +98,7 @@ func (s *Server) advance(ctx context.Context, what action) {
 	s.setProbed()
 }
 
-// act takes an action of a tick. An error if the server cannot be used.
+// act performs one action of a tick. It returns an error if the server is unusable.
 func (s *Server) act(ctx context.Context, what action) error {
 	switch what {
 	case heartbeat:
@@ -117,31 +117,33 @@ func (s *Server) act(ctx context.Context, what action) error {
 		if err == nil || s.snapshotFailed {
 			return err
 		}
-		// One failure may be a passing one, a page of many: the last known content holds for another tick.
+		// A snapshot has many pages, so one failure may be transient. Trust the mirror for another
+		// tick.
 		s.snapshotFailed = true
 	case enqueue:
 		s.lastEnqueue = time.Now()
 		s.Notify(s.takeOnReturn())
 	case save:
 		s.save(ctx)
-	case wait, checkLeases: // They are no part of a tick.
+	case wait, checkLeases: // These are not part of a tick.
 	}
 	return nil
 }
 
-// ask sends heartbeats, and finds out whether the server has changed. An error if it is not to be used.
+// ask sends a heartbeat and determines whether the server must be probed again. It returns an error
+// if the server is unusable.
 func (s *Server) ask(ctx context.Context) error {
 	if err := s.current.Load().err; err != nil {
 		return err
 	}
 	restarted, err := s.heartbeat(ctx)
 	if err == nil && s.mirror.LastSnapshot(s.Name).IsZero() {
-		// Twice before anything is written: a load balancer may lead to another server each time.
+		// Send a second heartbeat before the first write, to detect a per-request load balancer.
 		_, err = s.heartbeat(ctx)
 	}
 	if restarted {
 		s.inspection.due, s.inspection.database, s.memoryLost = true, nil, true
-		s.addressesUnique.Store(false) // Its configuration may be another one.
+		s.addressesUnique.Store(false) // The configuration may have changed.
 		s.retrySave()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
@@ -149,7 +151,7 @@ func (s *Server) ask(ctx context.Context) error {
 		return err
 	}
 	if time.Since(s.refusalsTried) > refusalsInterval {
-		// A command or a configuration backend may have mended the cause, which is no restart.
+		// A command or a configuration backend may have fixed the cause without a reload.
 		s.refusalsTried = time.Now()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
@@ -161,7 +163,7 @@ func (s *Server) ask(ctx context.Context) error {
 	}
 	rereads := s.rereads.Swap(false)
 	if rereads {
-		s.inspection.due, s.inspection.database = true, nil // Another account may see more, and storage may be another.
+		s.inspection.due, s.inspection.database = true, nil // The account or the storage may have changed.
 	}
 	s.tick.changed = restarted || rereads
 	return nil
@@ -176,9 +178,8 @@ func withoutCommand(err error) error {
 	return err
 }
 
-// answered records that the heartbeat was answered, and reports whether the server has to answer
-// for longer before it is read. One that answers and cannot be used as it is does not return by
-// that.
+// answered records a successful heartbeat, and reports whether the server must answer for longer
+// before it is read. A server that was unusable although it answered stays Down.
 func (s *Server) answered() (unsteady bool) {
 	now := time.Now()
 	s.mu.Lock()

@@ -10,11 +10,10 @@ import (
 )
 
 const (
-	// ticksPerSnapshot is how many heartbeats there are in a snapshot interval: a restart of Kea,
-	// and the lease of a device that waits for one, is noticed this much sooner than other changes,
-	// at one small command each.
+	// ticksPerSnapshot is the number of heartbeats per snapshot interval. At the default interval
+	// of 30s, one small command every 5s detects a restart of Kea.
 	ticksPerSnapshot = 6
-	// minGap is the least time between two ticks, and between two checks of leases.
+	// minGap is the minimum time between two ticks, and between two lease checks.
 	minGap = 200 * time.Millisecond
 )
 
@@ -31,63 +30,66 @@ const (
 	save                 action = "save"
 )
 
-// tick is a heartbeat, and what follows from it: reading the server, enqueuing devices, saving.
+// tick is a heartbeat and the actions that follow it: reading the server, enqueuing and saving.
 type tick struct {
 	phase phase
-	// began and ended are the times of its first and its last action, and took is how long it has kept Kea busy.
+	// began and ended are the times of the first and the latest action. took is how long the tick
+	// has kept Kea busy.
 	began, ended time.Time
 	took         time.Duration
-	// changed is set if Kea was restarted or reloaded, or is to be used in another way.
+	// changed is set if Kea restarted or reloaded, or if the set was reconfigured.
 	changed bool
-	// requested is set if a caller has asked for the next tick, and overdue if a check for leases was not answered.
+	// requested is set if a caller asked for the next tick. overdue is set if a lease check was not
+	// answered.
 	requested, overdue bool
 }
 
-// phase is how far a tick has come.
+// phase is the progress of a tick.
 type phase int
 
 const (
 	tickEnded    phase = iota
 	tickAnswered       // The server may be read.
-	tickRead           // It has been read, if that was due.
+	tickRead           // The server has been read, if that was due.
 )
 
-// state is what the next action of a server depends on. Times are zero where there is nothing to do.
+// state contains the inputs of next. A zero time means that nothing is scheduled.
 type state struct {
 	tick tick
-	// usable means that the last known content of the server holds.
+	// usable means that the mirror of the server is trusted.
 	usable bool
-	// interval is the configured time between two snapshots, and snapshotEvery the one that Kea has time for.
+	// interval is the configured time between snapshots. snapshotEvery is the effective time, which
+	// is longer for a large server.
 	interval, snapshotEvery time.Duration
 	// lastSnapshot is when the last snapshot began.
 	lastSnapshot time.Time
-	// refusedAt is when the last attempt to read a server in full began that failed though Kea answered.
+	// refusedAt is the start of the latest full read that failed although Kea answered.
 	refusedAt time.Time
 	// waiting means that devices wait for the server. enqueued is when such devices were last
 	// enqueued without a snapshot.
 	waiting  bool
 	enqueued time.Time
-	// leases is when leases are to be checked, and unsaved when reservations in memory are to be saved.
+	// leases is when the next lease check is due, and unsaved is when the next save is due.
 	leases, unsaved time.Time
 }
 
-// next returns what is to be done now, or until when to wait.
+// next returns the action that is due now, or wait and the time until which to wait.
 func (s state) next(now time.Time) (action, time.Time) {
 	if s.tick.phase == tickAnswered {
 		switch {
 		case s.tick.changed:
 			return probeAndReadSnapshot, now
 		case !s.usable && now.Sub(s.refusedAt) >= s.interval:
-			// One that could not be reached, and now answers its heartbeat, is read at once. Any other failure is one
-			// that Kea answered: as a rule a person has to do something, and reading all hosts at every tick does not
-			// help.
+			// A server that was unreachable is read as soon as it answers. Other failures usually
+			// need an administrator, so they are retried only once per interval.
 			return probeAndReadSnapshot, now
 		case !s.usable:
 		case now.Sub(s.lastSnapshot) >= s.snapshotEvery:
 			return readSnapshot, now
 		case s.waiting && now.Sub(s.enqueued) >= s.interval:
-			// They were reconciled while the server was Suspect. Not more often, as a server that answers heartbeats
-			// and nothing else makes it so again.
+			// These devices were reconciled while the server was Suspect. Enqueue them only once
+			// per interval, because a server that answers nothing but heartbeats becomes Suspect
+			// again.
 			return enqueue, now
 		}
 	}
@@ -109,9 +111,9 @@ func (s state) nextTick(now time.Time) time.Time {
 	gap := max(s.interval/ticksPerSnapshot, minGap)
 	switch {
 	case s.tick.overdue:
-		return now // It finds out what is wrong.
+		return now // The heartbeat finds out what is wrong.
 	case s.tick.requested:
-		gap = min(gap, max(minGap, 2*s.tick.took)) // Ticks that are asked for take Kea a third of the time at most.
+		gap = min(gap, max(minGap, 2*s.tick.took)) // Requested ticks use at most a third of Kea's time.
 	}
 	return s.tick.ended.Add(gap)
 }

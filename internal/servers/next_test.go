@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// TestNext: what the loop of a server does next follows from its state and the time.
+// TestNext checks the loop's next action for each state and time.
 func TestNext(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	ago := func(d time.Duration) time.Time { return now.Add(-d) }

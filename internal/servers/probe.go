@@ -12,11 +12,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// inspectLimit is up to how many hosts in memory Kea's whole configuration is read: it has all of
-// them in it, and DHCP waits meanwhile (10,000 hosts: about 0.3 s, measured on Kea 3.0.3).
+// inspectLimit is the maximum number of reservations in memory for which config-get is sent. The
+// answer contains all of them, and DHCP waits meanwhile (about 0.3 s for 10,000 on Kea 3.0.3).
 const inspectLimit = 10000
 
-// probe finds out what the server can do. It sends no command that would write.
+// probe identifies the Kea process and its capabilities. It sends no write command.
 func (s *Server) probe(ctx context.Context) error {
 	instance, err := s.Client().Instance(ctx)
 	if err != nil {
@@ -47,28 +47,29 @@ func (s *Server) probe(ctx context.Context) error {
 
 var errTooManyToInspect = fmt.Errorf("config-get is not sent to a Kea with more than %d hosts in memory, which it would list", inspectLimit)
 
-// inspection is Kea's configuration, as far as it was read.
+// inspection is the result of reading Kea's configuration.
 type inspection struct {
-	// due is set until the configuration has been read, once for each start or reload of Kea.
+	// due is set from a start or reload of Kea until the configuration has been read.
 	due bool
-	// subnets is their state at that time.
+	// subnets is the state of the subnets when the configuration was read.
 	subnets subnetsState
-	// configuration is nil if it could not be read; err says why.
+	// configuration is nil if it could not be read, and err is the reason.
 	configuration *kea.Configuration
 	err           error
-	// database is whether Kea has a hosts-database, if it took a write command to find out; nil if that has
-	// not been sent since Kea started.
+	// database caches the result of ProbeDatabase. It is nil if that command has not been sent
+	// since Kea started.
 	database *bool
 }
 
-// subnetsState tells whether Kea's subnets have changed.
+// subnetsState is compared between snapshots to detect that Kea's subnets have changed.
 type subnetsState struct {
 	list []kea.Subnet
-	// changed is the result of SubnetsChanged; "" if Kea cannot say.
+	// changed is the result of SubnetsChanged, or "" if Kea does not report it.
 	changed string
 }
 
-// subnetsStateOf returns the state of subnets that were listed. An error only if Kea does not answer.
+// subnetsStateOf returns the state of the listed subnets. It returns an error only if Kea does not
+// answer.
 func (s *Server) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnetsState, error) {
 	if len(list) == 0 {
 		return subnetsState{}, nil
@@ -80,9 +81,9 @@ func (s *Server) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 	return subnetsState{list, changed}, err
 }
 
-// inspect reads Kea's configuration: once for each time that Kea has read it itself, and when its subnets
-// have changed since. Where it cannot be read, a warning says that it is not checked. If Kea has too many hosts when
-// a subnet changes, the configuration stays as it was read.
+// inspect reads Kea's configuration after each start or reload, and when the subnets have changed.
+// If the configuration cannot be read, the server gets a warning. If a subnet changes while Kea has
+// more than inspectLimit reservations in memory, the previous configuration is kept.
 func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 	now, err := s.subnetsStateOf(ctx, snapshot.Subnets())
 	if err != nil || !s.inspection.due && now.changed == s.inspection.subnets.changed && slices.Equal(now.list, s.inspection.subnets.list) {
@@ -104,11 +105,11 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 		c, err = s.Client().Configuration(ctx)
 	}
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
-		return err // It says that the server is down. The next snapshot asks again.
+		return err // The server is down. The next snapshot tries again.
 	}
 	_, malformed := errors.AsType[*kea.MalformedError](err)
 	if malformed && !s.inspection.due {
-		return nil // An answer that was cut off is asked for again. What was read before holds meanwhile.
+		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.
 	}
 	s.inspection.due, s.inspection.subnets = malformed, now
 	s.inspection.configuration, s.inspection.err = nil, steady(s.inspection.err, err)
@@ -120,7 +121,8 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 	return nil
 }
 
-// withSubnets returns a configuration without the subnets that are not listed, or have another prefix now.
+// withSubnets returns a copy of c without the subnets that are no longer listed with the same
+// prefix.
 func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
 	known := c.Subnets
 	c.Subnets = make(map[uint32]kea.SubnetPolicy, len(list))
@@ -159,8 +161,8 @@ func (s *Server) settings(ctx context.Context, snapshot *mirror.Snapshot) (mirro
 	return out, nil
 }
 
-// hasDatabase reports whether Kea has a hosts-database. Reading tells in most cases; else a command
-// that would write is sent, once for each start of Kea.
+// hasDatabase reports whether Kea has a hosts-database. If reading cannot tell, it calls
+// ProbeDatabase, at most once per start of Kea.
 func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bool, error) {
 	c := s.Capabilities()
 	switch {
@@ -181,7 +183,7 @@ func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bo
 	var unauthorized *kea.UnauthorizedError
 	switch {
 	case errors.As(err, &unauthorized):
-		// An account that may only read needs no answer: it writes nowhere.
+		// A read-only account writes nowhere, so the answer does not matter.
 		has, err = s.current.Load().storage == StorageDatabase, nil
 	case err != nil:
 		return false, fmt.Errorf("cannot find out whether Kea has a hosts-database that can be written: %w", err)
@@ -190,8 +192,8 @@ func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bo
 	return has, err
 }
 
-// databaseReadOnly reports whether Kea's configuration says that the hosts-database, or the first of several, is not to
-// be written: Kea writes to one after the other, until one refuses.
+// databaseReadOnly reports whether Kea's first hosts-database is read-only. Kea writes to the
+// databases in order and stops at the first refusal, so nothing can be written in that case.
 func (s *Server) databaseReadOnly() bool {
 	return s.inspection.configuration != nil && len(s.inspection.configuration.HostDatabases) > 0 && s.inspection.configuration.HostDatabases[0].ReadOnly
 }

@@ -12,15 +12,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// isThere reports whether an error says that Kea has a host, which cannot be read.
+// isThere reports whether an error means that Kea has a reservation that cannot be read.
 func isThere(err error) bool {
 	_, malformed := errors.AsType[*kea.MalformedError](err)
 	return malformed || kea.IsUnreadable(err)
 }
 
-// FetchHost returns a host as one store has it; nil if it is not there. A Kea that has lost its
-// database and goes on serving (on-fail: serve-retry-continue) finds no host in it, so a miss
-// counts only while another host is found.
+// FetchHost returns a reservation from one store, or nil if the store does not contain it. A Kea
+// that keeps serving after losing its database (on-fail: serve-retry-continue) reports every
+// reservation as not found, so a miss is trusted only if a different reservation is found.
 func (s *Server) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*kea.Reservation, error) {
 	r, err := s.Client().Reservation(ctx, at.Place, k.SubnetID, k.ID)
 	switch {
@@ -29,7 +29,7 @@ func (s *Server) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*ke
 	case !errors.Is(err, kea.ErrNotFound):
 		return nil, err
 	case at.Place != kea.TargetDatabase:
-		return nil, nil // No host and no error: it is not there.
+		return nil, nil // The reservation does not exist.
 	}
 	canary, ok := s.mirror.Canary(at, k)
 	if !ok && s.mirror.Holds(at, k) {
@@ -48,15 +48,15 @@ func (s *Server) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*ke
 	return nil, err
 }
 
-// databaseCheck is the result of the last CheckDatabase, and when that was.
+// databaseCheck is the result and the time of the latest CheckDatabase.
 type databaseCheck struct {
 	err error
 	at  time.Time
 }
 
-// CheckDatabase returns an error unless Kea has its hosts-database. It is for the rare case in
-// which reading cannot tell, as it sends a command that would write, and which Kea logs as an error
-// if the database is lost: at most one is sent in each interval then.
+// CheckDatabase returns an error unless Kea is connected to its hosts-database. Use it only when
+// reading cannot tell: it sends a write command that changes nothing, but that Kea logs as an error
+// if the database is lost. After a failure, the command is sent at most once per interval.
 func (s *Server) CheckDatabase(ctx context.Context) error {
 	s.mu.RLock()
 	last := s.databaseCheck
@@ -68,7 +68,7 @@ func (s *Server) CheckDatabase(ctx context.Context) error {
 	var unauthorized *kea.UnauthorizedError
 	switch {
 	case errors.As(err, &unauthorized), kea.IsReadOnly(err):
-		// A database that refuses to be written is there; an account that may not write does no harm.
+		// A read-only database is connected, and a read-only account can do no harm.
 		err = nil
 	case err == nil && !has:
 		err = ErrNoDatabase
@@ -82,16 +82,16 @@ func (s *Server) CheckDatabase(ctx context.Context) error {
 	return err
 }
 
-// DatabaseLost reports whether the last check of the hosts-database found that it is lost.
+// DatabaseLost reports whether the latest CheckDatabase failed.
 func (s *Server) DatabaseLost() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.databaseCheck.err != nil
 }
 
-// CheckUnknownDatabase returns an error if the store is a database that may be lost: while no host
-// is known to be in it, reading cannot tell an empty database from a lost one. The server then
-// cannot be used until a snapshot has found its database.
+// CheckUnknownDatabase returns an error if the store is a database that may be lost. While the
+// mirror contains no reservation of a database, reading cannot distinguish an empty database from a
+// lost database. After an error, the server is unusable until a snapshot finds the database.
 func (s *Server) CheckUnknownDatabase(ctx context.Context, at kea.Store) error {
 	if _, known := s.mirror.Canary(at, mirror.Key{}); known || at.Place != kea.TargetDatabase {
 		return nil

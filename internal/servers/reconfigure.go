@@ -8,11 +8,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// Reconfigure has the servers used with another configuration. The mirror keeps the content of
-// servers that remain, under the same name and URL. Adding a server enqueues all resources, and
-// removing a server enqueues the resources that waited for it. An error if a server cannot be used
-// at all; they are used as before then. Cluster, Restorers, Lock, Notify and Log cannot be changed. It returns the
-// servers that are no longer used.
+// Reconfigure changes the configuration of the set, and returns the servers that were removed. The
+// mirror keeps the content of servers whose name and URL are unchanged. Adding a server enqueues
+// all resources, and removing a server enqueues the resources that waited for it.
+//
+// If a server's URL is invalid, Reconfigure returns an error and keeps the previous servers. It
+// ignores changes of Cluster, Restorers, Lock, Notify and Log.
 func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	departed, changes, err := set.reconfigure(c)
 	if set.notify != nil && !changes.Empty() {
@@ -21,7 +22,7 @@ func (set *Set) Reconfigure(c Config) ([]Departure, error) {
 	return departed, err
 }
 
-// reconfigure does that, and returns the changes to notify.
+// reconfigure is Reconfigure without the notification. It returns the changes to notify.
 func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 	set.mu.Lock()
 	defer set.mu.Unlock()
@@ -65,16 +66,16 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 	return departed, changes, nil
 }
 
-// Departure is a server that is no longer used.
+// Departure is a server that was removed from the set.
 type Departure struct {
 	Server, URL string
-	// Reservations is how many it held, when it was last read, that are marked as this cluster's. They
-	// stay there.
+	// Reservations is the number of this cluster's reservations in the server's latest snapshot.
+	// They are not deleted.
 	Reservations int
 }
 
-// remaining returns the server that a configuration still describes; nil if there is none. It needs the
-// lock.
+// remaining returns the existing server with the name and URL of sc, or nil. The caller holds
+// set.mu.
 func (set *Set) remaining(sc ServerConfig) *Server {
 	i := slices.IndexFunc(set.servers, func(s *Server) bool { return s.Name == sc.Name && s.current.Load().url == sc.Kea.URL })
 	if i < 0 {
@@ -83,8 +84,8 @@ func (set *Set) remaining(sc ServerConfig) *Server {
 	return set.servers[i]
 }
 
-// remove ends the loop of a server and drops its content. It returns the changes that waited for it, and
-// needs the lock.
+// remove stops a server's loop and drops its mirror. It returns the changes that waited for the
+// server. The caller holds set.mu.
 func (set *Set) remove(s *Server) mirror.Changes {
 	if s.stop != nil {
 		s.stop()
@@ -95,8 +96,8 @@ func (set *Set) remove(s *Server) mirror.Changes {
 	return c
 }
 
-// requestFullRead has the loop probe and read the server at once: it may be kept elsewhere from now on,
-// or be reached with other credentials.
+// requestFullRead makes the loop probe and read the server immediately, because its storage or its
+// credentials may have changed.
 func (s *Server) requestFullRead() {
 	s.rereads.Store(true)
 	s.requestTick()

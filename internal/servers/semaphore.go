@@ -11,15 +11,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// loopKey marks the context of a server's loop, and readBackKey that of commands which settle a write.
+// loopKey marks the context of a server's loop, and readBackKey marks the context of a read-back.
 type (
 	loopKey     struct{}
 	readBackKey struct{}
 )
 
-// WithReadBack returns a context for commands that find out the outcome of a write: they are sent though
-// the write itself was not answered. That may be the fault of the connection; a server that hangs is
-// not asked again.
+// WithReadBack returns a context for the commands that determine the outcome of a write. They are
+// sent even if the write was not answered, because only the connection may have failed. After a
+// timeout they are not, because the server probably hangs.
 func WithReadBack(ctx context.Context, werr error) context.Context {
 	if errors.Is(werr, context.DeadlineExceeded) {
 		return ctx
@@ -27,8 +27,8 @@ func WithReadBack(ctx context.Context, werr error) context.Context {
 	return context.WithValue(ctx, readBackKey{}, true)
 }
 
-// admit lets a few commands of callers through at a time, while the server answers and the set has
-// not ended, and those of the loop always.
+// admit limits callers to callerCommands concurrent commands, and refuses their commands while the
+// server does not answer or after the set has stopped. It always admits the loop's commands.
 func (s *Server) admit(ctx context.Context) (done func(error), err error) {
 	if ctx.Value(loopKey{}) != nil {
 		return func(error) {}, nil
@@ -68,8 +68,7 @@ func (s *Server) checkAdmits() error {
 	return s.CheckAnswers()
 }
 
-// outcome records whether a command was answered. If not, the loop is to find out whether the server
-// still answers.
+// outcome records whether a command was answered. If it was not, the loop sends a heartbeat.
 func (s *Server) outcome(answered bool) {
 	s.mu.Lock()
 	suspect := false

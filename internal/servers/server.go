@@ -18,10 +18,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// settings are how a server is used. They are replaced as a whole.
+// settings is the configuration of a server. It is immutable, and is replaced as a whole.
 type settings struct {
 	url string
-	// endpoint is the URL's host, port and path, in one spelling.
+	// endpoint is the normalized host, port and path of the URL.
 	endpoint string
 	client   *kea.Client
 	// unpooled opens a new connection for each command. It is nil if the caller supplies the
@@ -32,18 +32,18 @@ type settings struct {
 	persist   bool
 	// interval is the time between snapshots.
 	interval time.Duration
-	// memory is how many bytes the content of the server may take.
+	// memory is the size limit of the server's mirror, in bytes.
 	memory int
-	// err is why the server cannot be used as it is configured; nil if it can.
+	// err is why the server is unusable with this configuration, or nil.
 	err error
 }
 
-// callerCommands is how many commands callers may have sent to a server at a time; the loop has
-// another one. Kea works on one after the other, and serves no DHCP client meanwhile: with eight, an
-// OFFER takes six times as long as with three while many reservations are written.
+// callerCommands is the number of concurrent commands that callers may send to a server, in
+// addition to the loop's. Kea executes commands sequentially and serves no DHCP client meanwhile.
+// During bulk writes, a DHCPOFFER takes six times as long with a limit of eight as with three.
 const callerCommands = 3
 
-// Server is one Kea server. Its methods may be called by several goroutines at once.
+// Server is one Kea server. It is safe for concurrent use.
 type Server struct {
 	Name string
 
@@ -53,7 +53,7 @@ type Server struct {
 	// restorers are in the order of Config.Restorers, and never change.
 	restorers []Restorer
 
-	// stop ends the loop, and background has the goroutine that catches the server up.
+	// stop ends the loop. background tracks the catch-up goroutine.
 	stop       context.CancelFunc
 	background sync.WaitGroup
 	// tickNow asks the loop for a tick before it is due.
@@ -61,44 +61,43 @@ type Server struct {
 	// probed is closed after the first attempt to read the server, successful or not.
 	probed chan struct{}
 
-	// semaphore has a place for each command of callers.
+	// semaphore has one slot for each concurrent command of callers.
 	semaphore chan struct{}
-	// busy is how long all commands of callers have taken, in nanoseconds. Kea has worked for less, as it does
-	// one after the other.
+	// busy is the total duration of callers' commands, in nanoseconds. It overestimates Kea's work,
+	// because concurrent commands wait for each other.
 	busy atomic.Int64
-	// shared has equal reads of callers done once, see once.
+	// shared deduplicates concurrent reads; see once.
 	shared singleflight.Group
-	// lookups allows devices to be looked up one by one, rather than in pages of all leases.
+	// lookups limits individual lease lookups. Beyond the limit, all leases are read in pages.
 	lookups *rate.Limiter
-	// awaiting has the devices that wait for a lease.
+	// awaiting contains the devices that wait for a lease.
 	awaiting awaitingLease
 
-	// snapshotTook is how long Kea took for the pages of the last snapshot, in nanoseconds, and lastPage
-	// when the last page was read, as a Unix time in nanoseconds.
+	// snapshotTook is how long Kea took for the pages of the last snapshot, in nanoseconds, and
+	// lastPage when the last page was read, as a Unix time in nanoseconds.
 	snapshotTook, lastPage atomic.Int64
-	// rereads is set until the loop has read the server after its configuration has changed.
+	// rereads is set from a Reconfigure until the loop's next heartbeat.
 	rereads atomic.Bool
-	// addressesUnique is set if Kea's configuration says that it refuses an address which another host of the
-	// store has.
+	// addressesUnique is Kea's ip-reservations-unique, or false if it is not known.
 	addressesUnique atomic.Bool
 	// passedOver is set if Kea refused to read rows of the hosts-database in the last snapshot.
 	passedOver atomic.Bool
-	// sharedDatabase is set once the hosts-database has turned out to be that of another server of the set,
-	// though the configuration does not say so.
+	// sharedDatabase is set once a write has shown that another server of the set uses the same
+	// hosts-database.
 	sharedDatabase atomic.Bool
 
-	mu     sync.RWMutex // guards what follows, up to loopState
+	mu     sync.RWMutex // guards the fields below, up to loopState
 	health health
 	status ServerStatus
 	// announced is the status that was last announced. announcements limits how often a status is
 	// announced.
 	announced     ServerStatus
 	announcements *rate.Limiter
-	// onReturn has the changes to notify once the server has been read. They concern resources that were
-	// reconciled while it was down.
+	// onReturn contains the changes to notify once the server has been read. They concern resources
+	// that were reconciled while it was down.
 	onReturn mirror.Changes
-	// instance identifies the running Kea that the last probe found; "" if it cannot say. Its capabilities are
-	// of the same probe.
+	// instance and capabilities are the results of the latest probe. instance is "" if Kea does not
+	// report it.
 	instance      string
 	capabilities  kea.Capabilities
 	unsaved       unsaved
@@ -107,23 +106,23 @@ type Server struct {
 	loopState
 }
 
-// loopState is the state of a server's loop, which alone uses it.
+// loopState contains the fields that only the server's loop uses.
 type loopState struct {
 	process     process
 	inspection  inspection
 	leaseChecks leaseChecks
-	// endCatchUp ends the goroutine that catches the server up; nil if there was none yet.
+	// endCatchUp stops the catch-up goroutine. It is nil before the first catch-up.
 	endCatchUp context.CancelFunc
 	tick       tick
-	// pagesTook is how long Kea has taken for the pages of the snapshot in progress. roundTrip is
-	// the least time that a heartbeat has taken, which is the time to Kea and back; 0 before the
+	// pagesTook is the time that Kea has spent on the pages of the running snapshot. roundTrip is
+	// the duration of the fastest heartbeat, an estimate of the network delay, or 0 before the
 	// first heartbeat.
 	pagesTook, roundTrip time.Duration
-	// lastFullRead is when the last attempt to probe the server and read all of it began.
+	// lastFullRead is when the latest probe began.
 	lastFullRead time.Time
 	// lastEnqueue is when the devices in onReturn were last enqueued without a snapshot.
 	lastEnqueue time.Time
-	// refusalsTried is when changes that Kea had not accepted were last sent again because of the time alone.
+	// refusalsTried is when refused changes were last retried because refusalsInterval had passed.
 	refusalsTried time.Time
 	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
 	memoryLost bool
@@ -152,7 +151,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 	return s, s.configure(cfg, c)
 }
 
-// configure has the server used in another way from now on.
+// configure replaces the server's settings and clients.
 func (s *Server) configure(cfg ServerConfig, c Config) error {
 	cfg.Kea.Admit = s.admit
 	client, err := kea.NewClient(cfg.Kea)
@@ -180,8 +179,8 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 	return nil
 }
 
-// Client returns the client of the server. It sends a few commands of callers at a time, and none while the server
-// does not answer.
+// Client returns the server's client. It limits the number of concurrent commands, and refuses
+// commands while the server does not answer.
 func (s *Server) Client() *kea.Client { return s.current.Load().client }
 
 // Set returns the set that the server belongs to.
@@ -189,7 +188,7 @@ func (s *Server) Set() *Set { return s.set }
 
 func (s *Server) interval() time.Duration { return s.current.Load().interval }
 
-// Notify passes changes on. It must be called without a lock.
+// Notify calls Config.Notify. The caller must not hold a lock.
 func (s *Server) Notify(c mirror.Changes) {
 	if s.set.notify != nil && !c.Empty() {
 		s.set.notify(c)
@@ -213,19 +212,21 @@ func (s *Server) Capabilities() kea.Capabilities {
 	return s.capabilities
 }
 
-// PassedOverHosts reports whether Kea refused to read some rows of its hosts-database in the last snapshot.
+// PassedOverHosts reports whether the latest snapshot skipped rows of the hosts-database that Kea
+// refused to read.
 func (s *Server) PassedOverHosts() bool { return s.passedOver.Load() }
 
-// AddressesUnique reports whether Kea is known to refuse an address that another host of the store has.
+// AddressesUnique reports whether Kea is known to refuse a second reservation of an address in the
+// same store.
 func (s *Server) AddressesUnique() bool { return s.addressesUnique.Load() }
 
-// SetDatabaseShared says that the hosts-database has turned out to be that of another server, too.
+// SetDatabaseShared records that another server of the set uses the same hosts-database.
 func (s *Server) SetDatabaseShared() { s.sharedDatabase.Store(true) }
 
 // HA returns the high-availability relationships of the server.
 func (s *Server) HA() []kea.HAStatus { return s.currentStatus().HA }
 
-// Lacks reports whether the server does not load a hook library.
+// Lacks reports whether a hook library is missing on the server.
 func (s *Server) Lacks(hook string) bool {
 	return slices.Contains(s.Capabilities().MissingHooks, hook)
 }

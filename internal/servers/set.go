@@ -17,59 +17,59 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Storage is where the servers are to keep reservations.
+// Storage selects where the servers store reservations.
 type Storage string
 
-// Where servers can keep reservations.
+// Values of Storage.
 const (
-	// StorageAuto takes the hosts-database where there is one, memory elsewhere.
+	// StorageAuto uses the hosts-database if the server has one, and memory otherwise.
 	StorageAuto     Storage = "Auto"
 	StorageMemory   Storage = "Memory"
 	StorageDatabase Storage = "Database"
 )
 
-// ServerConfig names a server and says how to reach it.
+// ServerConfig is the name and the connection settings of a server.
 type ServerConfig struct {
 	Name string
 	Kea  kea.Config
-	// Err is why the server cannot be used as it is configured; nil if it can. No command is sent
-	// to it then.
+	// Err is why the server is unusable with this configuration, or nil. No command is sent to a
+	// server with an error.
 	Err error
 }
 
-// Config of a set of servers.
+// Config is the configuration of a Set.
 type Config struct {
-	// Servers, at least one, with names that differ.
+	// Servers contains at least one server. Names are unique.
 	Servers []ServerConfig
 	Storage Storage
-	// Shared means that the hosts-databases of all servers are one: it is written through one of
-	// them.
+	// Shared means that all servers use the same hosts-database, so each reservation is written
+	// through one server only.
 	Shared bool
 	// DHCP4Only means that no row of a hosts-database serves DHCPv6.
 	DHCP4Only bool
-	// Persist saves reservations in memory to Kea's configuration file after changes.
+	// Persist saves reservations in memory and subnets to Kea's configuration file after changes.
 	Persist bool
-	// Interval between snapshots.
+	// Interval is the time between snapshots.
 	Interval time.Duration
-	// Memory is how many bytes the content of one server may take; 0 is OwnMemory.
+	// Memory is the size limit of one server's mirror, in bytes. 0 means OwnMemory.
 	Memory int
-	// Cluster is the UID in the marks of ownership.
+	// Cluster is the cluster UID in ownership markers.
 	Cluster string
 	// Restorers create the restorers of each server, in the order in which they are called. A set
 	// without restorers only reads: its loops change nothing in Kea, and Persist is ignored.
 	Restorers []NewRestorer
 	// Lock is shared by all sets that may connect to the same Kea server. It may be nil.
 	Lock *Lock
-	// Notify is called with changes in Kea, by several goroutines at once. It must not block.
+	// Notify is called with changes in Kea. It is called concurrently, and must not block.
 	Notify func(mirror.Changes)
 	// Log receives the changes that the provider makes in Kea. It may be nil.
 	Log logs.Logger
 }
 
-// Set is the Kea servers of one provider configuration. Its methods may be called by several
-// goroutines at once.
+// Set contains the Kea servers of one provider configuration. It is safe for concurrent use.
 type Set struct {
-	// Cluster is the UID in the marks of ownership, and Mirror has what the servers hold. Both stay as they are.
+	// Cluster is the cluster UID in ownership markers, and Mirror contains the observed state of
+	// the servers. Neither field changes.
 	Cluster string
 	Mirror  *mirror.Mirror
 
@@ -79,13 +79,13 @@ type Set struct {
 	notify   func(mirror.Changes)
 	log      logs.Logger
 	restores *logs.Summarizer
-	// begun is when the servers were first asked.
+	// begun is when the set was created.
 	begun time.Time
 
-	mu      sync.RWMutex // guards what follows
+	mu      sync.RWMutex // guards the fields below
 	servers []*Server
 	shared  bool
-	// running has the context and the goroutines of the servers, once Run has been called.
+	// running is the context of Run, or nil before Run. loops tracks the servers' goroutines.
 	running context.Context // Servers that are added later run in it.
 	loops   sync.WaitGroup
 	stopped bool // No further loop may start.
@@ -112,12 +112,12 @@ func New(c Config) (*Set, error) {
 	return set, nil
 }
 
-// Run reads the servers until the context ends.
+// Run runs the servers' loops until the context ends, and waits for their last saves.
 func (set *Set) Run(ctx context.Context) {
 	set.mu.Lock()
 	set.running = ctx
 	for _, s := range set.servers {
-		set.start(s) // It runs in that of the set, which is ctx.
+		set.start(s)
 	}
 	set.mu.Unlock()
 	<-ctx.Done()
@@ -129,11 +129,11 @@ func (set *Set) Run(ctx context.Context) {
 	set.restores.Flush()
 }
 
-// errEnded is that of commands which callers would send after the set has ended: its servers may
-// be another process's by now.
+// errEnded refuses callers' commands after the set has stopped. Another provider process may manage
+// its servers by now.
 var errEnded = errors.New("cannot send commands to Kea any more: the provider configuration is closed here")
 
-// checkOpen returns an error once the set has ended.
+// checkOpen returns an error once the set has stopped.
 func (set *Set) checkOpen() error {
 	set.mu.RLock()
 	defer set.mu.RUnlock()
@@ -143,7 +143,7 @@ func (set *Set) checkOpen() error {
 	return nil
 }
 
-// start starts the loop of a server. It needs the lock.
+// start starts a server's loop. The caller holds set.mu.
 func (set *Set) start(s *Server) {
 	ctx, stop := context.WithCancel(set.running)
 	s.stop = stop
@@ -172,13 +172,13 @@ func (set *Set) Probed() bool {
 	return !slices.ContainsFunc(set.All(), func(s *Server) bool { return !s.isProbed() })
 }
 
-// firstSnapshot is how long devices are left alone for the first attempt to read the servers, from its
-// beginning or the last page that was read.
+// firstSnapshot is how long resources wait for the first snapshot, measured from the creation of
+// the set or from the latest page.
 const firstSnapshot = 5 * time.Second
 
-// UntilTried returns for how long the resources of some topics should be left alone, since there has not
-// been an attempt to read every server yet; 0 if there has, or if it does not get on, as with a server that
-// hangs. It does not block: the topics are notified when a server has been read.
+// UntilTried returns how long the resources of the topics should wait for the first attempt to read
+// every server. It returns 0 once all attempts have ended or stopped making progress, as with a
+// server that hangs. It does not block, and the topics are notified when a server has been read.
 func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 	left := set.untilTried()
 	if left == 0 {
@@ -189,7 +189,7 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 			s.EnqueueOnReturn(topics...)
 		}
 	}
-	if set.Probed() { // just now, and perhaps without the topics in what it notified
+	if set.Probed() { // It may have notified its changes before the topics were added.
 		return 0
 	}
 	return left
@@ -206,8 +206,9 @@ func (set *Set) untilTried() time.Duration {
 	return left
 }
 
-// AwaitTried waits until every server has been tried, for firstSnapshot at most, or ctx ends: for a
-// caller that has found the set before UntilTried could be asked, and keeps a worker waiting.
+// AwaitTried blocks until the first attempt to read every server has ended, for at most
+// firstSnapshot. It is for a caller that obtained the set too late to call UntilTried, and it
+// occupies that caller's worker.
 func (set *Set) AwaitTried(ctx context.Context) {
 	ctx, cancel := context.WithDeadline(ctx, set.begun.Add(firstSnapshot))
 	defer cancel()
@@ -220,7 +221,7 @@ func (set *Set) AwaitTried(ctx context.Context) {
 	}
 }
 
-// Allows reports whether a grant allows a subnet, by the last known content of the servers.
+// Allows reports whether a grant allows a subnet, according to the mirror.
 func (set *Set) Allows(subnet kea.SubnetRef, g ownership.Grant) bool {
 	var prefixes []netip.Prefix
 	for _, s := range set.All() {
@@ -232,7 +233,7 @@ func (set *Set) Allows(subnet kea.SubnetRef, g ownership.Grant) bool {
 	return allowed
 }
 
-// IsShared reports whether the configuration says that the servers share one hosts-database.
+// IsShared returns Config.Shared.
 func (set *Set) IsShared() bool {
 	set.mu.RLock()
 	defer set.mu.RUnlock()

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// pageSize is how many hosts or leases one command reads. DHCP waits while Kea answers: 1,000
-	// hold it up for 8 to 15 ms, a whole listing of 50,000 for 0.4 s (measured on Kea 3.0.3).
+	// pageSize is the number of reservations or leases per command. DHCP waits while Kea answers: 8
+	// to 15 ms for a page of 1,000, but 0.4 s for 50,000 at once (Kea 3.0.3).
 	pageSize = 1000
 	// rereadsPerSnapshot limits the number of subnets whose options a snapshot reads again.
 	rereadsPerSnapshot = 10
@@ -22,7 +22,7 @@ const (
 	maxPause = 50 * time.Millisecond
 )
 
-// takeSnapshot reads all that the server holds into the mirror.
+// takeSnapshot reads the server's subnets, reservations and leases into the mirror.
 func (s *Server) takeSnapshot(ctx context.Context) error {
 	s.pagesTook = 0
 	snapshot := s.mirror.BeginSnapshot(s.Name, time.Now())
@@ -31,7 +31,7 @@ func (s *Server) takeSnapshot(ctx context.Context) error {
 	}
 	settings, err := s.readAll(ctx, snapshot)
 	if err == nil {
-		err = ctx.Err() // A server of the same name may be in its place by now.
+		err = ctx.Err() // A new server with the same name may have replaced this server.
 	}
 	if err != nil {
 		s.mirror.Abandon(snapshot)
@@ -40,7 +40,7 @@ func (s *Server) takeSnapshot(ctx context.Context) error {
 	changes := s.mirror.Commit(snapshot, settings, time.Now())
 	s.snapshotTook.Store(int64(s.pagesTook))
 	s.passedOver.Store(len(s.unreadableRows) > 0)
-	s.leaseChecks.ended = time.Now() // It has read all leases.
+	s.leaseChecks.ended = time.Now() // The snapshot contains all leases.
 	s.snapshotFailed, s.memoryLost = false, false
 	var subnetsErr error
 	if s.mirror.LostAllSubnets(s.Name) {
@@ -62,7 +62,7 @@ func (s *Server) readAll(ctx context.Context, snapshot *mirror.Snapshot) (mirror
 	if err := s.readSubnets(ctx, snapshot); err != nil {
 		return mirror.Settings{}, err
 	}
-	shared := s.set.IsShared() // It may change meanwhile.
+	shared := s.set.IsShared() // Reconfigure may change it during the snapshot.
 	if err := s.readHosts(ctx, snapshot, shared && s.isReadElsewhere()); err != nil {
 		return mirror.Settings{}, err
 	}
@@ -116,15 +116,16 @@ func (s *Server) readSubnets(ctx context.Context, snapshot *mirror.Snapshot) err
 		}
 	}
 	snapshot.SetSubnets(subnets)
-	// Of a few, so that the cost does not grow with their number; of none, where the configuration is known.
+	// Read the options of only a few subnets, so that the cost is constant. If Kea's configuration
+	// is readable, the mirror returns none.
 	for _, id := range s.mirror.SubnetsToReread(s.Name, rereadsPerSnapshot) {
 		s.Notify(s.readSubnetOptions(ctx, id))
 	}
 	return nil
 }
 
-// readSubnetOptions reads the options that a subnet itself has. They are for information: if they cannot be read, they
-// stay as they were.
+// readSubnetOptions reads a subnet's own options. They are only informational, so the previous
+// options are kept after an error.
 func (s *Server) readSubnetOptions(ctx context.Context, id uint32) mirror.Changes {
 	o, err := s.Client().SubnetOptions(ctx, id)
 	if err != nil {
@@ -133,20 +134,22 @@ func (s *Server) readSubnetOptions(ctx context.Context, id uint32) mirror.Change
 	return s.mirror.PutSubnetOptions(s.Name, id, o)
 }
 
-// AskSubnetOptions reads the options of a subnet into the mirror the first time that they are needed, unless Kea's
-// configuration is known, which has them.
+// AskSubnetOptions reads a subnet's options into the mirror when they are first needed. It sends no
+// command if Kea's configuration is known, because that contains the options.
 func (s *Server) AskSubnetOptions(ctx context.Context, id uint32) {
 	if _, asked := s.mirror.SubnetOptions(s.Name, id); asked || !s.mirror.Settings(s.Name).SubnetsKnown {
 		return
 	}
 	_ = s.once(fmt.Sprintf("subnet %d", id), func() error {
-		// The resources that ask see it in a moment; others of the subnet have asked nothing yet.
+		// Nobody needs a notification: callers read the mirror next, and no other resource has
+		// asked yet.
 		_ = s.readSubnetOptions(ctx, id)
 		return nil
 	})
 }
 
-// readHosts reads the hosts of the server; without those in its database if they are read elsewhere.
+// readHosts reads the server's reservations. If elsewhere is true, it skips the hosts-database,
+// which is read through another server.
 func (s *Server) readHosts(ctx context.Context, snapshot *mirror.Snapshot, elsewhere bool) error {
 	pages := s.Client().ReservationPages
 	s.unreadable, s.unreadableRows = 0, nil
@@ -163,7 +166,7 @@ func (s *Server) readHosts(ctx context.Context, snapshot *mirror.Snapshot, elsew
 		}
 		s.addPage(page.Took)
 		if elsewhere && page.Source != kea.TargetMemory {
-			return nil // Kea goes on to the database by itself, so that is there.
+			return nil // Kea continued with the database, which proves that it is connected.
 		}
 		s.noteUnreadable(page.Unreadable)
 		if len(page.Hosts) > 0 {
@@ -186,7 +189,7 @@ func (s *Server) readHosts(ctx context.Context, snapshot *mirror.Snapshot, elsew
 	return nil
 }
 
-// isReadElsewhere reports whether the shared database is read through another server: the first that can be used.
+// isReadElsewhere reports whether an earlier usable server reads the shared hosts-database.
 func (s *Server) isReadElsewhere() bool {
 	writesTo := func(o *Server) kea.Target { return s.mirror.Settings(o.Name).Primary }
 	return writesTo(s) == kea.TargetDatabase && slices.ContainsFunc(s.set.before(s), func(o *Server) bool {
@@ -195,9 +198,9 @@ func (s *Server) isReadElsewhere() bool {
 	})
 }
 
-// confirm makes sure that hosts which the pages lack are not there, before they are taken for gone: a
-// listing can be incomplete, and a Kea that has lost its database lists it as empty. After a
-// restart of Kea memory is known to be lost.
+// confirm verifies that the reservations missing from the pages are really gone. A listing can be
+// incomplete, and a Kea that has lost its database lists the database as empty. After a restart,
+// reservations in memory need no confirmation.
 func (s *Server) confirm(ctx context.Context, snapshot *mirror.Snapshot, settings mirror.Settings) error {
 	doubtful := s.mirror.Doubtful(snapshot, len(s.unreadableRows) > 0)
 	if s.memoryLost {
@@ -223,7 +226,7 @@ func (s *Server) confirm(ctx context.Context, snapshot *mirror.Snapshot, setting
 	return nil
 }
 
-// confirmGone reads a host that a listing lacks.
+// confirmGone reads a reservation that a listing lacked.
 func (s *Server) confirmGone(ctx context.Context, at kea.Store, k mirror.Key) error {
 	began := time.Now()
 	r, err := s.FetchHost(ctx, at, k)
@@ -240,8 +243,9 @@ func (s *Server) confirmGone(ctx context.Context, at kea.Store, k mirror.Key) er
 	return pause(ctx, time.Since(began))
 }
 
-// checkCanary makes sure that a server has a database that was read through another one, and of which
-// it has listed nothing: it finds a host there. One that has lost it answers as if it were empty.
+// checkCanary verifies that the server is connected to a database that is read through another
+// server, by looking up one known reservation. A Kea that has lost its database answers as if the
+// database were empty.
 func (s *Server) checkCanary(ctx context.Context) error {
 	database := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
 	canary, had := s.mirror.Canary(database, mirror.Key{})
@@ -258,20 +262,21 @@ func (s *Server) checkCanary(ctx context.Context) error {
 	return s.CheckDatabase(ctx)
 }
 
-// addPage records a page of a snapshot, and how long it took from the command to the answer.
+// addPage records a page of a snapshot, and the time from its command to its answer.
 func (s *Server) addPage(took time.Duration) {
 	s.lastPage.Store(time.Now().UnixNano())
 	s.pagesTook += max(0, took-s.roundTrip)
 }
 
-// snapshotEvery returns the time between two snapshots: as configured, or up to ten times that where their
-// pages would take Kea more than a sixtieth of its time. It serves no DHCP client meanwhile. With all other
-// commands, that is below 2 %: 50,000 hosts and leases are 100 pages, which take a second.
+// snapshotEvery returns the time between snapshots. It is the configured interval, extended up to
+// tenfold so that the pages take at most 1/60 of Kea's time, during which Kea serves no DHCP
+// client. With all other commands, the total stays below 2%. For example, 50,000 reservations with
+// leases are 100 pages, which take one second.
 func (s *Server) snapshotEvery() time.Duration {
 	return min(max(s.interval(), 60*time.Duration(s.snapshotTook.Load())), 10*s.interval())
 }
 
-// pause lets Kea serve DHCP for as long as a command took.
+// pause waits for as long as a command took, up to maxPause, so that Kea can serve DHCP.
 func pause(ctx context.Context, d time.Duration) error {
 	if !sleep(ctx, min(d, maxPause)) {
 		return ctx.Err()
@@ -279,7 +284,7 @@ func pause(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// sleep waits; false when the context has ended.
+// sleep waits for d, and returns false if the context ends first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
@@ -289,15 +294,13 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Limits of the memory for the hosts and leases of one server, in bytes. A marked host takes about 450, an
-// unmarked one 300, and a lease 400, so
+// Size limits of one server's mirror, in bytes. A reservation takes about 450 bytes with an
+// ownership marker and 300 without, and a lease takes 400. OwnMemory therefore holds 1.2 million
+// reservations with their leases, and TenantMemory 300,000. During a snapshot, the previous leases
+// and the changed reservations take as much again.
 //
-//	OwnMemory     1 GiB     1.2 million hosts with their leases
-//	TenantMemory  256 MiB   300,000
-//
-// While a server is read, its last leases, and the hosts that have changed since, take as much again. Those who
-// run the provider say how much its pod may use, and are trusted not to point it at a server that takes it all.
-// A tenant is not.
+// Administrators set the pod's memory limit, and are trusted not to configure a server that exceeds
+// it. Tenants are not.
 const (
 	OwnMemory    = 1 << 30
 	TenantMemory = 256 << 20
@@ -319,8 +322,8 @@ func errTooMuch(memory int) error {
 
 var errCircular = &LimitError{"it lists the same host reservations again and again: the url must lead to one kea-dhcp4, with nothing in between that keeps its answers"}
 
-// repeatsAllowed is how many hosts may be listed twice, beyond each of them once: hosts that are
-// updated while they are listed are seen again.
+// repeatsAllowed is the number of repeated reservations that a listing may contain, in addition to
+// one repetition of each. A reservation that is updated during the listing appears again.
 const repeatsAllowed = 10 * pageSize
 
 // checkSize returns an error if a snapshot has become too large, or repeats itself.

@@ -15,38 +15,38 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// ServerStatus is what is reported about a server in the status of its provider configuration.
+// ServerStatus is the status of a server, as its provider configuration reports it.
 type ServerStatus struct {
 	Name    string
 	Version string
-	// Storage is where reservations are written; "" until that is known.
+	// Storage is where reservations are written, or "" until that is known.
 	Storage kea.Target
-	// HAState is the state of the first of HA, the high-availability relationships that the server
-	// takes part in; empty without the hook library.
+	// HA lists the server's high-availability relationships, and HAState is the state of the first.
+	// Both are empty without the hook library.
 	HAState string
 	HA      []kea.HAStatus
-	// State is whether the server serves, and Since is when it began to, or ceased to. A Suspect
-	// server is reported as Up.
+	// State is the server's availability, and Since is when it last became usable or unusable. A
+	// Suspect server is reported as Up.
 	State Health
 	Since time.Time
-	// Initial means that the server has neither begun to serve nor ceased to since the set was
-	// opened: it may have been so before Since. A server that was added later is not Initial.
+	// Initial means that the server is still in its first state since the set was created, so it
+	// may have been in that state before Since. A server that was added later is not Initial.
 	Initial bool
-	// LastRead is when all that the server holds was last read, and Reservations is how many host
-	// reservations there were; the zero time if it has not been read yet.
+	// LastRead is when the latest successful snapshot began, or zero. Reservations is the number of
+	// host reservations in that snapshot.
 	LastRead     time.Time
 	Reservations int
-	// MissingHooks are hook libraries that the provider needs and the server does not load.
+	// MissingHooks lists the required hook libraries that the server does not load.
 	MissingHooks []string
-	// Warnings say which reservations Kea is configured to ignore, and which checks were not possible.
+	// Warnings describe harmful settings in Kea, and checks that were not possible.
 	Warnings []string
-	// Err is why the server cannot be used; nil if State is Up.
+	// Err is why the server is unusable. It is nil if State is Up.
 	Err error
-	// SubnetsErr is ErrSubnetsLost while the server lists none of the subnets that it listed
-	// before; nil otherwise. The server can be used.
+	// SubnetsErr is ErrSubnetsLost while the server lists none of its former subnets, and nil
+	// otherwise. The server remains usable.
 	SubnetsErr error
-	// SaveErr is why reservations in memory could not be saved to Kea's configuration file; nil if
-	// they were, or are not to be.
+	// SaveErr is why Kea's configuration file cannot be saved. It is nil after a successful save,
+	// and without Config.Persist.
 	SaveErr error
 }
 
@@ -56,12 +56,13 @@ func (s *Server) currentStatus() ServerStatus {
 	return s.status
 }
 
-// A server may word its errors differently each time, or say something new all the time. That must not
-// cause a write to the API server each time: an error keeps its first text, and changes are announced ten
-// times in a row, which is more than a server has when it comes or goes, and then every five seconds.
+// newAnnouncements limits status announcements, because each causes a write to the API server and a
+// server may report something new all the time. The burst of ten covers any outage and recovery.
+// After that, one announcement is allowed every five seconds.
 func newAnnouncements() *rate.Limiter { return rate.NewLimiter(rate.Every(5*time.Second), 10) }
 
-// steady returns the last error if the next one differs from it only in times and numbers in an answer.
+// steady returns last if next differs from it only in the numbers of Kea's answer, such as times.
+// Otherwise it returns next.
 func steady(last, next error) error {
 	var rejected *kea.RejectedError
 	var malformed *kea.MalformedError
@@ -81,7 +82,8 @@ func letters(s string) string {
 	}, s)
 }
 
-// updateStatus changes the status, and announces it if it differs from the last announced status.
+// updateStatus calls update with s.mu held, and announces the status if it differs from the last
+// announced status.
 func (s *Server) updateStatus(update func(*ServerStatus)) {
 	s.mu.Lock()
 	before := s.status
@@ -98,7 +100,8 @@ func (s *Server) updateStatus(update func(*ServerStatus)) {
 	}
 }
 
-// sameStatus reports whether there is nothing new to report. LastRead is not news: it changes with each snapshot.
+// sameStatus reports whether two statuses are equal. It ignores LastRead, which changes with every
+// snapshot.
 func sameStatus(a, b ServerStatus) bool {
 	return a.Version == b.Version && a.Storage == b.Storage && slices.Equal(a.HA, b.HA) && slices.Equal(a.MissingHooks, b.MissingHooks) &&
 		a.State == b.State && a.Since.Equal(b.Since) && a.Reservations == b.Reservations &&
@@ -112,8 +115,8 @@ func text(err error) string {
 	return err.Error()
 }
 
-// reported returns the state that is worth a report: whether a Suspect server is Up or Down turns out
-// in a moment.
+// reported returns the state to report. Suspect is reported as Up, because the next heartbeat
+// resolves it within moments.
 func reported(h Health) Health {
 	if h == Suspect {
 		return Up
@@ -121,8 +124,9 @@ func reported(h Health) Health {
 	return h
 }
 
-// failed records why the server cannot be used. If this changes whether the server answers, the
-// devices that wait for it are enqueued. The last known content holds for all others.
+// failed records why the server is unusable. If the server changes between unreachable and
+// reachable but unusable, the resources that wait for it are enqueued. Other resources keep their
+// last observed state.
 func (s *Server) failed(err error) {
 	var before, now *kea.UnreachableError
 	var waited bool
@@ -136,7 +140,7 @@ func (s *Server) failed(err error) {
 	}
 }
 
-// recovered records that all of the server has been read, and reports whether it did not serve before.
+// recovered records a successful snapshot, and reports whether the server was unusable before.
 func (s *Server) recovered() (returned bool) {
 	lastRead, reservations := s.mirror.LastSnapshot(s.Name), s.mirror.Reservations(s.Name)
 	s.updateStatus(func(st *ServerStatus) {

@@ -96,7 +96,8 @@ func subnetsWith(policies map[uint32]kea.SubnetPolicy, is func(kea.SubnetPolicy)
 	return firstFew(prefixes, netip.Prefix.Compare)
 }
 
-// firstFew sorts a list, and returns its first items and how many more there are; "" if there are none.
+// firstFew sorts a list and formats its first five items and the number of remaining items. It
+// returns "" for an empty list.
 func firstFew[T any](list []T, compare func(a, b T) int) string {
 	const most = 5
 	slices.SortFunc(list, compare)
@@ -111,7 +112,7 @@ func firstFew[T any](list []T, compare func(a, b T) int) string {
 	return text
 }
 
-// differs says by how much a clock is ahead, in whole minutes: it is not the same to the second in each answer.
+// differs describes a clock offset. It rounds to minutes, because the seconds vary between answers.
 func differs(ahead time.Duration) string {
 	minutes, direction := ahead.Abs().Round(time.Minute)/time.Minute, "ahead of"
 	if ahead < 0 {
@@ -134,7 +135,7 @@ func (s *Server) noteUnreadable(errs []error) {
 // maxRows bounds how many rows a warning names.
 const maxRows = 10
 
-// rowsWarning says which rows of the hosts-database Kea refuses to read; "" if it reads all.
+// rowsWarning names the rows of the hosts-database that Kea refuses to read, or returns "".
 func (s *Server) rowsWarning() string {
 	if len(s.unreadableRows) == 0 {
 		return ""

@@ -19,13 +19,13 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// storageNames has the API's names of Kea's operation-targets.
+// storageNames maps Kea's operation-target values to their names in the API.
 var storageNames = map[kea.Target]v1alpha1.HostStorage{
 	kea.TargetMemory:   v1alpha1.HostStorageMemory,
 	kea.TargetDatabase: v1alpha1.HostStorageDatabase,
 }
 
-// hookUses has the consequences of a missing hook library.
+// hookUses describes the consequence of each missing hook library.
 var hookUses = map[string]string{
 	"libdhcp_subnet_cmds.so": "reservations that name their subnet by prefix wait; those with a subnetId work",
 	"libdhcp_lease_cmds.so":  "reservations without an ipAddress wait; those with one work",
@@ -73,8 +73,9 @@ func statusOf(statuses []servers.ServerStatus) status {
 
 func servingText(serving, of int) string { return fmt.Sprintf("%d/%d", serving, of) }
 
-// readyOf returns the Ready condition. It is True if a server serves without a problem (fine). Otherwise it has the
-// problems of the servers that serve, or of all if none does.
+// readyOf returns the Ready condition. It is True if fine is set, which means that at least one
+// server has no problem. Otherwise the message lists the problems of the usable servers, or of all
+// servers if none is usable.
 func readyOf(problems []problem, serving int, fine bool) xpv2.Condition {
 	if fine {
 		c := xpv2.Available()
@@ -115,7 +116,8 @@ func healthy(s corev1.ConditionStatus, reason xpv2.ConditionReason, message stri
 	return xpv2.Condition{Type: v1alpha1.TypeHealthy, Status: s, LastTransitionTime: metav1.Now(), Reason: reason, Message: message}
 }
 
-// sinceText returns since when a server does not serve; "" if it serves, or if that is not known.
+// sinceText describes since when a server is unusable. It returns "" if the server is usable or the
+// time is unknown.
 func (p *problem) sinceText() string {
 	if p.serves || p.since.IsZero() {
 		return ""
@@ -130,7 +132,7 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 		HAState: st.HAState, Message: message, Warnings: st.Warnings,
 	}
 	if !st.Since.IsZero() {
-		// The API keeps whole seconds. A fraction would look like a change each time.
+		// The API server stores whole seconds, so a fraction would look like a change every time.
 		out.Since = &metav1.Time{Time: st.Since.Truncate(time.Second)}
 	}
 	if !st.LastRead.IsZero() {
@@ -147,10 +149,10 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 	return out
 }
 
-// plainLogin is the warning for a server that gets the password in clear.
+// plainLogin is the warning for a server that receives the password unencrypted.
 const plainLogin = "the password is sent to it over plain http, and can be read on the way: turn on TLS in Kea, and start the URL with https://"
 
-// warnOfPlainLogins adds warnings to the status of servers.
+// warnOfPlainLogins adds plainLogin to the warnings of the servers that it applies to.
 func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
 	for i := range spec.Servers {
 		if s := statusNamed(servers, spec.Servers[i].Name); s != nil && network.SendsPasswordInClear(spec, &spec.Servers[i]) {
@@ -159,7 +161,7 @@ func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfig
 	}
 }
 
-// serves reports whether a server serves.
+// serves reports whether a server is usable.
 func serves(st servers.ServerStatus) bool { return st.State == servers.Up }
 
 // stillUsed is added to the error of a Secret whose former content is still in use.
@@ -184,11 +186,11 @@ func addSecretErrors(statuses []servers.ServerStatus, configured []servers.Serve
 	}
 }
 
-// unprobedDelay is the time from the first server that serves until a status is written without the others. A server that
-// hangs must not delay it further.
+// unprobedDelay is how long the status waits for the other servers once the first server is usable,
+// so that a server that hangs cannot delay the status indefinitely.
 const unprobedDelay = 5 * time.Second
 
-// untilReport returns the rest of unprobedDelay, and whether there is a server that serves.
+// untilReport returns the remainder of unprobedDelay, and whether any server is usable.
 func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration, bool) {
 	var first time.Time
 	found := false
@@ -232,8 +234,8 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 	return "", ""
 }
 
-// notSaved returns the message for reservations in memory that Kea has not saved to its configuration file. Kea's own text
-// lacks the remedy if it may not write the file.
+// notSaved returns the message for a failed save. It adds a remedy to a refusal, because Kea's text
+// has none when the file is not writable.
 func notSaved(err error) string {
 	var remedy string
 	if rejected := (*kea.RejectedError)(nil); errors.As(err, &rejected) {
@@ -278,11 +280,11 @@ func reasonOf(err error) xpv2.ConditionReason {
 	}
 }
 
-// goesOn is added to the error of a configuration whose set still runs.
+// goesOn is added to the error of a configuration whose set is still running.
 const goesOn = "; until then nothing new is reserved, and all else goes on as before"
 
-// addProblem adds the error that keeps a running set from creating new reservations. If no server
-// serves, the problems of the servers come as well; these include the errors of Secrets.
+// addProblem reports the error that keeps a running set from creating anything. If no server is
+// usable, the message also contains the servers' problems, which already include Secret errors.
 func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool) {
 	switch {
 	case serving:
@@ -292,7 +294,7 @@ func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool
 	}
 }
 
-// unusable returns the status of a configuration that cannot be used.
+// unusable returns the status of a configuration that has no running set.
 func unusable(pc config, reason xpv2.ConditionReason, err error) status {
 	ready, healthy := notReady(reason, err.Error())
 	return status{
@@ -330,7 +332,8 @@ func asReported(statuses []servers.ServerStatus, reported []v1alpha1.ServerStatu
 	return out
 }
 
-// keepLastKnown copies the details of servers that have not answered since the provider was started from the last status.
+// keepLastKnown copies details from the previous status for the servers that have not answered
+// since the provider started.
 func keepLastKnown(servers []v1alpha1.ServerStatus, statuses []servers.ServerStatus, reported []v1alpha1.ServerStatus) {
 	for i := range servers {
 		s := &servers[i]
@@ -343,7 +346,7 @@ func keepLastKnown(servers []v1alpha1.ServerStatus, statuses []servers.ServerSta
 	}
 }
 
-// statusNamed returns the status of the server of this name; nil if there is none.
+// statusNamed returns the status of the named server, or nil.
 func statusNamed(all []v1alpha1.ServerStatus, name string) *v1alpha1.ServerStatus {
 	i := slices.IndexFunc(all, func(s v1alpha1.ServerStatus) bool { return s.Name == name })
 	if i < 0 {
@@ -352,7 +355,8 @@ func statusNamed(all []v1alpha1.ServerStatus, name string) *v1alpha1.ServerStatu
 	return &all[i]
 }
 
-// lastKnown returns the last status of the servers that are still configured, without their state and problems.
+// lastKnown returns the last status of the servers that are still configured, without their state
+// and problems.
 func lastKnown(spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) []v1alpha1.ServerStatus {
 	var out []v1alpha1.ServerStatus
 	for _, s := range servers {

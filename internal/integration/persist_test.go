@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"os"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestPersistSetLater sets persist while no provider runs. The next provider must save the existing
+// subnet, and the provider after that must not touch the KeaSubnet's status.
+func TestPersistSetLater(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
+	config, n := fx.config(), fx.network("web", v1alpha1.KeaSubnetParameters{})
+	fx.create(config)
+	fx.create(n)
+	fx.await(n, isReady, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionFalse})
+
+	c.provider.stop()
+	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	c.start()
+	fx.await(n, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	file, err := os.ReadFile(fx.kea.Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, "Kea's configuration file", string(file), n.Spec.ForProvider.Subnet)
+
+	c.provider.stop()
+	version := n.ResourceVersion
+	c.start()
+	fx.awaitSent("subnet4-list", 3)
+	fx.await(n, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	equal(t, "the KeaSubnet's resourceVersion after a restart", n.ResourceVersion, version)
+	equal(t, "the saves after a restart", fx.sent("config-write"), 1)
+}

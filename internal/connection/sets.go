@@ -101,7 +101,7 @@ func (sets *Sets) Get(ctx context.Context, ref Ref) (*servers.Set, error) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("cannot wait for %s to be read: %w", ref, ctx.Err())
+			return nil, fmt.Errorf("gave up waiting for %s to be reconciled: %w", ref, ctx.Err())
 		}
 	}
 }

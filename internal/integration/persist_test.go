@@ -16,7 +16,7 @@ import (
 // subnet, and the provider after that must not touch the KeaSubnet's status.
 func TestPersistSetLater(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
+	c := newCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
 	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")

@@ -14,7 +14,7 @@ type sameServerError struct{ first string }
 
 // Error names the other server and the remedy.
 func (e *sameServerError) Error() string {
-	return fmt.Sprintf("its url leads to the same kea-dhcp4 as that of server %s: set it to the url of another one, or remove it from spec.servers", e.first)
+	return fmt.Sprintf("the URL reaches the same kea-dhcp4 process as server %s: correct the URL, or remove this server from spec.servers", e.first)
 }
 
 // checkDistinct returns an error if an earlier server of the configuration is the same process.

@@ -107,21 +107,21 @@ func (h *health) read(now time.Time) {
 // Errors of a server that is unusable with its current configuration.
 var (
 	ErrNoDatabase       = errors.New("Kea has no hosts-database: configure hosts-database in Kea, or set hosts.storage to Auto or Memory")
-	ErrDatabaseReadOnly = errors.New("Kea's hosts-database, or the first of several, is read-only: set hosts.storage to Memory, or make it writable in Kea's configuration")
-	errDatabaseUnclear  = errors.New("cannot find out whether Kea has a hosts-database, since libdhcp_host_cache.so answers for one and the configuration cannot be read: set hosts.storage to Memory or Database")
+	ErrDatabaseReadOnly = errors.New("Kea's first hosts-database is read-only: set hosts.storage to Memory, or make the database writable in Kea's configuration")
+	errDatabaseUnclear  = errors.New("cannot determine whether Kea has a hosts-database, because libdhcp_host_cache.so answers like a database and Kea's configuration cannot be read: set hosts.storage to Memory or Database")
 	// errSeveralProcesses reports that the URL reaches several servers, each with its own
 	// reservations and subnets. The cause is a load balancer or a host name with several addresses.
-	errSeveralProcesses = errors.New("answers come from more than one kea-dhcp4, as behind a load balancer: the url must lead to one; name each server by itself in spec.servers")
-	ErrSubnetsLost      = errors.New("Kea has no subnets any more: its configuration may not have arrived yet; they are taken for removed if they do not come back within a minute")
+	errSeveralProcesses = errors.New("the URL reaches more than one kea-dhcp4 process, probably through a load balancer: list each Kea server with its own URL in spec.servers")
+	ErrSubnetsLost      = errors.New("Kea no longer has any subnets: its configuration may not have arrived yet; the subnets count as deleted unless they return within a minute")
 	ErrNoSubnets        = errors.New("Kea has just started and has no subnets: its configuration may not have arrived yet; an empty configuration is accepted a minute after the start")
 )
 
 // Errors of a server that is temporarily unavailable.
 var (
 	// errNoAnswer reports that the first attempt to read a server is still running.
-	errNoAnswer = errors.New("it has not answered yet: check that kea-dhcp4 is running and not overloaded")
-	errSuspect  = errors.New("it did not answer a command: check that kea-dhcp4 is running and not overloaded")
-	errUnsteady = errors.New("it comes and goes: it is used again once it has answered for a whole snapshotInterval")
+	errNoAnswer = errors.New("the server has not answered yet: check that kea-dhcp4 is running and not overloaded")
+	errSuspect  = errors.New("the server did not answer a command: check that kea-dhcp4 is running and not overloaded")
+	errUnsteady = errors.New("the server keeps failing and recovering: it is used again after it has answered for a whole snapshotInterval")
 )
 
 // notUsedError reports that a command was not sent because the server is unavailable.

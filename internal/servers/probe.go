@@ -45,7 +45,7 @@ func (s *Server) probe(ctx context.Context) error {
 	return nil
 }
 
-var errTooManyToInspect = fmt.Errorf("config-get is not sent to a Kea with more than %d hosts in memory, which it would list", inspectLimit)
+var errTooManyToInspect = fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", inspectLimit)
 
 // inspection is the result of reading Kea's configuration.
 type inspection struct {
@@ -186,7 +186,7 @@ func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bo
 		// A read-only account writes nowhere, so the answer does not matter.
 		has, err = s.current.Load().storage == StorageDatabase, nil
 	case err != nil:
-		return false, fmt.Errorf("cannot find out whether Kea has a hosts-database that can be written: %w", err)
+		return false, fmt.Errorf("cannot determine whether Kea has a writable hosts-database: %w", err)
 	}
 	s.inspection.database = &has
 	return has, err

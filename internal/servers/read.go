@@ -74,7 +74,7 @@ func (s *Server) CheckDatabase(ctx context.Context) error {
 		err = ErrNoDatabase
 	}
 	if err != nil {
-		err = fmt.Errorf("cannot tell what Kea's hosts-database holds: %w", err)
+		err = fmt.Errorf("cannot verify the connection to Kea's hosts-database: %w", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

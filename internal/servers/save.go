@@ -106,11 +106,11 @@ func (s *Server) save(ctx context.Context) {
 type unsaveableError struct{ reason string }
 
 // Error states the damage and the remedy.
-func (e *unsaveableError) Error() string { return "config-write is not sent, " + e.reason }
+func (e *unsaveableError) Error() string { return "config-write is skipped because " + e.reason }
 
 // errBackend reports that Kea has a configuration backend. config-write copies the backend's
 // subnets into the file (TestConfigurationBackend in package kea).
-var errBackend = &unsaveableError{"because Kea has a configuration backend (config-control): " +
+var errBackend = &unsaveableError{"Kea has a configuration backend (config-control): " +
 	"its subnets would be copied into the file, and would return after they are deleted from the database"}
 
 // checkSaveable returns an *unsaveableError if config-write would damage the file. config-write
@@ -128,8 +128,8 @@ func checkSaveable(c *kea.Configuration) error {
 		options = append(options, kea.Printable(kea.OptionName(o.Option), maxName)+" of "+o.Where)
 	}
 	slices.Sort(options)
-	return &unsaveableError{"since it would erase the content of " + firstFew(slices.Compact(options), strings.Compare) +
-		", which Kea does not return: remove it from Kea's configuration"}
+	return &unsaveableError{"it would erase the content of " + firstFew(slices.Compact(options), strings.Compare) +
+		", which Kea does not return: remove the option from Kea's configuration"}
 }
 
 // reportUnsaveable reports that the configuration cannot be saved, or can be saved again, without

@@ -43,7 +43,7 @@ func (s *Server) admit(ctx context.Context) (done func(error), err error) {
 	select {
 	case s.semaphore <- struct{}{}:
 	case <-ctx.Done():
-		return nil, fmt.Errorf("cannot wait for commands that were sent to server %s before: %w", s.Name, ctx.Err())
+		return nil, fmt.Errorf("gave up waiting for earlier commands to server %s: %w", s.Name, ctx.Err())
 	}
 	if err := check(); err != nil {
 		<-s.semaphore

@@ -131,7 +131,7 @@ func (set *Set) Run(ctx context.Context) {
 
 // errEnded refuses callers' commands after the set has stopped. Another provider process may manage
 // its servers by now.
-var errEnded = errors.New("cannot send commands to Kea any more: the provider configuration is closed here")
+var errEnded = errors.New("cannot send commands to Kea: this provider pod no longer manages the provider configuration")
 
 // checkOpen returns an error once the set has stopped.
 func (set *Set) checkOpen() error {

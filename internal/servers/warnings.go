@@ -18,13 +18,13 @@ import (
 func (s *Server) warnings(settings mirror.Settings) []string {
 	var out []string
 	if s.inspection.err != nil {
-		out = append(out, fmt.Sprintf("whether Kea is configured to ignore reservations is not checked: %v", s.inspection.err))
+		out = append(out, fmt.Sprintf("cannot check whether Kea is configured to ignore reservations: %v", s.inspection.err))
 	}
 	if ahead := s.Client().ClockAhead(); ahead.Abs() > time.Minute {
-		out = append(out, fmt.Sprintf("its clock, or that of a proxy in front of it, is %s: have all set by NTP", differs(ahead)))
+		out = append(out, fmt.Sprintf("the clock of Kea, or of a proxy in front of Kea, is %s: synchronize the clocks with NTP", differs(ahead)))
 	}
 	if c := s.inspection.configuration; c != nil && settings.Primary == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
-		out = append(out, "one of its hosts-databases is read-only: reservations are in those before it alone, and Kea answers each change with an error")
+		out = append(out, "one of Kea's hosts-databases is read-only: Kea writes reservations only to the databases listed before it, and answers every change with an error; make the database writable, or remove it from hosts-databases")
 	}
 	if settings.Identifiers != nil && !slices.Contains(settings.Identifiers, "hw-address") {
 		out = append(out, "host-reservation-identifiers does not include hw-address: Kea ignores all reservations")
@@ -46,10 +46,10 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 		out = append(out, "hosts.persist: ConfigWrite has no effect: "+errBackend.Error()+"; set hosts.persist to Never")
 	}
 	if s.sharedDatabase.Load() && !s.set.IsShared() {
-		out = append(out, "its hosts-database is that of another server, too: set hosts.shared to true, so that each reservation is written once")
+		out = append(out, "another server uses the same hosts-database: set hosts.shared to true, so that each reservation is written once")
 	}
 	if s.unreadable > 0 {
-		out = append(out, fmt.Sprintf("%d host reservations and leases cannot be read, as they have another shape than Kea's", s.unreadable))
+		out = append(out, fmt.Sprintf("%d host reservations and leases cannot be parsed and are ignored: check that the URL points to a supported version of kea-dhcp4", s.unreadable))
 	}
 	if warning := s.rowsWarning(); warning != "" {
 		out = append(out, warning)
@@ -59,7 +59,7 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 		missing = append(missing, sub.Prefix)
 	}
 	if len(missing) > 0 {
-		out = append(out, fmt.Sprintf("Kea does not list %s any more: its configuration may not have arrived yet", firstFew(missing, netip.Prefix.Compare)))
+		out = append(out, fmt.Sprintf("Kea no longer lists %s: its configuration may not have arrived yet", firstFew(missing, netip.Prefix.Compare)))
 	}
 	return out
 }
@@ -147,6 +147,6 @@ func (s *Server) rowsWarning() string {
 	if len(s.unreadableRows) > maxRows {
 		ids = append(ids, "…")
 	}
-	return fmt.Sprintf("Kea cannot read at least %d reservations of its hosts-database, and does not answer their devices: "+
-		"correct or remove them in its table hosts, host_id %s", len(s.unreadableRows), strings.Join(ids, ", "))
+	return fmt.Sprintf("Kea cannot read at least %d reservations in its hosts-database, and does not answer those clients: "+
+		"correct or delete the rows with host_id %s in the hosts table", len(s.unreadableRows), strings.Join(ids, ", "))
 }

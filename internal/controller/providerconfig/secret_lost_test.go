@@ -33,7 +33,7 @@ import (
 // notifying its users.
 func TestSecretLost(t *testing.T) {
 	t.Parallel()
-	const deleted = "cannot get Secret ns/login: not found: create the Secret, or correct the reference; until then nothing new is reserved, and all else goes on as before"
+	const deleted = "cannot get Secret ns/login: not found: create the Secret, or correct the reference; until then, existing resources keep working but nothing new is created in Kea"
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name} }
 	secret := func() *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "login"}, Data: map[string][]byte{"username": []byte("kea"), "password": []byte("s3cret")}}
@@ -59,7 +59,7 @@ func TestSecretLost(t *testing.T) {
 		"Unused":           {reason: "Nobody needs the credentials: they may have been revoked.", unused: true, message: strings.TrimSuffix(deleted, goesOn)},
 		"Forbidden": {
 			reason: "No event says when it may be read again.", answer: kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")), after: permissionDelay,
-			message: `cannot get Secret ns/login: secrets "login" is forbidden: no role; until then nothing new is reserved, and all else goes on as before`,
+			message: `cannot get Secret ns/login: secrets "login" is forbidden: no role; until then, existing resources keep working but nothing new is created in Kea`,
 		},
 		"NoAnswer": {reason: "That says nothing of the Secret: it is tried again.", answer: errors.New("no answer"), err: "cannot get Secret ns/login: no answer"},
 	}

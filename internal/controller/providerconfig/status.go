@@ -27,8 +27,8 @@ var storageNames = map[kea.Target]v1alpha1.HostStorage{
 
 // hookUses describes the consequence of each missing hook library.
 var hookUses = map[string]string{
-	"libdhcp_subnet_cmds.so": "reservations that name their subnet by prefix wait; those with a subnetId work",
-	"libdhcp_lease_cmds.so":  "reservations without an ipAddress wait; those with one work",
+	"libdhcp_subnet_cmds.so": "reservations that name their subnet by prefix wait, but reservations with a subnetId work",
+	"libdhcp_lease_cmds.so":  "reservations without an ipAddress wait, but reservations with an ipAddress work",
 }
 
 // status is the reported part of a provider configuration's status.
@@ -150,7 +150,7 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 }
 
 // plainLogin is the warning for a server that receives the password unencrypted.
-const plainLogin = "the password is sent to it over plain http, and can be read on the way: turn on TLS in Kea, and start the URL with https://"
+const plainLogin = "the password is sent unencrypted over HTTP: enable TLS in Kea, and start the URL with https://"
 
 // warnOfPlainLogins adds plainLogin to the warnings of the servers that it applies to.
 func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
@@ -165,7 +165,7 @@ func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfig
 func serves(st servers.ServerStatus) bool { return st.State == servers.Up }
 
 // stillUsed is added to the error of a Secret whose former content is still in use.
-const stillUsed = "it is still used with the former credentials; to revoke them, change them in Kea"
+const stillUsed = "the provider keeps using the previous credentials; to revoke them, change them in Kea"
 
 // addSecretErrors adds Secret errors to the server statuses. A server with such an error may still
 // serve with former Secrets.
@@ -216,12 +216,12 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 		return reasonOf(st.Err), st.Err.Error()
 	}
 	if !serves {
-		return v1alpha1.ReasonUnreachable, "it has not answered yet: check that kea-dhcp4 is running and not overloaded"
+		return v1alpha1.ReasonUnreachable, "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"
 	}
 	if len(st.MissingHooks) > 0 {
 		texts := make([]string, 0, len(st.MissingHooks))
 		for _, h := range st.MissingHooks {
-			texts = append(texts, fmt.Sprintf("%s is not there: %s; until then %s", h, kea.LoadHook(h, st.Version), hookUses[h]))
+			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, kea.LoadHook(h, st.Version), hookUses[h]))
 		}
 		return v1alpha1.ReasonHookMissing, strings.Join(texts, "; ")
 	}
@@ -239,10 +239,10 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 func notSaved(err error) string {
 	var remedy string
 	if rejected := (*kea.RejectedError)(nil); errors.As(err, &rejected) {
-		remedy = "let kea-dhcp4 write its configuration file, "
+		remedy = "make the configuration file writable for kea-dhcp4, "
 	}
-	return fmt.Sprintf("cannot save reservations in memory to Kea's configuration file: %s; %sor set hosts.persist to Never; "+
-		"reservations work, and are restored after a restart of Kea", err, remedy)
+	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sor set hosts.persist to Never; "+
+		"reservations and subnets keep working, and are restored after a restart of Kea", err, remedy)
 }
 
 // reasonOf returns the reason of a condition for a server's error.
@@ -281,7 +281,7 @@ func reasonOf(err error) xpv2.ConditionReason {
 }
 
 // goesOn is added to the error of a configuration whose set is still running.
-const goesOn = "; until then nothing new is reserved, and all else goes on as before"
+const goesOn = "; until then, existing resources keep working but nothing new is created in Kea"
 
 // addProblem reports the error that keeps a running set from creating anything. If no server is
 // usable, the message also contains the servers' problems, which already include Secret errors.

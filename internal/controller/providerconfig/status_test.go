@@ -32,7 +32,7 @@ func TestProblems(t *testing.T) {
 		message string
 	}{
 		"Unreachable":  {reason: "No answer.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
-		"Unprobed":     {reason: "No answer yet.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "it has not answered yet: check that kea-dhcp4 is running and not overloaded"},
+		"Unprobed":     {reason: "No answer yet.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"},
 		"Unauthorized": {reason: "Wrong password.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
 		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
 		"Unsupported":  {reason: "A hook that nothing works without.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
@@ -49,15 +49,15 @@ func TestProblems(t *testing.T) {
 				st.MissingHooks = []string{"libdhcp_subnet_cmds.so", "libdhcp_lease_cmds.so"}
 			},
 			want: v1alpha1.ReasonHookMissing,
-			message: "libdhcp_subnet_cmds.so is not there: load libdhcp_subnet_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations that name their subnet by prefix wait; those with a subnetId work; " +
-				"libdhcp_lease_cmds.so is not there: load libdhcp_lease_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations without an ipAddress wait; those with one work",
+			message: "libdhcp_subnet_cmds.so is not loaded: load libdhcp_subnet_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations that name their subnet by prefix wait, but reservations with a subnetId work; " +
+				"libdhcp_lease_cmds.so is not loaded: load libdhcp_lease_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations without an ipAddress wait, but reservations with an ipAddress work",
 		},
 		"NotSaved": {
 			reason: "Reservations work, and are not saved.",
 			change: func(st *servers.ServerStatus) { st.SaveErr = &kea.RejectedError{Command: "config-write", Text: "no"} },
 			want:   v1alpha1.ReasonNotSaved,
-			message: "cannot save reservations in memory to Kea's configuration file: Kea refused config-write: no; let kea-dhcp4 write its configuration file, " +
-				"or set hosts.persist to Never; reservations work, and are restored after a restart of Kea",
+			message: "cannot save changes to Kea's configuration file: Kea refused config-write: no; make the configuration file writable for kea-dhcp4, " +
+				"or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"NotSavedOnPurpose": {
 			reason: "The text of one that was not sent has its own remedy.",
@@ -65,8 +65,8 @@ func TestProblems(t *testing.T) {
 				st.SaveErr = errors.New("config-write would empty option 43 in subnet 10.64.0.0/16: remove it")
 			},
 			want: v1alpha1.ReasonNotSaved,
-			message: "cannot save reservations in memory to Kea's configuration file: config-write would empty option 43 in subnet 10.64.0.0/16: remove it; " +
-				"or set hosts.persist to Never; reservations work, and are restored after a restart of Kea",
+			message: "cannot save changes to Kea's configuration file: config-write would empty option 43 in subnet 10.64.0.0/16: remove it; " +
+				"or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"TheWorstFirst": {
 			reason: "An error hides what is less.",
@@ -113,7 +113,7 @@ func TestStatusOf(t *testing.T) {
 	}
 	unsaved := func(st *servers.ServerStatus) { st.SaveErr = errors.New("no") }
 	subnetless := func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }
-	const notSavedText = "cannot save reservations in memory to Kea's configuration file: no; or set hosts.persist to Never; reservations work, and are restored after a restart of Kea"
+	const notSavedText = "cannot save changes to Kea's configuration file: no; or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea"
 	down, fine := &kea.UnreachableError{Reason: "down"}, server("kea1", servers.Up, nil)
 	const downText = "cannot reach Kea: down"
 	type condition struct {
@@ -146,7 +146,7 @@ func TestStatusOf(t *testing.T) {
 		},
 		"Unprobed": {
 			reason: "It hangs from the beginning.", statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
-			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2: it has not answered yet: check that kea-dhcp4 is running and not overloaded"), serving: "1/2",
+			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2: the server has not answered yet: check that kea-dhcp4 is running and not overloaded"), serving: "1/2",
 		},
 		"OnlyDown": {
 			reason: "Without one that serves, it is not Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
@@ -294,7 +294,7 @@ func TestServerStatus(t *testing.T) {
 		Name: "kea2", State: v1alpha1.ServerDown, Since: &metav1.Time{Time: since.Truncate(time.Second)}, Message: "down",
 		Reservations: new(int64(0)), LastRead: &metav1.Time{Time: read.Truncate(time.Second)},
 	}, {
-		Name: "kea3", Message: "it has not answered yet: check that kea-dhcp4 is running and not overloaded",
+		Name: "kea3", Message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded",
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -23,7 +23,7 @@ func TestOneServerTwice(t *testing.T) {
 		fx.start()
 		defer fx.stop()
 		fx.tick(fx.config.Interval) // Both are read at once at first, and the next heartbeat compares them.
-		if err := fx.set.Servers()[1].Err; err == nil || !strings.Contains(err.Error(), "the same kea-dhcp4 as that of server kea1") {
+		if err := fx.set.Servers()[1].Err; err == nil || !strings.Contains(err.Error(), "the same kea-dhcp4 process as server kea1") {
 			t.Errorf("the second name: %v", err)
 		}
 		fx.step("want vm01 " + mac + " 10.64.0.50")

@@ -98,7 +98,7 @@ func TestHostileServer(t *testing.T) {
 				hosts = append(hosts, fmt.Sprintf(`{"hw-address": "02:00:00:00:%02x:%02x", "subnet-id": 1}`, i>>8, i&0xff))
 			}
 			return fmt.Sprintf(page, strings.Join(hosts, ","), n)
-		}, "it lists the same host reservations again and again", 13},
+		}, "the server lists the same host reservations repeatedly", 13},
 		"TooMuch": {"Hosts with much in them.", func(command string, n int) string {
 			if command != "reservation-get-page" {
 				return ""

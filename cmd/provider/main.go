@@ -18,7 +18,7 @@ type cli struct {
 	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
 
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
-	Orphans orphansCommand `cmd:"" help:"List the reservations in Kea whose owning KeaReservation no longer exists. Changes nothing."`
+	Orphans orphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand `cmd:"" help:"Print the version and exit."`
 
 	Helm helmCommands `embed:""`

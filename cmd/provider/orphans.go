@@ -17,9 +17,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// orphansCommand lists orphans; see providerconfig.Orphan.
+// orphansCommand lists the reservations or subnets in Kea whose resources no longer exist.
 type orphansCommand struct {
-	ProviderConfig string `placeholder:"KIND/[NAMESPACE/]NAME" help:"Provider configuration to look at: ClusterProviderConfig/name or ProviderConfig/namespace/name. All of them by default."`
+	ProviderConfig string `placeholder:"KIND/[NAMESPACE/]NAME" help:"Provider configuration to check: ClusterProviderConfig/name or ProviderConfig/namespace/name. The default is all of them."`
+	Subnets        bool   `help:"List orphaned subnets instead of orphaned reservations."`
 
 	Network networkFlags `embed:""`
 }
@@ -43,11 +44,32 @@ func (c *orphansCommand) Run(ctx context.Context) error {
 		return err
 	}
 	orphans, err := providerconfig.OrphanLister{Reader: reader, Network: network}.List(ctx, only)
-	if len(orphans) == 0 && err == nil {
-		_, err = fmt.Fprintln(os.Stderr, "No orphans found.")
-		return err
+	return c.print(os.Stdout, os.Stderr, orphans, err)
+}
+
+// print writes one table to stdout, so that scripts can parse it, and any notes to stderr. listErr is
+// the error that came with the orphans.
+func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.Orphans, listErr error) error {
+	var note string
+	switch {
+	case c.Subnets && len(orphans.Subnets) == 0 && listErr == nil && orphans.SubnetsErr == nil:
+		note = "No orphaned subnets found."
+	case c.Subnets:
+		listErr = errors.Join(printOrphanSubnets(stdout, orphans.Subnets), listErr, orphans.SubnetsErr)
+		note = "An orphaned subnet keeps serving its clients, and may have been left in Kea on purpose. Deleting it ends its leases."
+	case len(orphans.Reservations) > 0 || listErr != nil:
+		listErr = errors.Join(printOrphans(stdout, orphans.Reservations), listErr)
+	case len(orphans.Subnets) == 0:
+		note = "No orphans found."
 	}
-	return errors.Join(printOrphans(os.Stdout, orphans), err)
+	if !c.Subnets && len(orphans.Subnets) > 0 {
+		note = "Kea has orphaned subnets. Add --subnets to list them."
+	}
+	if note == "" {
+		return listErr
+	}
+	_, err := fmt.Fprintln(stderr, note)
+	return errors.Join(listErr, err)
 }
 
 // ref returns the provider configuration in the flag; the zero Ref means all.
@@ -76,7 +98,7 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 		if o.IPAddress.IsValid() {
 			address = o.IPAddress.String()
 		}
-		// Anyone who may write to Kea can set the text of a mark.
+		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n",
 			configName(o.Config), resource, o.Device, address, o.SubnetID, o.Store.Server, o.Store.Place)
@@ -84,6 +106,21 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {
 		return fmt.Errorf("cannot print the orphans: %w", err)
+	}
+	return nil
+}
+
+// printOrphanSubnets prints a table with a line for each subnet on each server.
+func printOrphanSubnets(to io.Writer, orphans []providerconfig.OrphanSubnet) error {
+	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
+	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tSUBNET\tSUBNET-ID\tSERVER\tRESERVATIONS\tLEASES")
+	for _, o := range orphans {
+		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%d\t%d\n",
+			configName(o.Config), kea.Printable(o.Resource, maxResource), o.Prefix, o.ID, o.Server, o.Reservations, o.Leases)
+		err = errors.Join(err, rowErr)
+	}
+	if err = errors.Join(err, w.Flush()); err != nil {
+		return fmt.Errorf("cannot print the orphaned subnets: %w", err)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"net/netip"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	subnetapply "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 func TestOrphansRef(t *testing.T) {
@@ -72,5 +74,36 @@ ProviderConfig/ns/a   ns/ [2J vm02     00:02:12:34:56:79   -             2      
 `
 	if diff := cmp.Diff(want, got.String()); diff != "" {
 		t.Errorf("printOrphans(...): -want, +got:\n%s", diff)
+	}
+}
+
+// TestOrphansOutput checks that subnets never appear in the default output, which scripts parse.
+func TestOrphansOutput(t *testing.T) {
+	t.Parallel()
+	subnets := providerconfig.Orphans{Subnets: []providerconfig.OrphanSubnet{{
+		Config: connection.DefaultRef, Reservations: 2, Leases: 3,
+		Orphan: subnetapply.Orphan{Subnet: kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.64.3.0/24")}, Resource: "ns/web", Server: "kea1"},
+	}}}
+	const header = "PROVIDER-CONFIG NAMESPACE/NAME SUBNET SUBNET-ID SERVER RESERVATIONS LEASES"
+	unreadable := providerconfig.Orphans{SubnetsErr: errors.New("forbidden")}
+	cases := map[string]struct {
+		flag           bool
+		orphans        providerconfig.Orphans
+		stdout, stderr string
+		fails          bool
+	}{
+		"None":              {stderr: "No orphans found."},
+		"OnlySubnets":       {orphans: subnets, stderr: "--subnets"},
+		"SubnetsUnreadable": {orphans: unreadable, stderr: "No orphans found."},
+		"FlagNone":          {flag: true, stderr: "No orphaned subnets found."},
+		"Flag":              {flag: true, orphans: subnets, stdout: header + " ClusterProviderConfig/default ns/web 10.64.3.0/24 7 kea1 2 3", stderr: "keeps serving"},
+		"FlagUnreadable":    {flag: true, orphans: unreadable, stdout: header, fails: true},
+	}
+	for name, tc := range cases {
+		var stdout, stderr strings.Builder
+		err := (&orphansCommand{Subnets: tc.flag}).print(&stdout, &stderr, tc.orphans, nil)
+		if got := strings.Join(strings.Fields(stdout.String()), " "); got != tc.stdout || !strings.Contains(stderr.String(), tc.stderr) || (err != nil) != tc.fails {
+			t.Errorf("%s: stdout %q, stderr %q, error %v; want stdout %q and %q in stderr", name, got, &stderr, err, tc.stdout, tc.stderr)
+		}
 	}
 }

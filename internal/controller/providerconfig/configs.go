@@ -31,6 +31,8 @@ type config interface {
 	SetObservedGeneration(g int64)
 	GetOrphans() int64
 	SetOrphans(n int64)
+	GetOrphanSubnets() int64
+	SetOrphanSubnets(n int64)
 }
 
 // kind is a kind of provider configuration.

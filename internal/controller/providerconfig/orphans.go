@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -31,20 +32,20 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
+	subnetapply "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 const (
-	// orphansDelay lets many changes cause one count, which walks over all hosts. Reservations that are being
-	// created or removed have settled by then.
+	// orphansDelay batches changes into one count, which walks over all hosts. It also gives objects
+	// that are being created or deleted time to settle.
 	orphansDelay = 10 * time.Second
-	// orphansInterval is how often orphans are counted without a change. Nothing announces that a KeaReservation
-	// is gone which was no user, or which has another configuration of the same servers.
+	// orphansInterval is how often orphans are counted without a change. No event announces the
+	// deletion of a resource that was not a user, or that used another configuration of the servers.
 	orphansInterval = 10 * time.Minute
 )
 
-// orphansReconciler reports the number of devices with an orphan, a reservation on a server that is marked as that of
-// a KeaReservation which does not exist. It removes nothing from Kea. It may run for several provider configurations
-// at the same time.
+// orphansReconciler counts the reservations and subnets whose ownership marker names a resource that
+// does not exist. It changes nothing in Kea. It may run for several provider configurations at once.
 type orphansReconciler struct {
 	configs configs
 	sets    *connection.Sets
@@ -76,25 +77,47 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	}
 	running, ok := r.sets.Running(ref)
 	if !ok {
-		// Another process may serve it now. If not, the set announces its servers when it has started.
+		// Another process may serve the configuration now. Otherwise, the set enqueues it when it starts.
 		connection.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
 	}
-	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, none would seem to exist.
+	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, every resource would seem to be missing.
 		return ctrl.Result{RequeueAfter: orphansDelay}, nil
 	}
 	orphans, err := running.Mirror.Orphans(reservationExists(ctx, r.configs))
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("cannot count reservations without a KeaReservation: %w", err)
 	}
-	n := countDevices(orphans)
-	if slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() }) {
-		n = max(n, pc.GetOrphans()) // The server that has not been read yet may have the others.
+	devices := countDevices(orphans)
+	unread := slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() })
+	if unread {
+		devices = max(devices, pc.GetOrphans()) // The server that has not been read may have the rest.
 	}
-	connection.SetOrphans(ref, n)
+	subnets, complete := r.countSubnets(ctx, running)
+	if unread || !complete {
+		subnets = max(subnets, pc.GetOrphanSubnets())
+	}
+	connection.SetOrphans(ref, devices)
+	connection.SetOrphanSubnets(ref, subnets)
 	before := pc.DeepCopyObject().(config)
-	pc.SetOrphans(n)
+	pc.SetOrphans(devices)
+	pc.SetOrphanSubnets(subnets)
 	return ctrl.Result{RequeueAfter: orphansInterval}, r.configs.patchStatus(ctx, pc, before)
+}
+
+// countSubnets returns the number of orphaned prefixes, and whether all subnets could be checked. An
+// incomplete count is not an error, because KeaSubnets are optional and must not hold up the count
+// of reservations.
+func (r *orphansReconciler) countSubnets(ctx context.Context, set *servers.Set) (n int64, complete bool) {
+	if !r.usage.IsCounted(v1alpha1.KeaSubnetKind) {
+		return 0, false
+	}
+	orphans, err := subnetapply.Orphans(ctx, set, subnetExists(ctx, r.configs))
+	prefixes := map[netip.Prefix]bool{}
+	for _, o := range orphans {
+		prefixes[o.Prefix] = true
+	}
+	return int64(len(prefixes)), err == nil
 }
 
 // countDevices returns the number of devices with an orphan. A device counts once for each KeaReservation.
@@ -110,60 +133,95 @@ func countDevices(orphans []mirror.Orphan) int64 {
 	return int64(len(devices))
 }
 
-// reservationExists returns a function that reports whether a KeaReservation "namespace/name" exists for a device. Its
-// provider configuration does not matter, since several may lead to one Kea.
+// getMarked reads the resource that a marker names as "namespace/name", and reports whether it exists.
+func getMarked(ctx context.Context, reader client.Reader, kind, resource string, into client.Object) (bool, error) {
+	namespace, name, _ := strings.Cut(resource, "/")
+	if namespace == "" || name == "" || strings.Contains(name, "/") {
+		return false, nil // The API client would return an error for such a name.
+	}
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, into, client.UnsafeDisableDeepCopy)
+	if err != nil && !kerrors.IsNotFound(err) {
+		return false, fmt.Errorf("cannot get %s %s: %w", kind, resource, err)
+	}
+	return err == nil, nil
+}
+
+// reservationExists returns a function that reports whether a KeaReservation exists and names a
+// device. Its provider configuration does not matter, because several can connect to one Kea.
 func reservationExists(ctx context.Context, reader client.Reader) func(resource string, id kea.Identifier) (bool, error) {
-	mg := &v1alpha1.KeaReservation{} // One for all: there may be 50,000 calls.
+	mg := &v1alpha1.KeaReservation{} // It is reused, because there may be 50,000 calls.
 	return func(resource string, id kea.Identifier) (bool, error) {
-		namespace, name, _ := strings.Cut(resource, "/")
-		if namespace == "" || name == "" || strings.Contains(name, "/") {
-			return false, nil // The API's client returns an error for such a name.
-		}
 		*mg = v1alpha1.KeaReservation{}
-		err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, mg, client.UnsafeDisableDeepCopy)
-		if err != nil && !kerrors.IsNotFound(err) {
-			return false, fmt.Errorf("cannot get KeaReservation %s: %w", resource, err)
-		}
-		return err == nil && deviceOf(mg) == id, nil
+		found, err := getMarked(ctx, reader, v1alpha1.KeaReservationKind, resource, mg)
+		return found && deviceOf(mg) == id, err
 	}
 }
 
-// deviceOf returns the hardware address in a KeaReservation; none if it is invalid.
+// subnetExists is reservationExists for KeaSubnets. The prefixes only have to overlap, because Kea
+// may still have a subnet as it was before it was widened.
+func subnetExists(ctx context.Context, reader client.Reader) func(resource string, prefix netip.Prefix) (bool, error) {
+	return func(resource string, prefix netip.Prefix) (bool, error) {
+		mg := &v1alpha1.KeaSubnet{}
+		found, err := getMarked(ctx, reader, v1alpha1.KeaSubnetKind, resource, mg)
+		wanted, _ := netip.ParsePrefix(mg.Spec.ForProvider.Subnet)
+		return found && wanted.Overlaps(prefix), err
+	}
+}
+
+// deviceOf returns the hardware address of a KeaReservation, or the zero value if it is invalid.
 func deviceOf(mg *v1alpha1.KeaReservation) kea.Identifier {
 	id, _ := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
 	return id
 }
 
-// Orphan is an orphan on a server of a provider configuration.
+// Orphan is an orphaned reservation on a server of a provider configuration.
 type Orphan struct {
 	mirror.Orphan
 
 	Config connection.Ref
 }
 
-// OrphanLister lists orphans without a running provider: it reads the API server and the Kea servers itself. It
-// changes nothing.
+// OrphanSubnet is an orphaned subnet on a server of a provider configuration.
+type OrphanSubnet struct {
+	subnetapply.Orphan
+
+	Config connection.Ref
+	// Reservations and Leases count the subnet's reservations and active leases on the server.
+	Reservations, Leases int
+}
+
+// Orphans contains the orphans of each kind, in order.
+type Orphans struct {
+	Reservations []Orphan
+	Subnets      []OrphanSubnet
+	// SubnetsErr explains why Subnets is incomplete although the servers could be read.
+	SubnetsErr error
+}
+
+// OrphanLister lists orphans without a running provider, by reading the API server and the Kea servers
+// itself. It changes nothing.
 type OrphanLister struct {
 	// Reader reads from the API server.
 	Reader  client.Reader
 	Network connection.Network
 }
 
-// List returns the orphans of one provider configuration, or of all if only is zero, in order. If something cannot be
-// read, it returns the other orphans and an error.
-func (l OrphanLister) List(ctx context.Context, only connection.Ref) ([]Orphan, error) {
+// List returns the orphans of one provider configuration, or of all if only is zero. If a server cannot
+// be read, List returns the orphans of the other servers and an error.
+func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, error) {
 	id, err := (&cluster{reader: l.Reader}).id(ctx)
 	if err != nil {
-		return nil, err
+		return Orphans{}, err
 	}
 	all, err := l.configs(ctx, only)
 	if err != nil {
-		return nil, err
+		return Orphans{}, err
 	}
-	// They are listed before Kea is read. One that is deleted meanwhile is no orphan: it leaves Kea first.
+	// List the resources before reading Kea. A resource that is deleted in between is then still
+	// listed, and its reservation is not mistaken for an orphan.
 	devices, err := l.devices(ctx)
 	if err != nil {
-		return nil, err
+		return Orphans{}, err
 	}
 	existsNow := reservationExists(ctx, l.Reader)
 	exists := func(resource string, device kea.Identifier) (bool, error) {
@@ -173,7 +231,7 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) ([]Orphan, 
 		return existsNow(resource, device)
 	}
 	var (
-		out  []Orphan
+		out  Orphans
 		errs []error
 	)
 	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
@@ -183,8 +241,7 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) ([]Orphan, 
 			continue
 		}
 		cfg.Cluster = id
-		orphans, err := readOrphans(ctx, ref, cfg, exists)
-		out, errs = append(out, orphans...), append(errs, err)
+		errs = append(errs, out.read(ctx, ref, cfg, exists, subnetExists(ctx, l.Reader)))
 	}
 	return out, errors.Join(errs...)
 }
@@ -209,7 +266,7 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
 	}
 	if len(out) == 0 && only != (connection.Ref{}) {
-		return nil, fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists which there are", only)
+		return nil, fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists the existing ones", only)
 	}
 	return out, nil
 }
@@ -241,17 +298,18 @@ func (l OrphanLister) setConfig(ctx context.Context, ref connection.Ref, pc conf
 	}
 	l.Network.Environment.AddCredentials(secrets, pc.GetSpec(), ref.Namespace)
 	cfg, _ := connection.Resolve(pc.GetSpec(), ref.Namespace, secrets)
-	cfg.Persist = false
 	l.Network.Apply(ref, &cfg)
 	return cfg, nil
 }
 
-// readOrphans reads the servers of a provider configuration once, and returns their orphans in order. A reservation in
-// a database that all servers share is returned for one of them.
-func readOrphans(ctx context.Context, ref connection.Ref, cfg servers.Config, exists func(string, kea.Identifier) (bool, error)) ([]Orphan, error) {
+// read reads the servers of a provider configuration once, and appends their orphans. A reservation in
+// a shared database is listed for one of the servers.
+func (out *Orphans) read(ctx context.Context, ref connection.Ref, cfg servers.Config,
+	reservationExists func(string, kea.Identifier) (bool, error), subnetExists func(string, netip.Prefix) (bool, error),
+) error {
 	set, err := servers.New(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("cannot use %s: %w", ref, err)
+		return fmt.Errorf("cannot use %s: %w", ref, err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -260,7 +318,7 @@ func readOrphans(ctx context.Context, ref connection.Ref, cfg servers.Config, ex
 	defer stop()
 	const poll = 50 * time.Millisecond
 	if err := wait.PollUntilContextCancel(ctx, poll, true, func(context.Context) (bool, error) { return set.Probed(), nil }); err != nil {
-		return nil, fmt.Errorf("cannot read the servers of %s: %w", ref, err)
+		return fmt.Errorf("cannot read the servers of %s: %w", ref, err)
 	}
 	var errs []error
 	for _, st := range set.Servers() {
@@ -268,13 +326,19 @@ func readOrphans(ctx context.Context, ref connection.Ref, cfg servers.Config, ex
 			errs = append(errs, fmt.Errorf("cannot read server %s of %s: %w", st.Name, ref, st.Err))
 		}
 	}
-	orphans, err := set.Mirror.Orphans(exists)
+	orphans, err := set.Mirror.Orphans(reservationExists)
 	slices.SortFunc(orphans, compareOrphans)
-	var out []Orphan
 	for _, o := range orphans {
-		out = append(out, Orphan{Orphan: o, Config: ref})
+		out.Reservations = append(out.Reservations, Orphan{Orphan: o, Config: ref})
 	}
-	return out, errors.Join(append(errs, err)...)
+	subnets, subnetsErr := subnetapply.Orphans(ctx, set, subnetExists)
+	slices.SortStableFunc(subnets, func(a, b subnetapply.Orphan) int { return a.Prefix.Compare(b.Prefix) })
+	for _, o := range subnets {
+		content := set.Mirror.Content(o.Server, o.ID, time.Now())
+		out.Subnets = append(out.Subnets, OrphanSubnet{Orphan: o, Config: ref, Reservations: len(content.Hosts), Leases: len(content.Leases)})
+	}
+	out.SubnetsErr = errors.Join(out.SubnetsErr, subnetsErr)
+	return errors.Join(append(errs, err)...)
 }
 
 func compareOrphans(a, b mirror.Orphan) int {

@@ -265,7 +265,7 @@ func TestOrphanLister(t *testing.T) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}
 			var got []string
-			for _, o := range orphans {
+			for _, o := range orphans.Reservations {
 				got = append(got, o.Config.Name+" "+o.Resource+" "+o.Device.Value+" "+o.Store.String())
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {

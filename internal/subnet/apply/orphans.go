@@ -26,14 +26,19 @@ type Orphan struct {
 // Orphans returns the orphaned subnets of all servers. exists reports whether a resource exists and
 // names a prefix. Orphans changes nothing in Kea.
 //
-// A subnet's marker is read once after each start of Kea, and again only to confirm an orphan. For
-// an unavailable server, the last known markers are used. After an error, the result is incomplete.
+// A subnet is read only to learn an unknown marker or to confirm an orphan. For an unavailable server,
+// the last known markers are used. After an error, the result is incomplete.
 func Orphans(ctx context.Context, set *servers.Set, exists func(resource string, prefix netip.Prefix) (bool, error)) ([]Orphan, error) {
 	var out []Orphan
 	for _, s := range set.All() {
 		set.Mirror.PruneSubnetOwners(s.Name)
+		configuration := set.Mirror.Settings(s.Name).Configuration
 		lastKnown := func(sub kea.Subnet) (o Orphan, orphaned, known bool, err error) {
 			owner, known := set.Mirror.SubnetOwner(s.Name, sub.Prefix)
+			if !known && configuration != nil {
+				digest, listed := configuration.SubnetDigests[sub.ID]
+				known = listed && !digest.Marked
+			}
 			if owner.Cluster != set.Cluster || owner.Resource == "" {
 				return Orphan{}, false, known, nil
 			}

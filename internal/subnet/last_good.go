@@ -3,6 +3,7 @@
 package subnet
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -41,18 +42,24 @@ func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
 	var config kea.SubnetConfig
 	if v := s.firstWithSubnet(); v == nil {
 		config = d.LastConfig.Clone()
-		config.ID, config.Prefix = d.Last.ID, d.Last.Prefix
+		config.ID, config.Prefix = d.Last.ID, cmp.Or(config.Prefix, d.Last.Prefix)
 		config.OptionData = append(config.OptionData, d.LastOpaque.OptionData...)
+		for _, p := range d.LastOpaque.Pools {
+			if i := indexOfRange(config.Pools, p.Range); i >= 0 {
+				config.Pools[i].OptionData = append(config.Pools[i].OptionData, p.OptionData...)
+			}
+		}
 		// The previous marker is lost. The fields that the spec names now are the closest match.
 		config.UserContext = ownership.WithMark(config.UserContext, s.owner, slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData)))
-		config = s.withLastLosses(config)
+		config = withLost(config, d.LostOptions...)
 	} else if config = Reopened(*v.Config); d.Verdict(s.owner, config) != ownership.Own {
 		return nil // The resource has not adopted the subnet yet.
 	}
 	return []kea.SubnetConfig{Restorable(config, d), Restorable(config, Desired{})}
 }
 
-// addSteps returns the steps that add a subnet to the available servers that lack it.
+// addSteps returns the steps that add a subnet to the available servers that lack it, and that open
+// it where an interrupted restore has left it closed.
 func (s *situation) addSteps(config kea.SubnetConfig) []Step {
 	s.network = SharedNetwork(s.views, s.desired)
 	for _, v := range s.available {
@@ -66,7 +73,10 @@ func (s *situation) addSteps(config kea.SubnetConfig) []Step {
 	}
 	var steps []Step
 	for _, v := range inOrder(s.available, haServer) {
-		if v.Config == nil {
+		switch {
+		case hasClosed(v):
+			steps = append(steps, Step{Server: v.Server, Old: v.Config, Want: config, From: v.network(s.desired), To: v.network(s.desired)})
+		case v.Config == nil:
 			want, _ := s.inherit(v, s.alignHAName(v, config))
 			steps = append(steps, Step{Server: v.Server, Want: want, To: s.network})
 		}

@@ -46,12 +46,21 @@ func TestReopen(t *testing.T) {
 	if len(creation) != 3 || !subnet.IsClosed(creation[0].Want) {
 		t.Fatalf("the creation has the steps %+v, want a closed addition, an addition and an update", creation)
 	}
-	for done := 1; done < len(creation); done++ {
+	for _, tc := range []struct {
+		done    int
+		blocked bool
+	}{{1, false}, {2, false}, {1, true}, {2, true}} {
+		done := tc.done
 		clear(configs)
 		run(creation[:done])
 		p := decide(newDesired())
 		if !p.HalfServed {
 			t.Errorf("after %d steps, the closed subnet counts as served", done)
+		}
+		if tc.blocked { // A spec that is blocked by now must not keep the subnet closed.
+			blocked := lost
+			blocked.SharedNetwork = new("missing")
+			p = decide(blocked)
 		}
 		run(p.Steps)
 		for server, config := range configs {

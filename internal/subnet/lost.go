@@ -21,7 +21,11 @@ const lostKey = "lost"
 // Restorable returns a subnet that was read from Kea in a form that can be written back. Opaque
 // options get their content from the spec, or are left out and recorded as lost.
 func Restorable(observed kea.SubnetConfig, desired Desired) kea.SubnetConfig {
+	observed = observed.Clone()
 	observed.OptionData = option.PutBack(observed.OptionData, desired.Want.OptionData)
+	for i, p := range observed.Pools {
+		observed.Pools[i].OptionData = option.PutBack(p.OptionData, desired.poolOptions(p.Range))
+	}
 	return without(observed, opaque(observed, desired))
 }
 

@@ -216,7 +216,7 @@ func exists(mg *v1alpha1.KeaReservation, o apply.Observation, last lastKnown) bo
 		return true
 	case o.Observed != nil:
 		return true
-	case (last.reserved || last.noAddress) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
+	case (last.reserved || last.noAddress || lastObservedOf(mg) != nil) && lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// A lost reservation is restored like any other difference: the resource was created long
 		// ago, and stays Ready meanwhile.
 		return true

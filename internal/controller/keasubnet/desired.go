@@ -23,7 +23,13 @@ func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	}
 	desired.Last.ID, desired.Last.SharedNetwork = lastID(last.SubnetID), last.SharedNetworkName
 	desired.Last.Prefix, _ = netip.ParsePrefix(last.Subnet)
-	desired.LastConfig = convert.SubnetFromStatus(last)
+	desired.LastConfig, desired.LastOpaque = convert.SubnetFromStatus(last), lastOpaque(last)
+	desired.LastInherited, desired.LostOptions = last.InheritedFields, reportedLosses(mg)
+	for _, text := range last.OverlappingSubnets {
+		if prefix, err := netip.ParsePrefix(text); err == nil {
+			desired.LastOverlaps = append(desired.LastOverlaps, prefix)
+		}
+	}
 	desired.Want, desired.Manages, err = convert.SubnetSpec(p)
 	return desired, err
 }

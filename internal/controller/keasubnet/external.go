@@ -5,7 +5,6 @@ package keasubnet
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -46,17 +45,10 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (manage
 	if err != nil {
 		return nil, err
 	}
-	desired.LastInherited = mg.Status.AtProvider.InheritedFields
-	for _, text := range mg.Status.AtProvider.OverlappingSubnets {
-		if prefix, err := netip.ParsePrefix(text); err == nil {
-			desired.LastOverlaps = append(desired.LastOverlaps, prefix)
-		}
-	}
 	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Spare = rivals.Adoption(samePrefix(mg))
 	desired.NoCreate = !allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
-	desired.LastOpaque, desired.LostOptions = lastOpaque(mg.Status.AtProvider), reportedLosses(mg)
 	return &external{scope: scope, desired: desired, rivals: rivals, recorder: c.recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
 }
 

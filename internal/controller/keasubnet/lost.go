@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
@@ -62,7 +62,7 @@ func lastOpaque(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
 
 func opaqueOptions(all []v1alpha1.OptionObservation) (out []kea.OptionData) {
 	for _, observed := range all {
-		if o := lifecycle.OptionOf(v1alpha1.OptionData(observed)); o.Opaque() {
+		if o := convert.OptionOf(v1alpha1.OptionData(observed)); o.Opaque() {
 			out = append(out, o)
 		}
 	}

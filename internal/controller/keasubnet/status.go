@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
@@ -46,7 +47,7 @@ func isHeld(mg *v1alpha1.KeaSubnet) bool {
 func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaSubnetObservation {
 	out := last
 	if p.Observed != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
-		out = observationOf(subnet.Reopened(*p.Observed))
+		out = convert.SubnetStatus(subnet.Reopened(*p.Observed))
 		out.InheritedFields = p.Inherited
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())

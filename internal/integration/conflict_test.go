@@ -36,28 +36,3 @@ func TestConflict(t *testing.T) {
 	fx.awaitInKea(mac, "10.123.0.51")
 	fx.awaitInKea(other, "10.123.0.50")
 }
-
-// TestOwnership: a reservation that is marked as another cluster's is left alone until the adopt annotation
-// is set. Of two resources of one device the second waits, and has the reservation once the first is gone.
-func TestOwnership(t *testing.T) {
-	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{})
-	fx.put(kea.Reservation{Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.60"), UserContext: marked("prod/web")})
-	first := fx.reservation("first", params{HWAddress: mac})
-	fx.create(first)
-	fx.await(first, notReady(v1alpha1.ReasonOwnedByAnother, "a KeaReservation of another cluster")...)
-	edit(fx, first, func(r *v1alpha1.KeaReservation) {
-		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
-	})
-	fx.await(first, isReady, isSynced)
-	fx.awaitMarked(mac, "first")
-
-	second := fx.static("second", "10.123.0.51")
-	fx.create(second)
-	fx.await(second, notReady(v1alpha1.ReasonOwnedByAnother, "KeaReservation "+fx.key("first").String())...)
-	fx.awaitInKea(mac, "10.123.0.60")
-	fx.delete(first)
-	fx.awaitGone(first)
-	fx.await(second, isReady, isSynced)
-	fx.awaitInKea(mac, "10.123.0.51")
-}

@@ -89,13 +89,16 @@ func (fx *fixture) look(k *testenv.Kea, username, password string) {
 func (fx *fixture) abandon(config client.Object) {
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
-	all := &v1alpha1.KeaReservationList{}
-	_ = fx.client.DeleteAllOf(ctx, &v1alpha1.KeaReservation{}, client.InNamespace(fx.namespace))
 	_ = fx.client.Delete(ctx, config)
-	_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))
-	for i := range all.Items {
-		r := &all.Items[i]
-		_ = fx.client.Patch(ctx, r, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaSubnetKind} {
+		all := &metav1.PartialObjectMetadataList{}
+		all.SetGroupVersionKind(v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().WithKind(kind + "List"))
+		_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))
+		for i := range all.Items {
+			r := &all.Items[i]
+			_ = fx.client.Delete(ctx, r)
+			_ = fx.client.Patch(ctx, r, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+		}
 	}
 }
 

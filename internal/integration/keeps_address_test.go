@@ -9,26 +9,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestRenamed: a KeaReservation that is renamed in Git, as the new one comes and the old one is pruned,
-// keeps the address of a machine that is off.
-func TestRenamed(t *testing.T) {
-	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{})
-	before := fx.created(fx.static("before", "10.123.0.60"))
-	after := fx.reservation("after", params{HWAddress: mac})
-	fx.create(after)
-	fx.delete(before)
-	fx.awaitGone(before)
-	fx.await(after, isReady, isSynced)
-	fx.awaitMarked(mac, "after")
-	fx.awaitInKea(mac, "10.123.0.60")
-	fx.delete(after)
-	fx.awaitGone(after)
-	if r := fx.observed(mac); r != nil {
-		t.Errorf("Kea still has %+v", r)
-	}
-}
-
 // TestWiderSubnet: a subnet becomes wider in Kea, which loses its reservations in memory with that.
 func TestWiderSubnet(t *testing.T) {
 	t.Parallel()

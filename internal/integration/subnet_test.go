@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -112,37 +113,13 @@ func TestNetworkWithMachines(t *testing.T) {
 	awaitSubnet(t, fx.at, id, false)
 }
 
-// TestSubnetOfTwo: of two namespaces that want the same subnet one has it, and the other one names it. It gets the subnet when the
-// first one lets go, and from then on it is restored for the second, unless the management policies forbid that.
-func TestSubnetOfTwo(t *testing.T) {
+// TestSubnetRefusedLifetime covers the refusals that Kea reports without a position in the command.
+// The spec's lower bound exceeds the lifetime that the subnet inherits.
+func TestSubnetRefusedLifetime(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, testenv.KeaOptions{})
-	first, second := fx.network("web", v1alpha1.KeaSubnetParameters{}), fx.network("db", v1alpha1.KeaSubnetParameters{})
-	fx.create(first)
-	fx.await(first, isReady, isSynced)
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "t-"}}
-	fx.create(ns)
-	second.Namespace = ns.Name
-	fx.create(second)
-	fx.await(second, notReady(v1alpha1.ReasonOwnedByAnother, "server kea1 has it for KeaSubnet "+fx.namespace+"/web")...)
-	fx.delete(first)
-	fx.awaitGone(first)
-	fx.await(second, isReady, isSynced)
-	fx.kea.Restart(t)
-	awaitSubnet(t, fx.at, networkID, true)
-
-	setPolicies := func(p xpv2.ManagementPolicies) {
-		t.Helper()
-		edit(fx, second, func(n *v1alpha1.KeaSubnet) { n.Spec.ManagementPolicies = p })
-		fx.await(second, isReady, isSynced)
-	}
-	setPolicies(observe)
-	fx.kea.Restart(t)
-	fx.awaitSnapshots(3)
-	awaitSubnet(t, fx.at, networkID, false)
-	setPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
-	awaitSubnet(t, fx.at, networkID, true)
-	fx.delete(second)
-	fx.awaitGone(second)
-	awaitSubnet(t, fx.at, networkID, false)
+	fx := newFixture(t, testenv.KeaOptions{Extra: object{"valid-lifetime": 600, "min-valid-lifetime": 300, "max-valid-lifetime": 900}})
+	n := fx.network("web", v1alpha1.KeaSubnetParameters{MinValidLifetime: &metav1.Duration{Duration: time.Hour}})
+	fx.create(n)
+	fx.await(n, notReady(v1alpha1.ReasonRefused, "min-valid-lifetime")...)
+	equal(t, "the number of subnet4-add", fx.sent("subnet4-add"), 1)
 }

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// A keaObject contains the parts of a reservation or subnet that the life-cycle suite examines.
+type keaObject struct {
+	// bootFile is set by every resource of the suite, and nextServer by none.
+	bootFile, nextServer string
+	options              []kea.OptionData
+	userContext          map[string]any
+}
+
+// A lifecycleKind adapts a kind of managed resource to the life-cycle suite.
+type lifecycleKind struct {
+	name string
+	// resource returns a resource that names the suite's object. unrelated names another object.
+	resource, unrelated func(fx *fixture, name string) lifecycle.Resource
+	// fields returns the fields of the spec that the suite changes.
+	fields func(lifecycle.Resource) (bootFile **string, options *[]v1alpha1.OptionData)
+	// observedBootFile returns the boot file in status.atProvider.
+	observedBootFile func(lifecycle.Resource) string
+
+	// read, write and remove access the object in Kea directly. write adds or replaces the object.
+	read   func(context.Context, *kea.Client) (keaObject, error)
+	write  func(context.Context, *kea.Client, keaObject) error
+	remove func(context.Context, *kea.Client) error
+	// writeCommands are the commands that create and update the object.
+	writeCommands []string
+
+	// dependent returns a resource that needs the object and blocks its deletion, and a function that
+	// checks that Kea has the dependent's object. It is nil if nothing depends on the kind.
+	dependent func(*fixture) (lifecycle.Resource, func(context.Context) error)
+
+	// orphans reads the kind's count from the status of a provider configuration.
+	orphans func(v1alpha1.ProviderConfigStatus) int64
+	// orphanFlags select the kind in the orphans command. orphanHeader and orphanRow are its output
+	// after the first two columns.
+	orphanFlags             []string
+	orphanHeader, orphanRow string
+	// The names of the kind's metrics. objectsInEmptyKea is the value of objectsMetric in a new Kea.
+	orphansMetric, conditionsMetric, objectsMetric string
+	objectsInEmptyKea                              int
+}
+
+// lifecycleKinds lists every kind of managed resource.
+var lifecycleKinds = []lifecycleKind{
+	{
+		name:      v1alpha1.KeaReservationKind,
+		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.static(name, "10.123.0.50") },
+		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
+		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
+			p := &r.(*v1alpha1.KeaReservation).Spec.ForProvider
+			return &p.BootFileName, &p.OptionData
+		},
+		observedBootFile: func(r lifecycle.Resource) string {
+			return r.(*v1alpha1.KeaReservation).Status.AtProvider.BootFileName
+		},
+		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
+			r, err := c.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
+			return keaObject{r.BootFileName, r.NextServer, r.OptionData, r.UserContext}, err
+		},
+		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
+			r := kea.Reservation{
+				SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50"),
+				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
+			}
+			if _, err := c.Reservation(ctx, kea.TargetMemory, 1, r.Identifier); errors.Is(err, kea.ErrNotFound) {
+				return c.AddReservation(ctx, kea.TargetMemory, r)
+			}
+			return c.UpdateReservation(ctx, kea.TargetMemory, r)
+		},
+		remove: func(ctx context.Context, c *kea.Client) error {
+			return c.DeleteReservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
+		},
+		writeCommands: []string{"reservation-add", "reservation-update"},
+		orphans:       func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
+		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: mac + " 10.123.0.50 1 kea1 memory",
+		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
+		objectsMetric: "provider_kea_reservations",
+	},
+	{
+		name: v1alpha1.KeaSubnetKind,
+		resource: func(fx *fixture, name string) lifecycle.Resource {
+			return fx.network(name, v1alpha1.KeaSubnetParameters{})
+		},
+		unrelated: func(fx *fixture, name string) lifecycle.Resource {
+			return fx.network(name, v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
+		},
+		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
+			p := &r.(*v1alpha1.KeaSubnet).Spec.ForProvider
+			return &p.BootFileName, &p.OptionData
+		},
+		observedBootFile: func(r lifecycle.Resource) string { return r.(*v1alpha1.KeaSubnet).Status.AtProvider.BootFileName },
+		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
+			s, err := c.SubnetConfig(ctx, networkID)
+			return keaObject{s.BootFileName, s.NextServer, s.OptionData, s.UserContext}, err
+		},
+		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
+			s := kea.SubnetConfig{
+				ID: networkID, Prefix: netip.MustParsePrefix("10.64.3.0/24"),
+				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
+			}
+			if err := c.UpdateSubnet(ctx, s); !errors.Is(err, kea.ErrNotFound) {
+				return err
+			}
+			return c.AddSubnet(ctx, s)
+		},
+		remove:        func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, networkID) },
+		writeCommands: []string{"subnet4-add", "subnet4-update"},
+		dependent: func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
+			machine := fx.reservation("machine", params{HWAddress: other, Subnet: "10.64.3.0/24", IPAddress: "10.64.3.10"})
+			return machine, func(ctx context.Context) error {
+				_, err := fx.at.Reservation(ctx, kea.TargetMemory, networkID, kea.HWAddress(other))
+				return err
+			}
+		},
+		orphans:      func(s v1alpha1.ProviderConfigStatus) int64 { return s.OrphanSubnets },
+		orphanFlags:  []string{"--subnets"},
+		orphanHeader: "SUBNET SUBNET-ID SERVER RESERVATIONS LEASES", orphanRow: "10.64.3.0/24 171967360 kea1 1 0",
+		orphansMetric: "provider_kea_orphan_subnets", conditionsMetric: "provider_kea_keasubnet_conditions",
+		objectsMetric: "provider_kea_subnets", objectsInEmptyKea: 1,
+	},
+}

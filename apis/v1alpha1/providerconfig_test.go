@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	wantAServer       = "name at least one server: write for example servers: [{name: kea1, url: 'https://kea1.example.com:8000'}]"
-	wantServerName    = "a server's name must be lower case letters, digits, dots and dashes: write for example kea1"
-	wantNames         = "servers need different names: write for example kea1 and kea2"
-	wantURLs          = "servers need different urls: name each server once"
-	wantURL           = "url must be http:// or https://, a host, and a port in digits, without blanks: write for example https://kea1.example.com:8000"
-	wantNoCredentials = "url must not hold credentials: put username and password in a Secret and name it in credentials.secretRef"
-	wantUnshared      = "shared means one hosts-database behind all servers: set storage to Database or Auto, or shared to false"
-	wantSecretRef     = "source: Secret needs secretRef: name the Secret that holds username and password, or set source to None"
-	wantNoSecretRef   = "source: None takes no secretRef: set source to Secret, or leave secretRef out"
-	wantTimeout       = "timeout must be between 100ms and 5m, with a unit: write for example 10s"
-	wantInterval      = "snapshotInterval must be between 1s and 1h, with a unit: write for example 30s"
-	wantLifetime      = "validLifetime must be at least 1s, with a unit: write for example 1h"
+	wantAServer       = "at least one server is required, for example servers: [{name: kea1, url: 'https://kea1.example.com:8000'}]"
+	wantServerName    = "a server name must consist of lowercase letters, digits, dots and dashes, for example kea1"
+	wantNames         = "server names must be unique, for example kea1 and kea2"
+	wantURLs          = "server urls must be unique: list each server once"
+	wantURL           = "url must be an http:// or https:// URL with a host, a numeric port if any, and no spaces, for example https://kea1.example.com:8000"
+	wantNoCredentials = "url must not contain credentials: put the username and password in a Secret and reference it in credentials.secretRef"
+	wantUnshared      = "shared requires a hosts-database: set storage to Database or Auto, or shared to false"
+	wantSecretRef     = "source: Secret requires secretRef: reference the Secret that contains the username and password, or set source to None"
+	wantNoSecretRef   = "source: None does not allow secretRef: set source to Secret, or remove secretRef"
+	wantTimeout       = "timeout must be a duration between 100ms and 5m, for example 10s"
+	wantInterval      = "snapshotInterval must be a duration between 1s and 1h, for example 30s"
+	wantLifetime      = "validLifetime must be a duration of at least 1s, for example 1h"
 )
 
 // bothKinds tries a spec as a ProviderConfig and as a ClusterProviderConfig.
@@ -165,7 +165,7 @@ func TestEnvironmentCredentials(t *testing.T) {
 	t.Run("SecretRef", func(t *testing.T) {
 		spec := "{servers: [{name: kea1, url: 'http://kea1:8000'}], credentials: {source: Environment, secretRef: {namespace: default, name: kea}}}"
 		try(t, fromYAML(t, v1alpha1.ClusterProviderConfigKind, spec), check{
-			reason: "The Secret would be ignored.", want: "source: Environment takes no secretRef: set source to Secret, or leave secretRef out",
+			reason: "The Secret would be ignored.", want: "source: Environment does not allow secretRef: set source to Secret, or remove secretRef",
 		})
 	})
 }
@@ -182,7 +182,7 @@ func TestSubnetTemplate(t *testing.T) {
 		"LifetimeRubbish": {reason: "No duration.", object: `{validLifetime: long}`, want: wantLifetime},
 		"PoolHalf":        {reason: "Up to where?", object: `{pool: {first: 100}}`, want: "subnetTemplate.pool.last: Required value"},
 		"PoolAddress":     {reason: "It is for all networks.", object: `{pool: {first: 10.0.0.100, last: 10.0.0.200}}`, want: `subnetTemplate.pool.first in body must be of type integer: "string"`, more: true},
-		"RouterOption":    {reason: "The networks have different routers.", object: `{optionData: [{name: routers, data: 10.0.0.1}]}`, want: "optionData has the option routers: set router, which is counted in each network"},
+		"RouterOption":    {reason: "The networks have different routers.", object: `{optionData: [{name: routers, data: 10.0.0.1}]}`, want: "optionData must not contain the option routers: set router, which is an offset in each network"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -241,7 +241,7 @@ func TestProviderConfigSecretNamespace(t *testing.T) {
 					spec := fmt.Sprintf(format, fmt.Sprintf(ref, namespace))
 					try(t, fromYAML(t, v1alpha1.ProviderConfigKind, spec), check{reason: "It has its own."})
 					try(t, fromYAML(t, v1alpha1.ClusterProviderConfigKind, spec), check{
-						reason: "It has none of its own.", want: of + field + " needs a namespace: a ClusterProviderConfig has none of its own",
+						reason: "It has none of its own.", want: of + field + " needs a namespace, because a ClusterProviderConfig is cluster-scoped",
 					})
 				})
 			}

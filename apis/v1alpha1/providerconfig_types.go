@@ -7,102 +7,102 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A Server is the control socket of one kea-dhcp4.
+// A Server is the control socket of one kea-dhcp4 process.
 type Server struct {
-	// Name of the server in conditions and metrics, for example kea1.
+	// Name identifies the server in conditions and metrics, for example kea1.
 	// +kubebuilder:validation:MaxLength=63
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="a server's name must be lower case letters, digits, dots and dashes: write for example kea1"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="a server name must consist of lowercase letters, digits, dots and dashes, for example kea1"
 	Name string `json:"name"`
 
-	// URL of the server's HTTP control socket, for example
-	// https://kea1.example.com:8000. The port of an HA listener does not do: it
-	// refuses reservation commands.
+	// URL of the server's HTTP control socket, for example https://kea1.example.com:8000. Do not
+	// use the port of an HA listener, which rejects reservation commands.
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule="isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHostname() != ''",message="url must be http:// or https://, a host, and a port in digits, without blanks: write for example https://kea1.example.com:8000"
-	// +kubebuilder:validation:XValidation:rule="!self.contains('@')",message="url must not hold credentials: put username and password in a Secret and name it in credentials.secretRef"
+	// +kubebuilder:validation:XValidation:rule="isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHostname() != ''",message="url must be an http:// or https:// URL with a host, a numeric port if any, and no spaces, for example https://kea1.example.com:8000"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('@')",message="url must not contain credentials: put the username and password in a Secret and reference it in credentials.secretRef"
 	URL string `json:"url"`
 
-	// Credentials for this server, in place of spec.credentials. With source: None
-	// no credentials are sent to it.
+	// Credentials for this server. They override spec.credentials. With source: None, the provider
+	// sends no credentials to this server.
 	// +optional
 	Credentials *Credentials `json:"credentials,omitempty"`
 
-	// TLS settings for this server, in place of all of spec.tls.
+	// TLS settings for this server. They replace spec.tls completely.
 	// +optional
 	TLS *TLS `json:"tls,omitempty"`
 }
 
-// HostStorage is where a Kea server keeps host reservations.
+// HostStorage selects where a Kea server stores host reservations.
 type HostStorage string
 
-// Where a Kea server may keep host reservations.
+// Values of HostStorage.
 const (
 	HostStorageAuto     HostStorage = "Auto"
 	HostStorageMemory   HostStorage = "Memory"
 	HostStorageDatabase HostStorage = "Database"
 )
 
-// HostPersistence is how reservations in memory survive a restart of Kea.
+// HostPersistence selects how reservations in memory survive a restart of Kea.
 type HostPersistence string
 
-// How reservations in memory may survive a restart of Kea.
+// Values of HostPersistence.
 const (
 	HostPersistenceNever       HostPersistence = "Never"
 	HostPersistenceConfigWrite HostPersistence = "ConfigWrite"
 )
 
-// Hosts says where the servers keep host reservations, and how these survive a
+// Hosts configures where the servers store host reservations and how the reservations survive a
 // restart.
 //
-// +kubebuilder:validation:XValidation:rule="!self.shared || self.storage != 'Memory'",message="shared means one hosts-database behind all servers: set storage to Database or Auto, or shared to false"
+// +kubebuilder:validation:XValidation:rule="!self.shared || self.storage != 'Memory'",message="shared requires a hosts-database: set storage to Database or Auto, or shared to false"
 type Hosts struct {
-	// Storage is where each server keeps host reservations: Memory (Kea's
-	// configuration), Database (a hosts-database), or Auto: the database if Kea has
-	// one. A hosts-database with readonly: true needs Memory.
+	// Storage selects where each server stores host reservations. Memory uses Kea's running
+	// configuration. Database uses the hosts-database. Auto uses the hosts-database if Kea has one,
+	// and memory otherwise. Choose Memory if the hosts-database has readonly: true.
 	// +optional
 	// +kubebuilder:validation:Enum=Auto;Memory;Database
 	// +kubebuilder:default=Auto
 	Storage HostStorage `json:"storage,omitempty"`
 
-	// Shared means that all servers use one hosts-database, so that each
-	// reservation is written once.
+	// Shared declares that all servers use the same hosts-database. The provider then writes each
+	// reservation only once.
 	// +optional
 	// +kubebuilder:default=false
 	Shared bool `json:"shared"`
 
-	// DHCP4Only means that kea-dhcp4 alone uses the hosts-database. If not, its
-	// rows may serve DHCPv6 too, which a change through kea-dhcp4 would erase: a
-	// reservation without a mark of ownership stays as it is then, unless the
+	// DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
+	// contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
+	// the provider therefore changes a reservation without an ownership marker only if the
 	// KeaReservation has the annotation kea.crossplane.io/adopt.
 	// +optional
 	// +kubebuilder:default=false
 	DHCP4Only bool `json:"dhcp4Only"`
 
-	// Persist is how reservations in memory and the subnets of KeaSubnets survive a
-	// restart of Kea. Never: the provider restores them. ConfigWrite: Kea writes its
-	// whole configuration file some seconds after changes (ARM, config-write). That is
-	// not sent while the configuration has an option whose content Kea would lose.
+	// Persist selects how reservations in memory and the subnets of KeaSubnets survive a restart of
+	// Kea. With Never, the provider restores them after the restart. With ConfigWrite, the provider
+	// also sends config-write a few seconds after a change, and Kea rewrites its whole
+	// configuration file. The provider skips config-write while the configuration contains an
+	// option whose content Kea would lose, or uses a configuration backend (config-control).
 	// +optional
 	// +kubebuilder:validation:Enum=Never;ConfigWrite
 	// +kubebuilder:default=Never
 	Persist HostPersistence `json:"persist,omitempty"`
 }
 
-// SecretReference names a Secret.
+// SecretReference refers to a Secret.
 type SecretReference struct {
 	// Name of the Secret.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// Namespace of the Secret. Required in a ClusterProviderConfig. A
-	// ProviderConfig reads Secrets of its own namespace only, which is the default.
+	// Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+	// defaults to the ProviderConfig's namespace, and no other namespace is allowed.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
 	Namespace string `json:"namespace,omitempty"`
 }
 
-// SecretKeyReference names one key of a Secret.
+// SecretKeyReference refers to one key of a Secret.
 type SecretKeyReference struct {
 	SecretReference `json:",inline"`
 
@@ -115,107 +115,108 @@ type SecretKeyReference struct {
 
 // Credentials for Kea's basic authentication.
 //
-// +kubebuilder:validation:XValidation:rule="self.source != 'Secret' || has(self.secretRef)",message="source: Secret needs secretRef: name the Secret that holds username and password, or set source to None"
-// +kubebuilder:validation:XValidation:rule="self.source != 'None' || !has(self.secretRef)",message="source: None takes no secretRef: set source to Secret, or leave secretRef out"
-// +kubebuilder:validation:XValidation:rule="self.source != 'Environment' || !has(self.secretRef)",message="source: Environment takes no secretRef: set source to Secret, or leave secretRef out"
+// +kubebuilder:validation:XValidation:rule="self.source != 'Secret' || has(self.secretRef)",message="source: Secret requires secretRef: reference the Secret that contains the username and password, or set source to None"
+// +kubebuilder:validation:XValidation:rule="self.source != 'None' || !has(self.secretRef)",message="source: None does not allow secretRef: set source to Secret, or remove secretRef"
+// +kubebuilder:validation:XValidation:rule="self.source != 'Environment' || !has(self.secretRef)",message="source: Environment does not allow secretRef: set source to Secret, or remove secretRef"
 // +structType=atomic
 type Credentials struct {
-	// Source of the credentials: None, Secret or Environment. Environment uses the
-	// login and the certificates from the provider's KEA_* variables. It is allowed only
-	// in a ClusterProviderConfig, and only for the servers that these variables name.
+	// Source of the credentials: None, Secret or Environment. Environment uses the username,
+	// password and certificates from the provider's KEA_* environment variables. Environment is
+	// allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
 	// +kubebuilder:validation:Enum=None;Secret;Environment
 	// +kubebuilder:default=None
 	Source xpv2.CredentialsSource `json:"source"`
 
-	// SecretRef names the Secret. Its keys are username, and password, which may be
-	// empty. One newline at the end of a value is ignored. They may be made of the files
-	// that Kea reads itself (user-file, password-file).
+	// SecretRef refers to a Secret with the keys username and password. The password may be empty.
+	// One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+	// and password-file.
 	// +optional
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
 }
 
 // TLS settings for https URLs.
 type TLS struct {
-	// CASecretRef names the key of a Secret with the CA certificates, in PEM, that
-	// signed the servers' certificates. The default is the system's.
+	// CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+	// verifying the servers. The default is the system's trust store.
 	// +optional
 	CASecretRef *SecretKeyReference `json:"caSecretRef,omitempty"`
 
-	// ClientCertificateSecretRef names a Secret of type kubernetes.io/tls that
-	// the provider shows to Kea, in addition to credentials if both are set.
+	// ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+	// certificate that the provider presents to Kea. It can be combined with credentials.
 	// +optional
 	ClientCertificateSecretRef *SecretReference `json:"clientCertificateSecretRef,omitempty"`
 
-	// ServerName that the servers' certificates must have. The default is the host
-	// of the URL.
+	// ServerName is the name that the servers' certificates must contain. The default is the host
+	// in the URL.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	ServerName string `json:"serverName,omitempty"`
 
-	// InsecureSkipVerify accepts any server certificate, for tests only: anyone on
+	// InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
 	// the network path can then read the credentials.
 	// +optional
 	InsecureSkipVerify bool `json:"insecureSkipVerify,omitempty"`
 }
 
-// A ProviderConfigSpec names the Kea servers that have the host reservations, and
-// how to reach them.
+// A ProviderConfigSpec lists the Kea servers and the settings for connecting to them.
 type ProviderConfigSpec struct {
-	// Servers are the members of one Kea HA group, backups included, at least one.
-	// Every reservation is kept on each of them that has its subnet.
+	// Servers lists a single Kea server, or all members of one HA group including the backup
+	// servers. The provider writes each reservation to every server that has the reservation's
+	// subnet.
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=8
-	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="name at least one server: write for example servers: [{name: kea1, url: 'https://kea1.example.com:8000'}]"
-	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.name == s.name))",message="servers need different names: write for example kea1 and kea2"
-	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.url == s.url))",message="servers need different urls: name each server once"
+	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="at least one server is required, for example servers: [{name: kea1, url: 'https://kea1.example.com:8000'}]"
+	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.name == s.name))",message="server names must be unique, for example kea1 and kea2"
+	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.url == s.url))",message="server urls must be unique: list each server once"
 	Servers []Server `json:"servers"`
 
-	// Hosts says where the servers keep host reservations.
+	// Hosts configures where the servers store host reservations.
 	// +optional
 	// +kubebuilder:default={storage: Auto, shared: false, persist: Never}
 	Hosts Hosts `json:"hosts,omitzero"`
 
-	// Credentials for Kea's basic authentication, for servers without their own.
+	// Credentials for Kea's basic authentication. They apply to servers that have no credentials of
+	// their own.
 	// +optional
 	// +kubebuilder:default={source: None}
 	Credentials Credentials `json:"credentials,omitzero"`
 
-	// TLS settings for https URLs, for servers without their own.
+	// TLS settings for https URLs. They apply to servers that have no TLS settings of their own.
 	// +optional
 	TLS *TLS `json:"tls,omitempty"`
 
-	// Timeout of one command to Kea, for example 10s.
+	// Timeout for a single Kea command, for example 10s.
 	// +optional
 	// +kubebuilder:default="10s"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('100ms') && duration(self) <= duration('5m')",message="timeout must be between 100ms and 5m, with a unit: write for example 10s"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('100ms') && duration(self) <= duration('5m')",message="timeout must be a duration between 100ms and 5m, for example 10s"
 	Timeout metav1.Duration `json:"timeout,omitzero"`
 
-	// SnapshotInterval is how often all reservations and leases are read, for
-	// example 30s. Changes that are made outside the provider are noticed within
-	// this time, and Kea restarts within a sixth of it. The first lease of a
-	// device that waits for one is noticed within a thirtieth, and within a sixth
-	// after some minutes. The interval is prolonged, to ten times itself at most,
-	// where Kea would spend more than 2 % of its time on being read: with 50,000
-	// reservations and leases to about 60s.
+	// SnapshotInterval is how often the provider reads all reservations and leases, and therefore
+	// how soon it detects changes made directly in Kea. Other checks scale with this interval. At
+	// the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+	// waiting device within 1s (within 5s once the device has waited for several minutes). If
+	// reading would take more than 2% of Kea's time, the provider extends the interval by up to a
+	// factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
 	// +optional
 	// +kubebuilder:default="30s"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="snapshotInterval must be between 1s and 1h, with a unit: write for example 30s"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="snapshotInterval must be a duration between 1s and 1h, for example 30s"
 	SnapshotInterval metav1.Duration `json:"snapshotInterval,omitzero"`
 }
 
-// A ProviderConfig names the Kea servers for KeaReservations and KeaSubnets of its own
+// A ProviderConfig configures the Kea servers for the KeaReservations and KeaSubnets in its own
 // namespace.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:scope=Namespaced,categories={crossplane,provider,kea}
+// +kubebuilder:resource:scope=Namespaced,categories={crossplane,provider,kea},shortName=keapc
 // +kubebuilder:validation:XValidation:rule="self.spec.credentials.source != 'Environment' && self.spec.servers.all(s, !has(s.credentials) || s.credentials.source != 'Environment')",message="a ProviderConfig cannot use the provider's environment: set credentials.source to Secret"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -229,7 +230,7 @@ type ProviderConfig struct {
 
 // +kubebuilder:object:root=true
 
-// ProviderConfigList holds ProviderConfigs.
+// ProviderConfigList is a list of ProviderConfigs.
 type ProviderConfigList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`
@@ -237,14 +238,13 @@ type ProviderConfigList struct {
 	Items []ProviderConfig `json:"items"`
 }
 
-// A SubnetTemplate has the values of the KeaSubnets that are made for VitiStack's
-// NetworkNamespaces. Addresses are counted from the beginning of each network, or from
-// its end if they are negative: in 10.64.3.0/24, 4 is 10.64.3.4, and -2 is 10.64.3.254.
+// A SubnetTemplate contains the settings of the KeaSubnets that the provider creates for VitiStack
+// NetworkNamespaces. Addresses are offsets from the start of the network, or from its end if they
+// are negative. In 10.64.3.0/24, 4 is 10.64.3.4 and -2 is 10.64.3.254.
 type SubnetTemplate struct {
-	// ValidLifetime is how long a lease is valid, for example 1h. The default is
-	// 4000s.
+	// ValidLifetime is the lease time, for example 1h. The default is 4000s.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s')",message="validLifetime must be at least 1s, with a unit: write for example 1h"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s')",message="validLifetime must be a duration of at least 1s, for example 1h"
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
 
 	// Pool of addresses for devices without a reservation. The default is
@@ -252,12 +252,15 @@ type SubnetTemplate struct {
 	// +optional
 	Pool *PoolTemplate `json:"pool,omitempty"`
 
-	// Router is the address of the default gateway. The default is 1; 0 is none.
+	// Router is the offset of the default gateway's address. The default is 1. Set 0 for no
+	// gateway.
 	// +optional
 	Router *int32 `json:"router,omitempty"`
 
-	// EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-	// pool for a device. The default is [biosclients, ueficlients, ipxeclients].
+	// EvaluateAdditionalClasses lists the client classes that Kea evaluates for every device in the
+	// subnet, including devices with a reserved address outside the pool. The first matching class
+	// supplies the boot file. The default is [ipxeclients, biosclients, ueficlients].
+	// kea-operator's default, [biosclients, ueficlients, ipxeclients], is treated as this default.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -265,48 +268,47 @@ type SubnetTemplate struct {
 	// +kubebuilder:validation:items:MaxLength=128
 	EvaluateAdditionalClasses []string `json:"evaluateAdditionalClasses,omitzero"`
 
-	// OptionData are further DHCPv4 options for the devices of the network, for example
-	// domain-name-servers.
+	// OptionData lists additional DHCPv4 options for the subnet, for example domain-name-servers.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=63
-	// +kubebuilder:validation:XValidation:rule="self.all(o, !has(o.name) || o.name != 'routers')",message="optionData has the option routers: set router, which is counted in each network"
+	// +kubebuilder:validation:XValidation:rule="self.all(o, !has(o.name) || o.name != 'routers')",message="optionData must not contain the option routers: set router, which is an offset in each network"
 	OptionData []OptionData `json:"optionData,omitempty"`
 }
 
-// A PoolTemplate is a range of addresses in each network.
+// A PoolTemplate is an address range, given as offsets in the network.
 type PoolTemplate struct {
-	// First address of the pool, for example 4.
+	// First is the offset of the pool's first address, for example 4.
 	First int32 `json:"first"`
 
-	// Last address of the pool, which belongs to it, for example -2.
+	// Last is the offset of the pool's last address (inclusive), for example -2.
 	Last int32 `json:"last"`
 }
 
-// A ClusterProviderConfigSpec names the Kea servers that have the host
-// reservations, how to reach them, and who may use them.
+// A ClusterProviderConfigSpec lists the Kea servers, the settings for connecting to them, and the
+// namespaces that may use them.
 type ClusterProviderConfigSpec struct {
 	ProviderConfigSpec `json:",inline"`
 
-	// Access lists which namespaces may use which subnets. A KeaReservation is allowed
-	// if one entry has its namespace and its subnet, and a KeaSubnet if that entry has
-	// manageSubnets, too. Every namespace may use and make every subnet, and adopt is
-	// Any, if it is left out or empty.
+	// Access lists which namespaces may use which subnets. A KeaReservation is allowed if one entry
+	// matches both its namespace and its subnet. A KeaSubnet also requires manageSubnets in that
+	// entry. If the list is empty or omitted, every namespace may use and manage every subnet, with
+	// adopt: Any.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	Access []Access `json:"access,omitempty"`
 
-	// SubnetTemplate has the values of the KeaSubnets that are made for VitiStack's
-	// NetworkNamespaces. KeaSubnets that exist stay as they are when it changes.
+	// SubnetTemplate contains the settings of the KeaSubnets that the provider creates for
+	// VitiStack NetworkNamespaces. Changing the template does not affect existing KeaSubnets.
 	// +optional
 	SubnetTemplate SubnetTemplate `json:"subnetTemplate,omitzero"`
 
-	// FormerClusterUIDs are the UIDs that the kube-system namespace of this cluster
-	// had before it was rebuilt. A reservation in Kea that is marked with one of them
-	// belongs to the KeaReservation with the namespace and name of its mark, and gets
-	// this cluster's UID. Never list the UID of a cluster that still runs: the two
-	// would take each other's reservations.
+	// FormerClusterUIDs lists the UIDs that this cluster's kube-system namespace had before the
+	// cluster was rebuilt. If an ownership marker in Kea contains one of these UIDs, the resource
+	// with the marker's namespace and name takes over the object and updates the marker. Never list
+	// the UID of a cluster that is still running, because the two clusters would take each other's
+	// reservations.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16
@@ -315,22 +317,23 @@ type ClusterProviderConfigSpec struct {
 	FormerClusterUIDs []string `json:"formerClusterUIDs,omitempty"`
 }
 
-// A ClusterProviderConfig names the Kea servers for KeaReservations and KeaSubnets of
-// all namespaces.
+// A ClusterProviderConfig configures the Kea servers for KeaReservations and KeaSubnets in all
+// namespaces.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:scope=Cluster,categories={crossplane,provider,kea}
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.credentials.secretRef) || (has(self.spec.credentials.secretRef.__namespace__) && size(self.spec.credentials.secretRef.__namespace__) > 0)",message="credentials.secretRef needs a namespace: a ClusterProviderConfig has none of its own"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.tls) || !has(self.spec.tls.caSecretRef) || (has(self.spec.tls.caSecretRef.__namespace__) && size(self.spec.tls.caSecretRef.__namespace__) > 0)",message="tls.caSecretRef needs a namespace: a ClusterProviderConfig has none of its own"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.tls) || !has(self.spec.tls.clientCertificateSecretRef) || (has(self.spec.tls.clientCertificateSecretRef.__namespace__) && size(self.spec.tls.clientCertificateSecretRef.__namespace__) > 0)",message="tls.clientCertificateSecretRef needs a namespace: a ClusterProviderConfig has none of its own"
-// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.credentials) || !has(s.credentials.secretRef) || (has(s.credentials.secretRef.__namespace__) && size(s.credentials.secretRef.__namespace__) > 0))",message="servers[].credentials.secretRef needs a namespace: a ClusterProviderConfig has none of its own"
-// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.caSecretRef) || (has(s.tls.caSecretRef.__namespace__) && size(s.tls.caSecretRef.__namespace__) > 0))",message="servers[].tls.caSecretRef needs a namespace: a ClusterProviderConfig has none of its own"
-// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef) || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__) > 0))",message="servers[].tls.clientCertificateSecretRef needs a namespace: a ClusterProviderConfig has none of its own"
+// +kubebuilder:resource:scope=Cluster,categories={crossplane,provider,kea},shortName=keacpc
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.credentials.secretRef) || (has(self.spec.credentials.secretRef.__namespace__) && size(self.spec.credentials.secretRef.__namespace__) > 0)",message="credentials.secretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.tls) || !has(self.spec.tls.caSecretRef) || (has(self.spec.tls.caSecretRef.__namespace__) && size(self.spec.tls.caSecretRef.__namespace__) > 0)",message="tls.caSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.tls) || !has(self.spec.tls.clientCertificateSecretRef) || (has(self.spec.tls.clientCertificateSecretRef.__namespace__) && size(self.spec.tls.clientCertificateSecretRef.__namespace__) > 0)",message="tls.clientCertificateSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.credentials) || !has(s.credentials.secretRef) || (has(s.credentials.secretRef.__namespace__) && size(s.credentials.secretRef.__namespace__) > 0))",message="servers[].credentials.secretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.caSecretRef) || (has(s.tls.caSecretRef.__namespace__) && size(s.tls.caSecretRef.__namespace__) > 0))",message="servers[].tls.caSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef) || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__) > 0))",message="servers[].tls.clientCertificateSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
+// +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ClusterProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -344,7 +347,7 @@ type ClusterProviderConfig struct {
 
 // +kubebuilder:object:root=true
 
-// ClusterProviderConfigList holds ClusterProviderConfigs.
+// ClusterProviderConfigList is a list of ClusterProviderConfigs.
 type ClusterProviderConfigList struct {
 	metav1.TypeMeta `json:",inline"`
 	metav1.ListMeta `json:"metadata,omitempty"`

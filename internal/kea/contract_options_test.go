@@ -124,21 +124,23 @@ func contractSentOptions(t *testing.T, st stand) {
 	if s.fake != nil {
 		return // It serves no DHCP client.
 	}
+	escaped := map[kea.Target]string{kea.TargetMemory: "a,b", kea.TargetDatabase: "a"}[s.target]
 	for _, tc := range []struct {
 		code       byte
 		data       string
 		cut, whole string
 	}{
 		{17, "10.0.0.5:/srv,ro", "10.0.0.5:/srv", "10.0.0.5:/srv,ro"},
+		{17, `a\,b`, escaped, "a,b"},
 		{119, "a.example b.example", "", "\x01a\aexample\x00\x01b\aexample\x00"},
 	} {
 		o := kea.OptionData{Code: uint16(tc.code), Data: tc.data}
-		for want, o := range map[string]kea.OptionData{tc.cut: o, tc.whole: o.Whole()} {
+		for want, o := range map[*string]kea.OptionData{&tc.cut: o, &tc.whole: o.Whole()} {
 			r := host(relayed, "10.123.0.51")
 			r.OptionData = []kea.OptionData{o}
 			s.mustAdd(t, s.target, r)
-			if got := offered(t, client, netip.MustParseAddr("10.123.0.0"), tc.code)[tc.code]; string(got) != want {
-				t.Errorf("a device gets %q of %q, want %q", got, o.Data, want)
+			if got := offered(t, client, netip.MustParseAddr("10.123.0.0"), tc.code)[tc.code]; string(got) != *want {
+				t.Errorf("a device gets %q of %q, want %q", got, o.Data, *want)
 			}
 			wantClass(t, "clean up", s.DeleteReservation(t.Context(), s.target, subnetA, relayed), "ok")
 		}

@@ -8,9 +8,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// WithAcceptedSpelling returns merged options with each wanted one as Kea has it, where Kea has it as it once answered to
-// the same wanted options (accepted). Such an option has not drifted, though it is spelled in another way than in the
-// spec.
+// WithAcceptedSpelling replaces each desired option in merged with Kea's entry, if that entry still
+// equals what Kea once returned for the same desired options (accepted). Such an option has not
+// drifted, although its spelling differs from the spec.
 func WithAcceptedSpelling(merged, want, observed, accepted []kea.OptionData) []kea.OptionData {
 	out := slices.Clone(merged)
 	for i, o := range out {
@@ -24,7 +24,7 @@ func WithAcceptedSpelling(merged, want, observed, accepted []kea.OptionData) []k
 	return out
 }
 
-// acceptedOption returns Kea's entry for the option o, if it is among those that were accepted.
+// acceptedOption returns Kea's entry for the option o if the entry is among the accepted options.
 func acceptedOption(o kea.OptionData, observed, accepted []kea.OptionData) *kea.OptionData {
 	var found *kea.OptionData
 	for i, h := range observed {
@@ -34,15 +34,16 @@ func acceptedOption(o kea.OptionData, observed, accepted []kea.OptionData) *kea.
 		if satisfies(h, o) {
 			return &observed[i]
 		}
-		if found == nil && sameClasses(h, o) && h.Whole().Data == h.Data { // Else a device does not get all of it.
+		if found == nil && sameClasses(h, o) && h.Whole().Data == h.Data { // An entry that Kea would cut must be rewritten.
 			found = &observed[i]
 		}
 	}
 	return found
 }
 
-// NotKept names a wanted option that Kea did not keep, though it accepted the write; "" if it kept all, be it in another
-// spelling. PostgreSQL and MySQL do not keep an option's client classes, for example.
+// NotKept names a desired option that Kea did not store although it accepted the write. It returns
+// "" if Kea stored all options, in any spelling. For example, PostgreSQL and MySQL do not store the
+// client classes of an option.
 func NotKept(want, got []kea.OptionData) string {
 	left := slices.Clone(got)
 	for _, w := range want {

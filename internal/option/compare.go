@@ -11,8 +11,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// satisfies reports whether an option as Kea answers it is the wanted one, in data, flags and
-// client classes. A field that the wanted one leaves out has Kea's default.
+// satisfies reports whether an observed option matches the desired option in data, flags and client
+// classes. A field that the desired option omits has Kea's default.
 func satisfies(observed, want kea.OptionData) bool {
 	return normalData(observed) == normalData(want) && sameFlags(observed, want) &&
 		(want.CSVFormat == nil || observed.CSVFormat == nil || *want.CSVFormat == *observed.CSVFormat)
@@ -21,28 +21,26 @@ func satisfies(observed, want kea.OptionData) bool {
 // sameClasses reports whether two options are for the same client classes.
 func sameClasses(a, b kea.OptionData) bool { return slices.Equal(a.ClientClasses, b.ClientClasses) }
 
-// sameFlags reports whether two options are for the same client classes, and are sent under the same conditions.
+// sameFlags reports whether two options have the same client classes, always-send and never-send.
 func sameFlags(a, b kea.OptionData) bool {
 	return sameClasses(a, b) && isSet(a.AlwaysSend) == isSet(b.AlwaysSend) && isSet(a.NeverSend) == isSet(b.NeverSend)
 }
 
 func isSet(b *bool) bool { return b != nil && *b }
 
-// Same reports whether an option as Kea answers it is the option that is wanted. Entries of a
-// vendor option are for the same option only if they are for the same vendor.
+// Same reports whether an observed and a desired entry are for the same option, regardless of their
+// data. Entries of a vendor option must also be for the same vendor.
 func Same(observed, want kea.OptionData) bool {
 	return sameCode(observed, want) && enterprise(observed) == enterprise(want)
 }
 
-// sameEntry reports whether an option as Kea answers it is the wanted one, for the same client
-// classes.
+// sameEntry reports whether two entries are for the same option and the same client classes.
 func sameEntry(observed, want kea.OptionData) bool {
 	return Same(observed, want) && sameClasses(observed, want)
 }
 
-// sameCode reports whether an option as Kea answers it, with name and code, has the code of the
-// option that is wanted, which may have only one of them. An option that has neither, which Kea does
-// not answer, is the same as another one.
+// sameCode reports whether two entries have the same option code. Kea returns both name and code,
+// but the desired option may have only one of them. Two entries that have neither are equal.
 func sameCode(observed, want kea.OptionData) bool {
 	if space(observed) != space(want) {
 		return false
@@ -53,7 +51,7 @@ func sameCode(observed, want kea.OptionData) bool {
 	return observed.Name == want.Name && (want.Name != "" || observed.Code == want.Code)
 }
 
-// Options that stand once for each vendor, whose enterprise number their data starts with (RFC
+// These options appear once per vendor. Their data starts with the vendor's enterprise number (RFC
 // 3925).
 const (
 	codeVendorClass, nameVendorClass = 124, "vivco-suboptions"
@@ -77,7 +75,7 @@ func enterprise(o kea.OptionData) uint64 {
 	return n
 }
 
-// Wanted reports whether an option as Kea answers it is one of the wanted ones, with the same content.
+// Wanted reports whether an observed option equals one of the desired options.
 func Wanted(o kea.OptionData, want []kea.OptionData) bool {
 	return slices.ContainsFunc(want, func(w kea.OptionData) bool { return Same(o, w) && satisfies(o, w) })
 }
@@ -91,9 +89,9 @@ func space(o kea.OptionData) string {
 	return o.Space
 }
 
-// normalData returns an option's data in one spelling: without the blanks around commas, and
-// bytes as hexadecimal digits in lower case without prefix and separators (Kea ARM, "Standard DHCPv4
-// Options").
+// normalData returns an option's data in a canonical spelling. Values have no spaces around commas,
+// and bytes are lowercase hexadecimal digits without a prefix or separators (Kea ARM, "Standard
+// DHCPv4 Options").
 func normalData(o kea.OptionData) string {
 	if inBytes(o) {
 		if digits, ok := hexDigits(o.Data); ok {

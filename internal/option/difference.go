@@ -9,15 +9,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Difference is an option in which Kea differs from the wanted state.
+// Difference describes an option in which Kea differs from the desired state.
 type Difference struct {
-	// Option is its name for people, as kea.OptionName returns it.
+	// Option is the name for messages, as returned by kea.OptionName.
 	Option string
-	// Observed and Want are the contents, for people; empty where the option is not there.
+	// Observed and Want describe the content for messages. They are empty if the option is absent.
 	Observed, Want string
 }
 
-// Differences lists the options in which want differs from have, in the order of their names.
+// Differences lists the options in which want differs from observed, sorted by name.
 func Differences(observed, want []kea.OptionData) []Difference {
 	gone, left := except(observed, want), except(want, observed)
 	out := make([]Difference, 0, len(gone)+len(left))
@@ -36,8 +36,8 @@ func Differences(observed, want []kea.OptionData) []Difference {
 	return out
 }
 
-// except returns the options of a that b does not have, each as often as it is missing. An option
-// that has only a name or only a code is the same as one that has both.
+// except returns the options of a that b lacks, counting duplicates. An option with only a name or
+// only a code matches an option with both.
 func except(a, b []kea.OptionData) []kea.OptionData {
 	left := slices.Clone(b)
 	var out []kea.OptionData

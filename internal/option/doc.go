@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package option brings wanted DHCP options into those that Kea has for a host or a subnet. Options that belong to
-// somebody else stay, and a difference in spelling alone is none. It is pure: values in, values out, and nothing that
-// is passed in is modified.
+// Package option merges the desired DHCP options into the options that Kea has for a reservation,
+// pool or subnet, and checks that clients will receive them (Check). Merging preserves options that
+// the resource does not manage and ignores differences in spelling. All functions are pure and do
+// not modify their arguments.
 //
 //	observed (Kea's options)         ─┐
-//	want     (the options of a spec) ─┼──Merge──▶ options to write ──Marks──▶ names for the mark of ownership
-//	before   (the names in the mark) ─┘                 │
+//	want     (the options of a spec) ─┼──Merge──▶ options to write ──Marks──▶ names for the ownership marker
+//	before   (names in the marker)   ─┘                 │
 //	                                                    └──Lost──▶ options whose content writing would erase
 //
-// The mark names the options that are managed, so that one that is no longer wanted can be told from one that somebody
-// else has set.
+// The ownership marker lists the managed options. That distinguishes an option that was removed
+// from the spec from an option that someone else has set.
 package option

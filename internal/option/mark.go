@@ -12,12 +12,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// markPrefix is in front of the name of an option in a mark of ownership.
+// markPrefix precedes the name of an option in an ownership marker.
 const markPrefix = "option-data/"
 
-// Marks returns the names of the wanted options for a mark of ownership; all has the merged options, with others' among
-// them. Where several entries have one code, for two vendors or for other client classes, the name of ours includes a
-// fingerprint of its content, so that it can be told from the others later.
+// Marks returns the names of the desired options for an ownership marker. all contains the merged
+// options, including unmanaged ones. If several entries share a code (for different vendors or
+// client classes), the name includes a fingerprint that identifies the managed entry.
 func Marks(all, want []kea.OptionData) []string {
 	var out []string
 	for _, w := range want {
@@ -36,7 +36,7 @@ func Marks(all, want []kea.OptionData) []string {
 	return out
 }
 
-// wasManaged reports whether the mark names an entry.
+// wasManaged reports whether the marker (before) lists an entry.
 func wasManaged(o kea.OptionData, all []kea.OptionData, before []string) bool {
 	prefix := markPrefix + space(o) + "/"
 	for _, id := range []string{o.Name, strconv.Itoa(int(o.Code))} {
@@ -47,13 +47,13 @@ func wasManaged(o kea.OptionData, all []kea.OptionData, before []string) bool {
 	return false
 }
 
-// fingerprint returns eight hexadecimal digits that tell entries of one option from each other. Marks
-// in Kea have it: it must stay the same for the same entry.
+// fingerprint returns eight hexadecimal digits that distinguish the entries of one option. Markers
+// in Kea store fingerprints, so the result for an entry must never change.
 func fingerprint(o kea.OptionData) string {
 	classes := make([]string, len(o.ClientClasses))
 	for i, class := range o.ClientClasses {
 		if classes[i] = class; class == "" || strings.ContainsAny(class, `,"`) {
-			classes[i] = strconv.Quote(class) // One class "a,b" is not two, and one without a name is not none.
+			classes[i] = strconv.Quote(class) // Distinguishes "a,b" from two classes, and "" from no class.
 		}
 	}
 	sum := sha256.Sum256([]byte(normalData(o) + "\n" + strings.Join(classes, ",")))

@@ -8,10 +8,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Merge returns the options of Kea with the wanted ones in them, and without those that were managed before and are no
-// longer wanted. before has their names in the mark of ownership (see Marks). One code may stand there several
-// times, with other data (125 for two vendors) or other client classes: entries that are not wanted by name stay. The
-// result is nil if no option is left.
+// Merge returns the observed options with the desired options applied. It removes the options that
+// the marker lists (before, see Marks) and that are no longer desired. A code can appear several
+// times, with different data (125 for two vendors) or different client classes; Merge preserves the
+// unmanaged entries. The result is nil if no option remains.
 func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
 	paired := pairOptions(observed, want, before)
 	out := make([]kea.OptionData, 0, len(observed)+len(want))
@@ -34,7 +34,8 @@ func Merge(observed, want []kea.OptionData, before []string) []kea.OptionData {
 	return out
 }
 
-// pairOptions returns for each wanted option the index of the entry that it replaces; -1 for none.
+// pairOptions returns, for each desired option, the index of the observed entry that it replaces,
+// or -1.
 func pairOptions(observed, want []kea.OptionData, before []string) []int {
 	paired, taken := make([]int, len(want)), make([]bool, len(observed))
 	for i := range paired {
@@ -58,14 +59,15 @@ func pairOptions(observed, want []kea.OptionData, before []string) []int {
 	return paired
 }
 
-// twin reports whether an entry is as one that is paired, which is the one that the mark names then.
+// twin reports whether an entry duplicates a paired entry. The marker then refers to the paired
+// entry, not to the duplicate.
 func twin(o kea.OptionData, observed []kea.OptionData, paired []int) bool {
 	return slices.ContainsFunc(paired, func(i int) bool {
 		return i >= 0 && Same(observed[i], o) && fingerprint(observed[i]) == fingerprint(o)
 	})
 }
 
-// alone reports whether one entry of the list is the same as o, and no more.
+// alone reports whether exactly one entry of the list matches o.
 func alone(o kea.OptionData, list []kea.OptionData, same func(a, b kea.OptionData) bool) bool {
 	n := 0
 	for _, other := range list {
@@ -76,8 +78,9 @@ func alone(o kea.OptionData, list []kea.OptionData, same func(a, b kea.OptionDat
 	return n == 1
 }
 
-// mergeOption returns the wanted option in place of the one Kea has. If they differ in spelling alone, Kea's
-// stays. Otherwise only its user-context survives.
+// mergeOption returns the entry that replaces an observed option. It keeps Kea's entry if only the
+// spelling differs. Otherwise it keeps only Kea's name, code and unknown members such as
+// user-context.
 func mergeOption(observed, want kea.OptionData) kea.OptionData {
 	if satisfies(observed, want) {
 		return observed.Clone()

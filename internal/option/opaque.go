@@ -8,8 +8,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Lost returns the options that writing all would erase: entries that Kea answered without their content (see
-// kea.OptionData.Opaque), and whose content the wanted ones do not set.
+// Lost returns the options whose content a write of all would erase. Kea returned these entries
+// without content (see kea.OptionData.Opaque), and the desired options do not set it.
 func Lost(all, want []kea.OptionData) []kea.OptionData {
 	var out []kea.OptionData
 	for _, o := range all {
@@ -20,7 +20,7 @@ func Lost(all, want []kea.OptionData) []kea.OptionData {
 	return out
 }
 
-// WithoutLost returns all options but those that Lost returns; nil if there are no others.
+// WithoutLost returns all options except those that Lost returns. The result is nil if none remain.
 func WithoutLost(all, want []kea.OptionData) []kea.OptionData {
 	var out []kea.OptionData
 	for _, o := range all {
@@ -31,8 +31,8 @@ func WithoutLost(all, want []kea.OptionData) []kea.OptionData {
 	return out
 }
 
-// PutBack returns the options of old, with the content that Kea does not return where want has it for the same client
-// classes.
+// PutBack returns the options of old. It replaces each entry whose content Kea does not return with
+// the matching entry of want, if there is one.
 func PutBack(old, want []kea.OptionData) []kea.OptionData {
 	out := slices.Clone(old)
 	for i, o := range out {

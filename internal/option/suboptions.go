@@ -10,10 +10,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// WithoutSuboptions returns the options of a reservation without the data that Kea adds itself:
-// with the first DHCP exchange of a device, a Kea with the host in memory puts sub-options into the
-// data of the option that they belong to, beside those that are there (seen on 3.0.3: written 05,
-// read 05010107). That data does not count as a difference from the desired state.
+// WithoutSuboptions returns a reservation's options without the data that Kea appends by itself. At
+// a device's first DHCP exchange, Kea copies the sub-options of a host in memory into the data of
+// their parent option. On Kea 3.0.3, data written as 05 is then read as 05010107. The appended data
+// is not drift.
 func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 	isSuboption := func(o kea.OptionData) bool { return space(o) != kea.DefaultSpace }
 	if !slices.ContainsFunc(observed, isSuboption) || !slices.ContainsFunc(want, inBytes) {
@@ -34,8 +34,8 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 	return out
 }
 
-// areSuboptions reports whether data, in hexadecimal, consist of options of another space that a reservation has: each
-// has a byte for its code and one for its length in front (RFC 2132).
+// areSuboptions reports whether hexadecimal data consists only of sub-options that the reservation
+// has. Each sub-option starts with a code byte and a length byte (RFC 2132).
 func areSuboptions(data string, all []kea.OptionData) bool {
 	const header = 2
 	raw, err := hex.DecodeString(data)

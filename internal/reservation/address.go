@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// unusable says why no host can have an address in a subnet; "" if one can. The zero prefix is one
-// that the server does not tell.
+// unusable explains why no host can use an address in a subnet, or returns "". The zero prefix
+// means that the server does not report the subnet's prefix.
 func unusable(subnet netip.Prefix, address netip.Addr) string {
 	switch {
 	case !subnet.IsValid():
@@ -32,7 +32,7 @@ func unusable(subnet netip.Prefix, address netip.Addr) string {
 	return ""
 }
 
-// describe names the holder of an address for people.
+// describe identifies the holder of an address in a message.
 func describe(r *kea.Reservation, me ownership.Owner) string {
 	id := cmp.Or(r.Identifier.String(), "another host")
 	if r.Hostname != "" {
@@ -50,7 +50,7 @@ func describe(r *kea.Reservation, me ownership.Owner) string {
 // maxPrefixes bounds how many subnets a message names.
 const maxPrefixes = 10
 
-// prefixes names the subnets that may be used, of those that a server has.
+// prefixes lists those subnets of a server that the grant allows.
 func prefixes(subnets []kea.Subnet, g ownership.Grant) string {
 	subnets = slices.DeleteFunc(slices.Clone(subnets), func(s kea.Subnet) bool {
 		_, allowed := g.Allows(s.Prefix)
@@ -58,9 +58,9 @@ func prefixes(subnets []kea.Subnet, g ownership.Grant) string {
 	})
 	switch {
 	case len(subnets) == 0 && g.Limited:
-		return "none that may be used here"
+		return "none that this namespace may use"
 	case len(subnets) == 0:
-		return "no subnet at all"
+		return "none"
 	}
 	names := make([]string, 0, maxPrefixes)
 	for _, s := range subnets[:min(len(subnets), maxPrefixes)] {

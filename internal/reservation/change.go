@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/option"
 )
 
-// change has the difference on one server, and the steps that end it.
+// change contains the differences on one server and the steps that resolve them.
 type change struct {
 	server serverViews
 	// want is the reservation that the primary store should hold.
@@ -20,7 +20,8 @@ type change struct {
 	differences []Difference
 	steps       []Step
 	warnings    []string
-	// spared means that the host stays without the mark, as its row may serve DHCPv6, too.
+	// spared means that the host gets no ownership marker, because its database row may also
+	// contain DHCPv6 data.
 	spared bool
 }
 
@@ -71,8 +72,8 @@ func (s *situation) addWrite(c *change) {
 	}
 }
 
-// addRemoval adds the step that removes a copy in memory, which Kea would use instead. It goes once
-// the database has the right one.
+// addRemoval adds the step that removes a copy in memory, which Kea would prefer to the database.
+// The step runs after the database has been written.
 func (s *situation) addRemoval(c *change) {
 	hiding := c.server.hidingCopy()
 	if hiding == nil || !s.address.IsValid() {
@@ -80,22 +81,23 @@ func (s *situation) addRemoval(c *change) {
 	}
 	other := slices.DeleteFunc(differences(*hiding, c.want), func(d Difference) bool { return d.Field == fieldMark })
 	if c.server.primary.Unreadable || c.spared && len(other) == 0 {
-		return // The device has its address by the copy, or the resource its mark.
+		return // The copy provides the device's address or the ownership marker.
 	}
 	c.steps = append(c.steps, Step{Server: c.server.name(), Store: c.server.copy.Store, Action: Remove, Want: *hiding})
 	if c.server.primary.Host == nil {
-		c.differences = append(c.differences, Difference{Text: "it is in memory, and not in the database"})
+		c.differences = append(c.differences, Difference{Text: "the reservation is in memory but not in the database"})
 		return
 	}
 	c.differences = append(c.differences, Difference{Text: "a copy in memory hides the reservation in the database"})
 	other = slices.DeleteFunc(other, func(d Difference) bool { return d.Field == fieldAddress })
 	if len(other) > 0 {
-		c.warnings = append(c.warnings, "the copy of the reservation in memory, which hid the one in the database, is removed; it had other content: "+describeAll(other))
+		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(other))
 	}
 }
 
-// addMove adds the steps that remove the device's reservation from under the subnet-id that the network had
-// before, once there is one under the present id. One with options whose content is not known stays.
+// addMove adds the steps that remove the reservation under the network's former subnet-id, after a
+// reservation exists under the current id. It keeps a former reservation with options whose content
+// is unknown.
 func (s *situation) addMove(c *change) {
 	v := c.server.primary
 	if v.Host == nil && len(c.steps) == 0 {
@@ -106,7 +108,7 @@ func (s *situation) addMove(c *change) {
 			continue
 		}
 		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})
-		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("it is under subnet-id %d, and %s has %d now", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
+		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
 	}
 }
 
@@ -130,10 +132,10 @@ func (s *situation) lost(server serverViews) *kea.Reservation {
 	return s.desired.Accepted
 }
 
-// what returns the purpose of the steps, in words.
+// what describes the purpose of the steps.
 func (c change) what() string {
 	if len(c.differences) == 0 {
-		return "not in Kea yet"
+		return "the reservation is missing"
 	}
 	return describeAll(c.differences)
 }

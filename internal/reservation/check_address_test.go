@@ -56,7 +56,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.60",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.60",
 				Steps:   []string{"add memory@kea1 10.123.0.60", "add memory@kea2 10.123.0.60"},
 				Servers: []string{"kea1 Pending", "kea2 Pending"},
 			},
@@ -67,7 +67,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			desired: in(none),
 			want: plan{
 				State: reservation.HookMissing, Message: "server kea1 does not load libdhcp_lease_cmds.so, so the lease of 00:02:12:34:56:78 cannot be looked up: " +
-					"load it in hooks-libraries, or set ipAddress",
+					"add the library to hooks-libraries, or set ipAddress",
 				Address: "none", Servers: []string{"kea1 HookMissing"},
 			},
 		},
@@ -82,7 +82,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", noHook)},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -98,18 +98,18 @@ func TestDecideAddressInSubnet(t *testing.T) {
 		want    reservation.State
 		message string
 	}{
-		"Host":        {reason: "A host address is reserved.", subnet: "10.1.0.0/24", address: "10.1.0.7", want: reservation.Pending, message: "not in Kea yet"},
+		"Host":        {reason: "A host address is reserved.", subnet: "10.1.0.0/24", address: "10.1.0.7", want: reservation.Pending, message: "the reservation is missing"},
 		"Outside":     {reason: "Kea would not use an address of another subnet.", subnet: "10.1.0.0/24", address: "10.2.0.7", want: reservation.AddressNotInSubnet, message: "10.2.0.7 is not inside 10.1.0.0/24"},
 		"Network":     {reason: "No host has the network address.", subnet: "10.1.0.0/24", address: "10.1.0.0", want: reservation.AddressNotInSubnet, message: "10.1.0.0 is the network address of 10.1.0.0/24"},
 		"Broadcast":   {reason: "No host has the broadcast address.", subnet: "10.1.0.0/22", address: "10.1.3.255", want: reservation.AddressNotInSubnet, message: "10.1.3.255 is the broadcast address of 10.1.0.0/22"},
-		"InnerZero":   {reason: "In a larger subnet a host can have an address that ends in 0.", subnet: "10.1.0.0/22", address: "10.1.1.0", want: reservation.Pending, message: "not in Kea yet"},
-		"InnerOnes":   {reason: "The same holds for one that ends in 255.", subnet: "10.1.0.0/22", address: "10.1.1.255", want: reservation.Pending, message: "not in Kea yet"},
+		"InnerZero":   {reason: "In a larger subnet a host can have an address that ends in 0.", subnet: "10.1.0.0/22", address: "10.1.1.0", want: reservation.Pending, message: "the reservation is missing"},
+		"InnerOnes":   {reason: "The same holds for one that ends in 255.", subnet: "10.1.0.0/22", address: "10.1.1.255", want: reservation.Pending, message: "the reservation is missing"},
 		"Slash30":     {reason: "A /30 still has both.", subnet: "10.1.0.0/30", address: "10.1.0.3", want: reservation.AddressNotInSubnet, message: "10.1.0.3 is the broadcast address of 10.1.0.0/30"},
-		"Slash31Low":  {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.0", want: reservation.Pending, message: "not in Kea yet"},
-		"Slash31High": {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.1", want: reservation.Pending, message: "not in Kea yet"},
-		"Slash32":     {reason: "Nor has a /32.", subnet: "10.1.0.9/32", address: "10.1.0.9", want: reservation.Pending, message: "not in Kea yet"},
+		"Slash31Low":  {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.0", want: reservation.Pending, message: "the reservation is missing"},
+		"Slash31High": {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.1", want: reservation.Pending, message: "the reservation is missing"},
+		"Slash32":     {reason: "Nor has a /32.", subnet: "10.1.0.9/32", address: "10.1.0.9", want: reservation.Pending, message: "the reservation is missing"},
 		"Slash32Else": {reason: "A /32 has one address.", subnet: "10.1.0.9/32", address: "10.1.0.8", want: reservation.AddressNotInSubnet, message: "10.1.0.8 is not inside 10.1.0.9/32"},
-		"Unknown":     {reason: "Where the server does not list its subnets, Kea judges.", address: "10.1.0.0", want: reservation.Pending, message: "not in Kea yet"},
+		"Unknown":     {reason: "Where the server does not list its subnets, Kea judges.", address: "10.1.0.0", want: reservation.Pending, message: "the reservation is missing"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

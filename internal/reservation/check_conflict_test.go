@@ -14,8 +14,8 @@ func TestDecideConflict(t *testing.T) {
 	t.Parallel()
 	const (
 		choose = ": choose another spec.forProvider.ipAddress, or remove that reservation"
-		swap   = ": choose another spec.forProvider.ipAddress, or give that KeaReservation another one first; " +
-			"to swap two addresses, give one of the two a free address, wait until both are Ready, and set it to its new one then"
+		swap   = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
+			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	)
 	holder := func(change ...func(*kea.Reservation)) func(*reservation.View) {
 		r := host(ip(50), func(r *kea.Reservation) { r.Identifier = otherMAC })
@@ -69,7 +69,7 @@ func TestDecideConflict(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)}))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},

@@ -82,7 +82,7 @@ func TestDecideHonored(t *testing.T) {
 			desired: in(ip(50), func(i *reservation.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
 			want: plan{
 				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
-				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create one with that of the device",
+				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create a new one with the device's real hardware address",
 			},
 		},
 		"OnOneOfTwo": {
@@ -101,7 +101,7 @@ func TestDecideHonored(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", identifiers("client-id"))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -121,19 +121,19 @@ func TestDecideOccupant(t *testing.T) {
 			reason:  "The note says which device has the address for now.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79: the device gets another address until that lease ends"),
+			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79: this device gets a different address until that lease expires"),
 		},
 		"NoHardwareAddress": {
 			reason:  "A lease need not say whose it is.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50)}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to another device: the device gets another address until that lease ends"),
+			want:    reserved("10.123.0.50 is leased to another device: this device gets a different address until that lease expires"),
 		},
 		"Declined": {
 			reason:  "A declined address is not offered for a while.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 was declined: a device found it in use by an unknown host; Kea offers it again when the declined lease ends"),
+			want:    reserved("10.123.0.50 was declined by a client that found the address in use; Kea offers the address again when the declined lease expires"),
 		},
 		"OtherAddress": {
 			reason:  "A lease of another address looked up says nothing.",

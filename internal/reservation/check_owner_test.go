@@ -40,7 +40,7 @@ func TestDecideOwner(t *testing.T) {
 				i.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{}}, Inherits: []string{sibling.Resource}}
 			}),
 			want: plan{
-				State: reservation.Pending, Message: "the mark of ownership is missing or differs", Address: "10.123.0.51",
+				State: reservation.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.51",
 				Steps: []string{"update memory@kea1 10.123.0.51"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -63,7 +63,7 @@ func TestDecideOwner(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(vm02))))},
 			desired: in(ip(50), adopt),
 			want: plan{
-				State: reservation.Pending, Message: "the mark of ownership is missing or differs", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
 				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -72,7 +72,7 @@ func TestDecideOwner(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
 			desired: in(ip(50), adopt),
 			want: plan{
-				State: reservation.Pending, Message: "the mark of ownership is missing or differs", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
 				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -81,7 +81,7 @@ func TestDecideOwner(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(51), ownedBy(ownership.Owner{Cluster: "c0", Resource: me.Resource}))))},
 			desired: in(ip(50), formerly("c0")),
 			want: plan{
-				State: reservation.Pending, Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the mark of ownership is missing or differs", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the ownership marker is missing or differs", Address: "10.123.0.50",
 				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},

@@ -26,7 +26,7 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has 10.9.0.0/16 (subnet-id 7)",
+				State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
 				Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"},
 			},
 		},
@@ -35,7 +35,7 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", noSubnet())},
 			desired: in(none),
 			want: plan{
-				State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has no subnet at all",
+				State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: none",
 				Address: "none", Servers: []string{"kea1 SubnetNotFound"},
 			},
 		},
@@ -45,7 +45,7 @@ func TestDecideSubnet(t *testing.T) {
 			desired: in(ip(50), func(i *reservation.Desired) { i.Subnet = kea.SubnetRef{ID: 99} }),
 			want: plan{
 				State: reservation.SubnetNotFound,
-				Message: "server kea1 has no subnet-id 99; it has 10.0.0.0/16 (subnet-id 1), 10.1.0.0/16 (subnet-id 2), 10.2.0.0/16 (subnet-id 3), " +
+				Message: "server kea1 has no subnet-id 99; its subnets are: 10.0.0.0/16 (subnet-id 1), 10.1.0.0/16 (subnet-id 2), 10.2.0.0/16 (subnet-id 3), " +
 					"10.3.0.0/16 (subnet-id 4), 10.4.0.0/16 (subnet-id 5), 10.5.0.0/16 (subnet-id 6), 10.6.0.0/16 (subnet-id 7), " +
 					"10.7.0.0/16 (subnet-id 8), 10.8.0.0/16 (subnet-id 9), 10.9.0.0/16 (subnet-id 10), and 2 more",
 				Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"},
@@ -57,7 +57,7 @@ func TestDecideSubnet(t *testing.T) {
 			desired: in(ip(50)),
 			want: plan{
 				State: reservation.HookMissing, Message: "server kea1 does not load libdhcp_subnet_cmds.so, so 10.123.0.0/24 cannot be looked up: " +
-					"load it in hooks-libraries, or name the subnet by subnetId",
+					"add the library to hooks-libraries, or identify the subnet by subnetId",
 				Address: "10.123.0.50", Servers: []string{"kea1 HookMissing"},
 			},
 		},
@@ -66,7 +66,7 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", noSubnet(other)), view("memory@kea2")},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea2 10.123.0.50"}, Servers: []string{"kea2 Pending", "kea1 SubnetNotFound"},
 			},
 		},
@@ -75,7 +75,7 @@ func TestDecideSubnet(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", unlisted), view("memory@kea2", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.SubnetNotFound, Message: "server kea2 has no 10.123.0.0/24; it has 10.9.0.0/16 (subnet-id 7)",
+				State: reservation.SubnetNotFound, Message: "server kea2 has no 10.123.0.0/24; its subnets are: 10.9.0.0/16 (subnet-id 7)",
 				Address: "10.123.0.50", Servers: []string{"kea1 HookMissing", "kea2 SubnetNotFound"},
 			},
 		},
@@ -86,7 +86,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps:   []string{"add memory@kea1 10.123.0.50", "add memory@kea2 10.123.0.50"},
 				Servers: []string{"kea1 Pending", "kea2 Pending"},
 			},

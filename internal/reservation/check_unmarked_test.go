@@ -25,7 +25,7 @@ func TestDecideTakeover(t *testing.T) {
 		return plan{State: reservation.Pending, Message: message, Address: "10.123.0.50", Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
 	}
 	const (
-		mark     = "the mark of ownership is missing or differs"
+		mark     = "the ownership marker is missing or differs"
 		moved    = "ip-address 10.123.0.51, wanted 10.123.0.50; " + mark
 		other    = "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to KeaReservation other/vm02"
 		there    = "Kea has a reservation of 00:02:12:34:56:78 in 10.123.0.0/24"

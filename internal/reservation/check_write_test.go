@@ -11,13 +11,13 @@ import (
 
 func TestDecideOpaque(t *testing.T) {
 	t.Parallel()
-	const remedy = "set its data in spec.forProvider.optionData, or remove the option in Kea"
+	const remedy = "set the option's data in spec.forProvider.optionData, or remove the option in Kea"
 	message := func(why string) string {
-		return "Kea does not return the content of option 43 (vendor-encapsulated-options), which writing the reservation would erase (" +
+		return "Kea does not return the content of option 43 (vendor-encapsulated-options), and updating the reservation would erase that content (" +
 			why + "): " + remedy
 	}
-	note := "the reservation stays without the mark of ownership, since Kea does not return the content of option 43 (vendor-encapsulated-options), " +
-		"which writing would erase: to have it marked, " + remedy
+	note := "the reservation has no ownership marker, because Kea does not return the content of option 43 (vendor-encapsulated-options), " +
+		"and an update would erase that content: to add the marker, " + remedy
 	setsIt := options(kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)})
 	runDecide(t, map[string]decideCase{
 		"MarkOnly": {
@@ -31,7 +31,7 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.Pending, Message: "the mark of ownership is missing or differs", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
 				Steps: []string{"update memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"},
 			},
 		},
@@ -48,7 +48,7 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50), hostname("vm01")),
 			want: plan{
-				State: reservation.OpaqueOption, Message: message("hostname none, wanted vm01; the mark of ownership is missing or differs"),
+				State: reservation.OpaqueOption, Message: message("hostname none, wanted vm01; the ownership marker is missing or differs"),
 				Address: "10.123.0.50", Servers: []string{"kea1 OpaqueOption"},
 			},
 		},
@@ -69,7 +69,7 @@ func TestDecideOpaque(t *testing.T) {
 			want: plan{
 				State: reservation.Pending, Address: "10.123.0.50", Servers: []string{"kea1 Pending"}, Steps: []string{"update memory@kea1 10.123.0.50"},
 				Message: "option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0104 (csv-format false); " +
-					"the mark of ownership is missing or differs",
+					"the ownership marker is missing or differs",
 			},
 		},
 		"CopyFirst": {
@@ -77,7 +77,7 @@ func TestDecideOpaque(t *testing.T) {
 			views:   []reservation.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50)),
 			want: plan{
-				State: reservation.OpaqueOption, Message: message("it is in memory, and not in the database"),
+				State: reservation.OpaqueOption, Message: message("the reservation is in memory but not in the database"),
 				Address: "10.123.0.50", Servers: []string{"kea1 OpaqueOption"},
 			},
 		},
@@ -119,7 +119,7 @@ func TestDecideRefusal(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
 			desired: in(ip(50), hostname("b")),
 			want: plan{
-				State: reservation.Pending, Message: "hostname none, wanted b; the mark of ownership is missing or differs", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "hostname none, wanted b; the ownership marker is missing or differs", Address: "10.123.0.50",
 				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
 			},
 		},
@@ -154,13 +154,13 @@ func TestDecidePending(t *testing.T) {
 			reason:  "An address that is free is reserved.",
 			views:   []reservation.View{view("memory@kea1")},
 			desired: in(ip(50)),
-			want:    pending("not in Kea yet", "add memory@kea1 10.123.0.50"),
+			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"Adopted": {
 			reason:  "A reservation without a mark is marked, with its address.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50))))},
 			desired: in(none),
-			want:    pending("the mark of ownership is missing or differs", "update memory@kea1 10.123.0.50"),
+			want:    pending("the ownership marker is missing or differs", "update memory@kea1 10.123.0.50"),
 		},
 		"Upgraded": {
 			reason:  "A reservation without an address gets that of the lease.",
@@ -172,7 +172,7 @@ func TestDecidePending(t *testing.T) {
 			reason:  "A reservation that has gone comes back with its address.",
 			views:   []reservation.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), leased(lease(ip(60), noon)))},
 			desired: in(none),
-			want:    pending("not in Kea yet", "add memory@kea1 10.123.0.50"),
+			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"CopyBeside": {
 			reason:  "A copy in memory that hides the reservation in the database goes.",
@@ -184,7 +184,7 @@ func TestDecidePending(t *testing.T) {
 			reason:  "Where the database has none, it gets the one in memory first, with the address that the device has by it.",
 			views:   []reservation.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50))))},
 			desired: in(none),
-			want:    pending("it is in memory, and not in the database", "add database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
+			want:    pending("the reservation is in memory but not in the database", "add database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyOtherAddress": {
 			reason:  "The address that is in force is the one in memory.",
@@ -203,7 +203,7 @@ func TestDecidePending(t *testing.T) {
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2")},
 			desired: in(none),
 			want: plan{
-				State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50",
+				State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
 				Steps: []string{"add memory@kea2 10.123.0.50"}, Servers: []string{"kea1 Reserved", "kea2 Pending"},
 			},
 		},

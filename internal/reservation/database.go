@@ -9,15 +9,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Bytes that a hosts-database keeps: of all client classes with a comma between each two, and of an option that is
-// not written as values (contract suite, Columns and LongOption).
+// Size limits of a hosts-database: for the comma-separated client classes, and for an option
+// written as raw bytes (contract tests Columns and LongOption).
 const (
 	maxClassBytes = 255
 	maxRawBytes   = 253
 )
 
-// checkDatabase finds values that Kea cannot keep in its hosts-database. It would refuse them, perhaps after it has
-// deleted the old reservation, or could not read them again, so that the device would get no answer.
+// checkDatabase finds values that Kea cannot store in its hosts-database. Kea would either reject
+// them, possibly after deleting the old reservation, or fail to read them back and stop answering
+// the device.
 func checkDatabase(s *situation) *finding {
 	for _, c := range s.changes {
 		for _, step := range c.steps {
@@ -32,18 +33,18 @@ func checkDatabase(s *situation) *finding {
 	return nil
 }
 
-// inMemory says which reservations may have more than a hosts-database keeps.
+// inMemory names the reservations to which the limits do not apply.
 const inMemory = "reservations in memory (spec.hosts.storage of the provider configuration)"
 
-// unfitForDatabase says why Kea would not keep a reservation in a hosts-database; "" if it would, as far as it can be
-// told beforehand.
+// unfitForDatabase explains why a hosts-database cannot store a reservation. It returns "" if no
+// problem is known in advance.
 func unfitForDatabase(r kea.Reservation) string {
 	if n := len(strings.Join(r.ClientClasses, ",")); n > maxClassBytes {
-		return fmt.Sprintf("clientClasses have %d bytes with their commas, and Kea's hosts-database keeps %d; %s may have more", n, maxClassBytes, inMemory)
+		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, inMemory)
 	}
 	for _, o := range r.OptionData {
 		if n := rawBytes(o); n > maxRawBytes {
-			return fmt.Sprintf("%s has %d bytes, and Kea's hosts-database keeps %d of what is written as bytes; values of an option that Kea has a definition of (option-def), and %s, may have more",
+			return fmt.Sprintf("%s has %d bytes, but Kea's hosts-database stores at most %d bytes of raw data; the limit does not apply to options written as values (see option-def) or to %s",
 				kea.OptionName(o), n, maxRawBytes, inMemory)
 		}
 		if (o.CSVFormat == nil || *o.CSVFormat) && strings.Contains(o.Data, `\,`) {
@@ -51,14 +52,14 @@ func unfitForDatabase(r kea.Reservation) string {
 				"set csvFormat: false and put the text in single quotes", kea.OptionName(o))
 		}
 		if why := o.Unreadable(); why != "" {
-			return fmt.Sprintf("Kea could not read the reservation again from its hosts-database, as %s %s", kea.OptionName(o), why)
+			return fmt.Sprintf("Kea would be unable to read the reservation back from its hosts-database, because %s %s", kea.OptionName(o), why)
 		}
 	}
 	return ""
 }
 
-// rawBytes returns how many bytes an option has that is not written as values: as text in quotes, or as hexadecimal
-// digits. 0 for one that is, or may be, as Kea has a definition of it.
+// rawBytes returns the size of an option that is written as quoted text or hexadecimal digits. It
+// returns 0 if Kea may parse the data as values.
 func rawBytes(o kea.OptionData) int {
 	data := strings.TrimSpace(o.Data)
 	switch {

@@ -17,36 +17,35 @@ type situation struct {
 	desired Desired
 	owner   ownership.Owner
 	address netip.Addr
-	// promised is the address that there would be if none were asked for, leases aside.
+	// promised is the address of the device's current or former reservation, if any.
 	promised netip.Addr
 	// takeover says which reservations may be taken over in the subnet.
 	takeover ownership.Takeover
 	allowed  bool
-	// servers that have the subnet and can be reached, and the change that each needs.
+	// servers are the reachable servers that have the subnet. changes has one entry for each.
 	servers []serverViews
 	changes []change
-	// misnumbered are servers that have another subnet-id than the first server with the same database. Nothing is
-	// planned for them.
+	// misnumbered are the servers whose subnet-id differs from that of the first server with the
+	// same database. No steps are planned for them.
 	misnumbered []serverViews
-	// unavailable are the servers that had the subnet when they were last read, and cannot be reached; pending
+	// unavailable are the unreachable servers that had the subnet when they were last read. pending
 	// has the change that each needs when it returns.
 	unavailable []serverViews
 	pending     []change
 }
 
-// finding is the result of a check: the reservation is in this state, whatever the checks after it
-// would find.
+// finding is the result of a check. It determines the state, regardless of later checks.
 type finding struct {
 	state   State
 	message string
-	// server that the finding is about; empty for all of them.
+	// server is the server concerned; empty for all servers.
 	server string
-	// steps that are taken all the same.
+	// steps are executed despite the finding.
 	steps []Step
 }
 
-// checks decide in this order of precedence. The first that finds something decides; if none does,
-// the reservation is Reserved.
+// checks run in order of precedence. The first finding determines the state. Without a finding, the
+// state is Reserved.
 var checks = []func(*situation) *finding{
 	checkAllowed,
 	checkSubnet,
@@ -68,7 +67,7 @@ var checks = []func(*situation) *finding{
 }
 
 // Decide returns the plan for a desired reservation, given the views of all stores. At least one
-// view must be of the primary store of a server that can be reached.
+// view must show the primary store of a reachable server.
 func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	s := &situation{desired: desired, owner: owner}
 	if s.takeover, s.allowed = takeover(views, desired); !s.allowed {
@@ -110,20 +109,20 @@ func checkSubnet(s *situation) *finding {
 	}
 	for _, v := range s.views {
 		if v.Primary && v.SubnetsKnown {
-			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; it has %s", v.Server, s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
+			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; its subnets are: %s", v.Server, s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
 		}
 	}
 	return &finding{state: HookMissing, message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-		"load it in hooks-libraries, or name the subnet by subnetId", firstServer(s.views), kea.HookSubnetCmds, s.desired.Subnet)}
+		"add the library to hooks-libraries, or identify the subnet by subnetId", firstServer(s.views), kea.HookSubnetCmds, s.desired.Subnet)}
 }
 
-// checkSharedSubnet finds that servers which share a database have different ids for the subnet: a
-// reservation is stored under one of them, and the others do not find it.
+// checkSharedSubnet finds servers that share a database but use different ids for the subnet. The
+// reservation is stored under one id, so the other servers do not find it.
 func checkSharedSubnet(s *situation) *finding {
 	for _, server := range s.misnumbered {
 		first := s.servers[firstWith(s.servers, server.primary.Store)]
 		return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + fmt.Sprintf(
-			"Kea ignores the reservation: it has %s with subnet-id %d, and the shared hosts-database has it under %d, as server %s does: give the subnet the same id on all servers",
+			"Kea ignores the reservation: this server has %s with subnet-id %d, but the shared hosts-database uses subnet-id %d from server %s: give the subnet the same id on all servers",
 			s.desired.Subnet, server.primary.Subnet.ID, first.primary.Subnet.ID, first.name())}
 	}
 	return nil
@@ -136,9 +135,9 @@ func firstServer(views []View) string {
 	return views[0].Server
 }
 
-// checkAwaitingLease finds that there is no address to reserve yet. Options and other fields are in Kea from
-// the start, in a reservation without an address. An existing reservation is marked, so that it goes with its
-// resource.
+// checkAwaitingLease finds that there is no address to reserve yet. Options and other fields are
+// written at once, in a reservation without an address. An existing reservation gets the ownership
+// marker, so that it is deleted with its resource.
 func checkAwaitingLease(s *situation) *finding {
 	if s.address.IsValid() {
 		return nil
@@ -160,7 +159,7 @@ func checkAwaitingLease(s *situation) *finding {
 	}
 	if !known {
 		f.state = HookMissing
-		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: load it in hooks-libraries, or set ipAddress",
+		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: add the library to hooks-libraries, or set ipAddress",
 			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device)
 	}
 	return f
@@ -192,8 +191,8 @@ func checkConflict(s *situation) *finding {
 // conflictRemedy returns the remedy for an address that another host has.
 func conflictRemedy(holder *kea.Reservation, me ownership.Owner) string {
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
-		return "choose another spec.forProvider.ipAddress, or give that KeaReservation another one first; " +
-			"to swap two addresses, give one of the two a free address, wait until both are Ready, and set it to its new one then"
+		return "choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
+			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	}
 	return "choose another spec.forProvider.ipAddress, or remove that reservation"
 }
@@ -203,14 +202,14 @@ func checkOpaque(s *situation) *finding {
 	for _, c := range s.changes {
 		if lost := s.opaqueIn(c); len(lost) > 0 && (c.server.primary.Host == nil || !onlyMark(c.differences)) {
 			return &finding{state: OpaqueOption, server: c.server.name(), message: s.on(c.server) +
-				fmt.Sprintf("Kea does not return the content of %s, which writing the reservation would erase (%s): %s",
+				fmt.Sprintf("Kea does not return the content of %s, and updating the reservation would erase that content (%s): %s",
 					kea.OptionName(lost[0]), c.what(), opaqueRemedy)}
 		}
 	}
 	return nil
 }
 
-const opaqueRemedy = "set its data in spec.forProvider.optionData, or remove the option in Kea"
+const opaqueRemedy = "set the option's data in spec.forProvider.optionData, or remove the option in Kea"
 
 // opaqueIn returns the options that the steps of a change would erase.
 func (s *situation) opaqueIn(c change) []kea.OptionData {
@@ -224,12 +223,12 @@ func (s *situation) opaqueIn(c change) []kea.OptionData {
 	return lost
 }
 
-// checkDHCPv6 finds a host without a mark that a change would take from kea-dhcp6.
+// checkDHCPv6 finds an unmarked host whose DHCPv6 data an update could erase.
 func checkDHCPv6(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.updatesSpared() {
 			return &finding{state: MayServeDHCPv6, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
-				"Kea's hosts-database has a reservation of %s in %s that belongs to no resource, and has %s", s.desired.Device, s.desired.Subnet, c.what())}
+				"Kea's hosts-database has an unowned reservation of %s in %s that differs from the spec: %s", s.desired.Device, s.desired.Subnet, c.what())}
 		}
 	}
 	return nil
@@ -240,7 +239,7 @@ func (c change) updatesSpared() bool {
 	return c.spared && slices.ContainsFunc(c.steps, func(step Step) bool { return step.Action == Update })
 }
 
-// checkRefusal finds a change that Kea did not accept when it was sent before.
+// checkRefusal finds a change that Kea has already refused.
 func checkRefusal(s *situation) *finding {
 	for _, c := range s.changes {
 		if c.refused() {
@@ -251,7 +250,7 @@ func checkRefusal(s *situation) *finding {
 	return nil
 }
 
-// refused reports whether Kea did not accept the change when it was sent before.
+// refused reports whether Kea has already refused the change.
 func (c change) refused() bool { return len(c.steps) > 0 && c.server.primary.Refusal.covers(c.want) }
 
 // checkPending finds that there is something to write.
@@ -259,7 +258,7 @@ func checkPending(s *situation) *finding {
 	f := &finding{state: Pending}
 	for _, c := range s.changes {
 		if len(s.opaqueIn(c)) > 0 {
-			continue // Only the mark: see note.
+			continue // Only the ownership marker differs; see note.
 		}
 		f.steps = append(f.steps, c.steps...)
 		if f.message == "" && len(c.steps) > 0 {

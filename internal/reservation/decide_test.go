@@ -107,7 +107,7 @@ func TestPlanDifference(t *testing.T) {
 		"None":     {reason: "What is as wanted differs in nothing.", observed: host(ip(50), ownedBy(me)), address: 50},
 		"Missing":  {reason: "What is not there differs in nothing that can be named.", address: 50},
 		"Address":  {reason: "Both values are named.", observed: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
-		"Mark":     {reason: "The mark is named if it is all.", observed: host(ip(50)), address: 50, want: "the mark of ownership is missing or differs"},
+		"Mark":     {reason: "The mark is named if it is all.", observed: host(ip(50)), address: 50, want: "the ownership marker is missing or differs"},
 		"Hostname": {reason: "It is left out beside a field.", observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
 		"NoValue":  {reason: "A field without a value has none.", observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
 		"Classes": {

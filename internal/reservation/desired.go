@@ -29,50 +29,51 @@ func (desired Desired) setsMore() bool {
 	return len(desired.ClientClasses) > 0 || len(desired.OptionData) > 0
 }
 
-// Desired is a host reservation as a resource wants it. A field that is nil is not managed: its value in
-// Kea stays.
+// Desired is the desired state of a host reservation. A nil field is not managed and keeps its
+// value in Kea.
 type Desired struct {
 	Subnet kea.SubnetRef
-	// SubnetIDs has the id of the subnet on each server that is known to have, or have had, another one than
-	// Subnet says.
+	// SubnetIDs contains, by server, the last known subnet-id if it differs from the id in Subnet.
 	SubnetIDs map[string]uint32
 	Device    kea.Identifier
 
-	// Address to reserve. The zero Addr asks for the address that is already reserved for the
-	// device, or else for the one of its active lease.
+	// Address is the address to reserve. The zero Addr selects the address that is already reserved
+	// for the device, or else the address of its active lease.
 	Address netip.Addr
-	// LateInitialized means that Address was filled in just now, from the last known reservation or lease of
-	// the device: it gives way to the address of a reservation that turns up.
+	// LateInitialized means that Address was just filled in from the device's last known
+	// reservation or lease. If another reservation of the device is found, its address takes
+	// precedence.
 	LateInitialized bool
 
-	// Texts has the text fields, by the names of kea.TextField.
+	// Texts contains the text fields, keyed by the names of kea.TextField.
 	Texts map[string]*string
-	// ClientClasses is managed as a whole where it is not nil. Its names are as Kea keeps them (kea.ClassNames).
+	// ClientClasses is managed as a whole unless it is nil. The names are normalized with
+	// kea.ClassNames.
 	ClientClasses []string
-	// OptionData is managed option by option, each as a whole: an attribute that is left out is
-	// Kea's default. Options that it does not name stay as they are.
+	// OptionData is managed per option. An omitted attribute of a listed option has Kea's default.
+	// Options that are not listed stay unchanged.
 	OptionData []kea.OptionData
 
-	// Resource that wants it, as "namespace/name".
+	// Resource is the KeaReservation, as "namespace/name".
 	Resource string
-	// Grant has the rights of the resource.
+	// Grant contains the resource's access rights.
 	Grant ownership.Grant
-	// Adopt takes over a reservation that is marked as owned by another resource, and changes the
-	// address of one without a mark, as far as Grant allows.
+	// Adopt permits taking over a reservation that another resource owns, and changing the address
+	// of an unmarked reservation, as far as Grant allows.
 	Adopt bool
 	// Spare names resources of this cluster, as "namespace/name", from which Adopt takes nothing.
 	Spare []string
-	// WasReserved means that Kea held the reservation for the resource when it was last observed:
-	// one without a mark is not another's then.
+	// WasReserved means that Kea had the resource's reservation at the last observation. An
+	// unmarked reservation then belongs to this resource.
 	WasReserved bool
-	// Begun means that a write to Kea has been begun for the resource at some time.
+	// Begun means that a write to Kea has been started for the resource at least once.
 	Begun bool
 	// Abandon names servers that a deletion does not wait for.
 	Abandon []string
 
-	// Accepted is the reservation that Kea had for exactly this desired state when it was last
-	// found up to date; nil if that is not known. Kea writes some values in its own way ("0xcafe"
-	// becomes "CAFE"): a managed field that still is as it was accepted has not drifted.
+	// Accepted is the reservation that Kea returned when exactly this desired state was last found
+	// up to date; nil if unknown. Kea normalizes some values ("0xcafe" becomes "CAFE"), so a
+	// managed field that still equals its accepted value has not drifted.
 	Accepted *kea.Reservation
 	// LastObserved is the resource's reservation as Kea last returned it, for this or an earlier
 	// desired state and without its user-context; nil if there is none. It outlives a restart of the
@@ -80,5 +81,6 @@ type Desired struct {
 	LastObserved *kea.Reservation
 }
 
-// Cause names the resource as the cause of a change in Kea: it need not hear of that.
+// Cause identifies the resource as the origin of a change in Kea, so that the change does not
+// enqueue the resource again.
 func (desired Desired) Cause() string { return "KeaReservation " + desired.Resource }

@@ -16,9 +16,10 @@ import (
 // Difference is a field in which Kea differs from the desired reservation.
 type Difference struct {
 	Field string
-	// Observed and Want are for people; empty for a field that has no value.
+	// Observed and Want are the values for messages; empty if the field has no value.
 	Observed, Want string
-	// Text replaces the others where the difference is not one of a field's values.
+	// Text describes a difference that does not concern the value of a field. It overrides the
+	// other members.
 	Text string
 }
 
@@ -48,7 +49,7 @@ func describeAll(all []Difference) string {
 	return strings.Join(texts, "; ")
 }
 
-// differences lists the fields in which want differs from have.
+// differences lists the fields in which want differs from observed.
 func differences(observed, want kea.Reservation) []Difference {
 	var out []Difference
 	add := func(field, h, w string) {
@@ -68,12 +69,12 @@ func differences(observed, want kea.Reservation) []Difference {
 		out = append(out, Difference{Field: d.Option, Observed: d.Observed, Want: d.Want})
 	}
 	if !ownership.SameMark(&observed, &want) {
-		out = append(out, Difference{Field: fieldMark, Text: "the mark of ownership is missing or differs"})
+		out = append(out, Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
 	}
 	return out
 }
 
-// onlyMark reports whether the mark of ownership is all that differs.
+// onlyMark reports whether nothing except the ownership marker differs.
 func onlyMark(all []Difference) bool {
 	return !slices.ContainsFunc(all, func(d Difference) bool { return d.Field != fieldMark })
 }

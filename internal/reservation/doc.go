@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package reservation decides about one host reservation: which fields Kea should have for a device, who
-// owns the reservation, and which steps bring Kea there. It is pure: functions from values to values,
-// without clock, goroutine, lock or I/O.
+// Package reservation plans one host reservation. It determines which fields Kea should store for a
+// device, who owns the reservation, and which steps bring Kea to that state. The package is pure:
+// it uses no clock, goroutine, lock or I/O.
 //
 //	Desired ─────────────┐
 //	Owner ───────────────┤
@@ -11,14 +11,14 @@
 //	View  database@kea1 ─┘                              ▼
 //	 (one per store)                      Step{Store, Add|Update|Remove, Want}
 //
-// A View has the last known content of one store: the hosts in the memory of a server, or in its
-// hosts-database. Servers that share a database have a View of it each, and a plan changes it once. Decide looks at
-// all stores before it plans a step for any of them, so that several servers never end up with different
-// reservations because one of them refuses.
+// A View contains the last known content of one store, which is either a server's memory or its
+// hosts-database. Servers that share a database each have a View of it, but a plan changes the
+// database only once. Decide checks all stores before it plans any step, so that an objection from
+// one server does not leave the servers with different reservations.
 //
-// DHCP options are merged and compared by package option.
+// Package option merges, compares and checks DHCP options.
 //
-// decide.go is the chain of checks, in order of precedence; states.go has the one table of the
-// states, with their meaning for users. Values are never modified: everything that is returned may be kept,
-// and everything that is passed in may be shared between goroutines.
+// decide.go contains the checks in order of precedence, and states.go maps each state to its
+// meaning for users. Functions never modify their arguments, so callers may keep results and share
+// arguments between goroutines.
 package reservation

@@ -103,8 +103,8 @@ func TestDecideFields(t *testing.T) {
 func TestDecideTombstone(t *testing.T) {
 	t.Parallel()
 	before := host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, opaque()))
-	const warning = "the lost reservation is restored without option 43 (vendor-encapsulated-options), " +
-		"whose content Kea had not returned: set it again in Kea, or in spec.forProvider.optionData"
+	const warning = "the lost reservation was restored without option 43 (vendor-encapsulated-options), " +
+		"because Kea never returned the option's content: set the option again in Kea or in spec.forProvider.optionData"
 	raw := kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)}
 	taken := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
 	nothing := func(*reservation.View) {}

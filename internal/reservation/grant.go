@@ -20,7 +20,7 @@ func Allowed(views []View, desired Desired) bool {
 // subnet at all.
 func takeover(views []View, desired Desired) (ownership.Takeover, bool) {
 	if desired.Subnet.Prefix.IsValid() || !desired.Grant.Limited {
-		return desired.Grant.Allows(desired.Subnet.Prefix) // As nearly always: nothing is collected for it.
+		return desired.Grant.Allows(desired.Subnet.Prefix) // The common case needs no allocation.
 	}
 	var found []netip.Prefix
 	for _, v := range views {
@@ -31,8 +31,8 @@ func takeover(views []View, desired Desired) (ownership.Takeover, bool) {
 	return desired.Grant.AllowsOn(desired.Subnet, found)
 }
 
-// checkAllowed finds that the resource may not use the subnet. The message must not depend on the content of
-// Kea, not even on whether it has the subnet.
+// checkAllowed finds that the resource may not use the subnet. The message must not reveal anything
+// about Kea, not even whether the subnet exists.
 func checkAllowed(s *situation) *finding {
 	if s.allowed {
 		return nil
@@ -40,7 +40,7 @@ func checkAllowed(s *situation) *finding {
 	namespace, _, _ := strings.Cut(s.desired.Resource, "/")
 	message := fmt.Sprintf("namespace %s may not use %s of this provider configuration", namespace, s.desired.Subnet)
 	if s.desired.Grant.NeedsPrefix(s.desired.Subnet) {
-		message += ", or the prefix of that subnet-id is not known: name the subnet by prefix"
+		message += ", or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
 	}
 	return &finding{state: NotAllowed, message: message}
 }

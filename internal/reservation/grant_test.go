@@ -37,11 +37,11 @@ func TestDecideNotAllowed(t *testing.T) {
 	t.Parallel()
 	ours, theirs := inside(ownership.TakeAny, "10.123.0.0/16"), inside(ownership.TakeAny, "10.99.0.0/16")
 	const byPrefix = "namespace ns may not use 10.123.0.0/24 of this provider configuration"
-	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is not known: name the subnet by prefix"
+	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
 	denied := func(message string) plan {
 		return plan{State: reservation.NotAllowed, Message: message, Address: "none"}
 	}
-	add := plan{State: reservation.Pending, Message: "not in Kea yet", Address: "10.123.0.50", Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
+	add := plan{State: reservation.Pending, Message: "the reservation is missing", Address: "10.123.0.50", Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
 	elsewhere := func(v *reservation.View) { v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24") }
 	unlisted := func(v *reservation.View) {
 		v.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
@@ -71,12 +71,12 @@ func TestDecideNotAllowed(t *testing.T) {
 			reason:  "A message names only the subnets that may be used.",
 			views:   []reservation.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}, kea.Subnet{ID: 8, Prefix: netip.MustParsePrefix("10.123.8.0/24")}))},
 			desired: in(ip(50), limit(ours)),
-			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has 10.123.8.0/24 (subnet-id 8)", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.123.8.0/24 (subnet-id 8)", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
 		},
 		"SubnetNotFoundNone": {
 			reason: "That there are others is not said.", views: []reservation.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}))},
 			desired: in(ip(50), limit(ours)),
-			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; it has none that may be used here", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+			want:    plan{State: reservation.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: none that this namespace may use", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
 		},
 	})
 }

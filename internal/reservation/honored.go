@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/option"
 )
 
-// noneYet is the hardware address that virtualisation reports until an interface has one.
+// noneYet is the hardware address that hypervisors report until an interface has a real one.
 const noneYet = "00:00:00:00:00:00"
 
 // checkDevice finds a hardware address that no device has.
@@ -20,12 +20,12 @@ func checkDevice(s *situation) *finding {
 	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
 		return nil
 	}
-	return &finding{state: IgnoredByKea, message: fmt.Sprintf("no device has the hardware address %s: delete this KeaReservation, and create one with that of the device", d)}
+	return &finding{state: IgnoredByKea, message: fmt.Sprintf("no device has the hardware address %s: delete this KeaReservation, and create a new one with the device's real hardware address", d)}
 }
 
-// checkHonored finds that Kea holds the reservation and is configured to ignore it (Kea ARM, "Host
-// Reservation Modes" and "Fine-Tuning DHCPv4 Host Reservation"). Unknown parts of the configuration are not
-// judged.
+// checkHonored finds that Kea stores the reservation but ignores all or part of it (Kea ARM, "Host
+// Reservation Modes" and "Fine-Tuning DHCPv4 Host Reservation"). It skips settings that the
+// provider could not read.
 func checkHonored(s *situation) *finding {
 	if f := s.optionFinding(option.Ignored, IgnoredByKea); f != nil {
 		return f
@@ -41,7 +41,7 @@ func checkHonored(s *situation) *finding {
 func (s *situation) ignored(server serverViews) string {
 	v := server.primary
 	if v.Unreadable {
-		return "it cannot read it from its hosts-database any more: correct the option whose type has changed, in Kea or in this KeaReservation"
+		return "the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this KeaReservation"
 	}
 	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
@@ -59,17 +59,17 @@ func (s *situation) ignored(server serverViews) string {
 	return ""
 }
 
-// note returns a remark for users about a reservation that Kea holds as wanted; "" if there is none.
+// note returns a remark for users about a reservation that is up to date, or "".
 func (s *situation) note() string {
 	var notes []string
 	for _, c := range s.changes {
 		if c.spared {
-			notes = append(notes, s.on(c.server)+"the reservation stays without the mark of ownership, since its row of the hosts-database may serve DHCPv6, too: to have it marked, "+dhcpv6Remedy)
+			notes = append(notes, s.on(c.server)+"the reservation has no ownership marker, because its row in the hosts-database may also contain DHCPv6 data: to add the marker, "+dhcpv6Remedy)
 			break
 		}
 		if lost := s.opaqueIn(c); len(lost) > 0 {
-			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation stays without the mark of ownership, since Kea does not return the content of %s, "+
-				"which writing would erase: to have it marked, %s", kea.OptionName(lost[0]), opaqueRemedy))
+			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation has no ownership marker, because Kea does not return the content of %s, "+
+				"and an update would erase that content: to add the marker, %s", kea.OptionName(lost[0]), opaqueRemedy))
 			break
 		}
 	}
@@ -79,8 +79,7 @@ func (s *situation) note() string {
 	return strings.Join(notes, "; ")
 }
 
-// occupant returns the lease that another device has of the address to reserve; nil if none has
-// one.
+// occupant returns another device's lease of the address to reserve, or nil.
 func (s *situation) occupant() *kea.Lease {
 	for _, server := range s.servers {
 		for i := range server.primary.Occupants {
@@ -92,12 +91,12 @@ func (s *situation) occupant() *kea.Lease {
 	return nil
 }
 
-// Occupied returns the consequence for a device whose reserved address another device has, in words.
+// Occupied explains what happens to a device whose reserved address is leased or declined.
 func Occupied(l kea.Lease) string {
 	if l.State == kea.LeaseStateDeclined {
-		return fmt.Sprintf("%s was declined: a device found it in use by an unknown host; Kea offers it again when the declined lease ends", l.IPAddress)
+		return fmt.Sprintf("%s was declined by a client that found the address in use; Kea offers the address again when the declined lease expires", l.IPAddress)
 	}
-	return fmt.Sprintf("%s is leased to %s: the device gets another address until that lease ends", l.IPAddress, leaseHolder(l))
+	return fmt.Sprintf("%s is leased to %s: this device gets a different address until that lease expires", l.IPAddress, leaseHolder(l))
 }
 
 func leaseHolder(l kea.Lease) string {

@@ -11,8 +11,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Names of fields in a mark, in differences and in messages: Kea's own (Kea ARM, "Host Reservations
-// in DHCPv4"). Those of text fields are in Reservation.TextFields.
+// Ownership markers, differences and messages use Kea's field names (Kea ARM, "Host Reservations in
+// DHCPv4"). Reservation.TextFields has the names of the text fields.
 const (
 	fieldAddress       = "ip-address"
 	fieldClientClasses = "client-classes"
@@ -90,8 +90,8 @@ func lostWarnings(r kea.Reservation, desired Desired) []string {
 	var out []string
 	for _, o := range r.OptionData {
 		if o.Opaque() && !slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
-			out = append(out, "the lost reservation is restored without "+kea.OptionName(o)+
-				", whose content Kea had not returned: set it again in Kea, or in spec.forProvider.optionData")
+			out = append(out, "the lost reservation was restored without "+kea.OptionName(o)+
+				", because Kea never returned the option's content: set the option again in Kea or in spec.forProvider.optionData")
 		}
 	}
 	return out

@@ -15,25 +15,23 @@ type Observation struct {
 	// Exists reports whether a server has a reservation of the device in the subnet that is not
 	// marked as owned by another resource.
 	Exists bool
-	// Observed is the reservation on the first server that has one; nil if none has. It may belong to
+	// Observed is the reservation on the first server that has one, or nil. It may belong to
 	// another owner.
 	Observed *kea.Reservation
-	// Subnet on the first server that has it, whether that can be reached or not: a status that followed
-	// which server is down would change with each outage. The zero value if none has.
+	// Subnet is the subnet on the first server that has it, or the zero value. That server need not
+	// be reachable; otherwise every outage would change the status.
 	Subnet kea.Subnet
 
 	// Lease is the device's newest active lease in the subnet; nil if there is none.
 	Lease *kea.Lease
-	// Leases are all active leases of the device in the subnet, over all servers that can be reached,
-	// the newest first on each.
+	// Leases are the device's active leases in the subnet on all reachable servers, newest first
+	// for each server.
 	Leases []ServerLease
-	// LeasesKnown is false where no server can list its leases.
+	// LeasesKnown is true if a reachable server has the subnet and can list its leases.
 	LeasesKnown bool
-	// Ignored says why Kea ignores the reservation that it holds; "" if it does not, or if nothing
-	// is known that makes it.
+	// Ignored explains why Kea ignores the observed reservation; "" if no reason is known.
 	Ignored string
-	// Occupant is the lease, active or declined, that another device has of the address; nil if
-	// none.
+	// Occupant is another device's active or declined lease of the address, or nil.
 	Occupant *kea.Lease
 	// OptionWarnings describe desired options that have no effect.
 	OptionWarnings []string
@@ -46,8 +44,9 @@ type ServerLease struct {
 	Server string
 }
 
-// Observe returns the state of a desired reservation, given the views of all stores. Those of
-// servers that can be reached come before the last known ones of others, but for the subnet.
+// Observe returns the state of a desired reservation, given the views of all stores. Except for
+// Subnet, the views of reachable servers take precedence over the last known views of other
+// servers.
 func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {

@@ -21,40 +21,42 @@ const (
 
 // Step is one change of one store.
 type Step struct {
-	// Server through which it is made.
+	// Server is the server that receives the command.
 	Server string
 	Store  kea.Store
 	Action Action
-	// Want is the reservation to add, or to update to; for Remove, the one to remove.
+	// Want is the reservation to add, the result of an update, or the reservation to remove.
 	Want kea.Reservation
 	// Old is the reservation that an update replaces; nil for other actions.
 	Old *kea.Reservation
-	// Restore reports that the step puts back a lost reservation as it was, while the wanted one cannot be made.
+	// Restore marks a step that restores the last good reservation while the desired one cannot be
+	// written.
 	Restore bool
 }
 
-// Plan has the steps for a desired reservation, over all stores.
+// Plan contains the steps for a desired reservation in all stores.
 type Plan struct {
 	State State
-	// Message is the reason for a State other than Reserved. With Reserved it is a remark for users, or empty.
+	// Message explains a State other than Reserved. With Reserved, it is an optional remark for
+	// users.
 	Message string
-	// Address that is reserved, or is to be; the zero Addr if there is none.
+	// Address is the address that is or will be reserved; the zero Addr if there is none.
 	Address netip.Addr
-	// Steps bring Kea to the desired state, in order for each server. There are none if any store
-	// refuses.
+	// Steps bring Kea to the desired state, in order for each server. If any store objects, there
+	// are at most steps that restore the last good reservation.
 	Steps []Step
 	// Differences lists the differences between Kea and the desired reservation, on the first
 	// server that has any.
 	Differences []Difference
-	// Servers is how each server that has the subnet, or could not be asked about it, stands.
+	// Servers contains the state of the reservation on each server.
 	Servers []ServerPlan
 	// Warnings name lost values that the steps cannot restore.
 	Warnings []string
 }
 
 // Difference describes how Kea differs from the desired reservation, for example "hostname a,
-// wanted b"; "" if it does not. The mark of ownership, which says nothing to users, is named only
-// if nothing else differs.
+// wanted b". It returns "" if nothing differs. The ownership marker is of little interest to users,
+// so it is mentioned only if nothing else differs.
 func (p Plan) Difference() string {
 	if onlyMark(p.Differences) {
 		return describeAll(p.Differences)
@@ -62,12 +64,12 @@ func (p Plan) Difference() string {
 	return p.FieldDifference()
 }
 
-// FieldDifference is Difference without the mark of ownership.
+// FieldDifference is Difference without the ownership marker.
 func (p Plan) FieldDifference() string {
 	return describeAll(slices.DeleteFunc(slices.Clone(p.Differences), func(d Difference) bool { return d.Field == fieldMark }))
 }
 
-// ServerPlan is how one server stands.
+// ServerPlan is the state of a reservation on one server.
 type ServerPlan struct {
 	Name     string
 	SubnetID uint32
@@ -75,7 +77,7 @@ type ServerPlan struct {
 	Message  string
 	// Exists reports whether the server has a reservation of the device.
 	Exists bool
-	// Unavailable reports that the server cannot be reached: the other fields are as they were last seen.
+	// Unavailable means that the server is unreachable. The other fields show its last known state.
 	Unavailable bool
 }
 
@@ -156,14 +158,14 @@ func (s *situation) unavailablePlan(c change, f *finding) ServerPlan {
 	out := s.serverPlan(c, f)
 	out.Unavailable = true
 	if out.State == Pending {
-		out.Message = "it cannot be reached, and is brought up to date when it returns: " + c.what()
+		out.Message = "the server is unreachable and will be updated when it returns: " + c.what()
 	}
 	return out
 }
 
 func (s serverViews) name() string { return s.primary.Server }
 
-// on returns a prefix for messages about one server, where there are several.
+// on returns a message prefix that names the server, or "" if there is only one server.
 func (s *situation) on(server serverViews) string {
 	primaries := 0
 	for _, v := range s.views {

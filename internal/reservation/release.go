@@ -16,15 +16,15 @@ type Copy struct {
 	// Primary reports whether the server's reservations are written to this store.
 	Primary bool
 	Host    kea.Reservation
-	// Spared reports that the host has no mark and may serve DHCPv6, too, so that it is not the
-	// resource's to remove.
+	// Spared means that the host is unmarked and may also contain DHCPv6 data, so the resource must
+	// not remove it.
 	Spared bool
 }
 
-// Remains returns those of a device's copies that are left to remove for an owner: marked as the
-// owner's, also by a UID that the cluster had before, or unmarked where the owner held the
-// reservation (wasReserved). An unmarked one in a database beside memory is an inventory's, which was
-// never written to.
+// Remains returns the copies of a device's reservation that an owner still has to remove. These are
+// the copies with the owner's marker, including markers with a former cluster UID. If the owner had
+// the reservation (wasReserved), unmarked copies count too, except in a database that the provider
+// does not write to: such a copy belongs to an inventory system.
 func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, wasReserved bool) []Copy {
 	var out []Copy
 	for _, c := range copies {
@@ -37,8 +37,8 @@ func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, wasReserve
 	return out
 }
 
-// PutBack returns the reservation to put back after Kea lost it over an update from old to want:
-// old, with the content of options that Kea does not return where want has it.
+// PutBack returns the reservation to restore after a failed update from old to want deleted it. The
+// result is old, with option content that Kea does not return taken from want.
 func PutBack(old, want kea.Reservation) kea.Reservation {
 	old.OptionData = option.PutBack(old.OptionData, want.OptionData)
 	return old
@@ -56,7 +56,7 @@ func NotKept(want, got kea.Reservation, desired Desired) string {
 			return f.Name
 		}
 	}
-	// The names are as Kea writes them, see Desired.ClientClasses.
+	// Desired.ClientClasses is already normalized.
 	if desired.ClientClasses != nil && !slices.Equal(want.ClientClasses, got.ClientClasses) {
 		return fieldClientClasses
 	}

@@ -2,33 +2,30 @@
 
 package reservation
 
-// State is how a reservation stands, over all servers or on one of them.
+// State is the state of a reservation, on all servers or on one.
 type State string
 
 // States of a reservation.
 const (
-	// Reserved means that Kea holds it as wanted, and will honor it.
+	// Reserved means that Kea has the desired reservation and honors it.
 	Reserved State = "Reserved"
-	// Unknown means that the server cannot be asked now.
+	// Unknown means that the server cannot be queried at the moment.
 	Unknown State = "Unknown"
 	// Pending means that the plan has steps that lead to Reserved.
 	Pending State = "Pending"
-	// AwaitingLease means that no address is given, and that the device has no lease to take one
-	// from.
+	// AwaitingLease means that the spec has no address and the device has no lease yet.
 	AwaitingLease State = "AwaitingLease"
-	// IgnoredByKea means that Kea holds it, and that it or a part of it has no effect.
+	// IgnoredByKea means that Kea has the reservation, but all or part of it has no effect.
 	IgnoredByKea State = "IgnoredByKea"
 	// HookMissing means that Kea lacks a hook library that the reservation needs.
 	HookMissing State = "HookMissing"
 	// SubnetNotFound means that no server has the subnet.
 	SubnetNotFound State = "SubnetNotFound"
-	// AddressNotInSubnet means that the subnet does not have the address, or that no host can use
-	// it.
+	// AddressNotInSubnet means that the address is not a host address of the subnet.
 	AddressNotInSubnet State = "AddressNotInSubnet"
 	// AddressConflict means that the address is reserved for another host.
 	AddressConflict State = "AddressConflict"
-	// OpaqueOption means that Kea holds an option without returning its content, which a change of
-	// the reservation would erase.
+	// OpaqueOption means that an update would erase an option whose content Kea does not return.
 	OpaqueOption State = "OpaqueOption"
 	// Refused means that Kea did not accept the change when it was last sent.
 	Refused State = "Refused"
@@ -36,38 +33,38 @@ const (
 	InvalidOption State = "InvalidOption"
 	// OwnedByAnother means that the reservation is marked as owned by another resource.
 	OwnedByAnother State = "OwnedByAnother"
-	// OwnedBySibling is OwnedByAnother where that is a resource of the same namespace, from which the
-	// reservation is inherited.
+	// OwnedBySibling is OwnedByAnother for an owner in the same namespace. This resource inherits
+	// the reservation when that owner is deleted.
 	OwnedBySibling State = "OwnedBySibling"
-	// KeptByAnother is OwnedByAnother where the resource may not take it over.
+	// KeptByAnother is OwnedByAnother for a resource that may not take over the reservation.
 	KeptByAnother State = "KeptByAnother"
 	// NotAllowed means that the resource may not use the subnet.
 	NotAllowed State = "NotAllowed"
-	// AdoptionNotAllowed means that there is a reservation already, and that the resource may take
-	// over none.
+	// AdoptionNotAllowed means that a reservation already exists and the resource may not adopt
+	// existing reservations.
 	AdoptionNotAllowed State = "AdoptionNotAllowed"
-	// MayServeDHCPv6 means that there is a reservation without a mark in a database, and that a change of
-	// it could take it from kea-dhcp6.
+	// MayServeDHCPv6 means that an update of an unmarked reservation in a database could erase its
+	// DHCPv6 data.
 	MayServeDHCPv6 State = "MayServeDHCPv6"
-	// AddressDiffers means that there is a reservation without a mark, and with another address.
+	// AddressDiffers means that Kea has an unmarked reservation with a different address.
 	AddressDiffers State = "AddressDiffers"
 )
 
 // Info is the meaning of a State outside this package.
 type Info struct {
-	// Blocked reports that the reservation cannot be made until something changes.
+	// Blocked means that the reservation cannot be written until something changes.
 	Blocked bool
-	// UpToDate reports that Kea holds the reservation as wanted.
+	// UpToDate means that Kea has the desired reservation.
 	UpToDate bool
-	// Foreign reports that Kea's reservation of the device is not the resource's.
+	// Foreign means that the device's reservation in Kea does not belong to the resource.
 	Foreign bool
-	// Reason of the Ready condition (apis/v1alpha1), which is True for Reserved alone; empty where
-	// the condition depends on more.
+	// Reason is the reason of the Ready condition (apis/v1alpha1), which is True only for Reserved.
+	// It is empty if the state alone does not determine the condition.
 	Reason string
-	// Remedy for the user, to follow the message; empty if the message has it.
+	// Remedy is appended to the message. It is empty if the message already contains a remedy.
 	Remedy string
-	// Server is the state of the reservation on a server (apis/v1alpha1, ServerState); empty where
-	// it depends on whether the server has a reservation of the device.
+	// Server is the ServerState (apis/v1alpha1). It is empty if the ServerState depends on whether
+	// the server has a reservation of the device.
 	Server string
 }
 
@@ -84,10 +81,10 @@ const (
 )
 
 // accessRemedy is the remedy for missing rights.
-const accessRemedy = "who manages the provider configuration can allow it in spec.access"
+const accessRemedy = "ask the administrator of the provider configuration to allow this in spec.access"
 
-// dhcpv6Remedy is the remedy for a row that may serve DHCPv6, too.
-const dhcpv6Remedy = "set hosts.dhcp4Only in the provider configuration if kea-dhcp4 alone uses the database, or kea.crossplane.io/adopt: \"true\" here to have the row replaced"
+// dhcpv6Remedy is the remedy for a row that may also contain DHCPv6 data.
+const dhcpv6Remedy = "set hosts.dhcp4Only in the provider configuration if only kea-dhcp4 uses the database, or set the annotation kea.crossplane.io/adopt: \"true\" to replace the row"
 
 var states = map[State]Info{
 	Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
@@ -95,13 +92,13 @@ var states = map[State]Info{
 	Pending:  {},
 	AwaitingLease: {
 		Blocked: true, Reason: "AwaitingLease",
-		Remedy: "its address is reserved as soon as it has one; set spec.forProvider.ipAddress to reserve an address before",
+		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress",
 	},
 	IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
 	HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},
 	SubnetNotFound: {
 		Blocked: true, Reason: "SubnetNotFound", Server: serverBlocked,
-		Remedy: "add the subnet to Kea; or set spec.forProvider.subnet to the prefix that the network has now; or create a KeaReservation in a subnet that Kea has",
+		Remedy: "add the subnet to Kea, update spec.forProvider.subnet if the network's prefix has changed, or create a KeaReservation in an existing subnet",
 	},
 	AddressNotInSubnet: {
 		Blocked: true, Reason: "AddressNotInSubnet", Server: serverBlocked,
@@ -112,40 +109,39 @@ var states = map[State]Info{
 	InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
 	Refused: {
 		Blocked: true, Reason: string(Refused), Server: serverBlocked,
-		Remedy: "correct spec.forProvider, or what Kea refuses; the change is sent again when the spec changes or the provider restarts",
+		Remedy: "correct spec.forProvider or Kea's configuration; the provider retries when the spec changes or the provider restarts",
 	},
 	OwnedByAnother: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "set kea.crossplane.io/adopt: \"true\" here to take it over with its address, and remove it from the other resource; its address is free if that is deleted before",
+		Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address",
 	},
 	OwnedBySibling: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "delete that one if this one is to replace it: this one gets the reservation then, with its address",
+		Remedy: "to replace that KeaReservation, delete it; this resource then inherits the reservation and its address",
 	},
 	KeptByAnother: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "have it allowed: " + accessRemedy + "; its address is free if that resource is deleted",
+		Remedy: accessRemedy + "; deleting the other resource releases the address",
 	},
 	NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},
 	AdoptionNotAllowed: {
 		Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked,
-		Remedy: "remove that reservation from Kea, or have it allowed: " + accessRemedy,
+		Remedy: "remove that reservation from Kea, or " + accessRemedy,
 	},
 	MayServeDHCPv6: {
 		Blocked: true, Reason: string(MayServeDHCPv6), Server: serverBlocked,
-		Remedy: "its row may serve DHCPv6, too, which a change would erase: " + dhcpv6Remedy,
+		Remedy: "an update would erase any DHCPv6 data in the same database row: " + dhcpv6Remedy,
 	},
 	AddressDiffers: {
 		Blocked: true, Reason: "AddressDiffers", Server: serverBlocked,
-		Remedy: "set spec.forProvider.ipAddress to the address in Kea, or kea.crossplane.io/adopt: \"true\" here to have it changed",
+		Remedy: "set spec.forProvider.ipAddress to the address in Kea, or set the annotation kea.crossplane.io/adopt: \"true\" to change the address in Kea",
 	},
 }
 
 // InfoOf returns the meaning of a state; the zero Info for one that does not exist.
 func InfoOf(s State) Info { return states[s] }
 
-// Blocks reports whether a reservation cannot be made until something changes, where the Ready
-// condition has a reason.
+// Blocks reports whether a reason of the Ready condition belongs to a blocked state.
 func Blocks(reason string) bool {
 	for _, info := range states {
 		if info.Blocked && info.Reason == reason {

@@ -10,22 +10,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// View is the last known content of one store, as one of its servers sees it, as far as it concerns
-// one desired reservation. The fields about the server (subnets, leases, configuration) are the
-// same in each View of that server.
+// View is the part of one store's last known content that concerns a desired reservation, as seen
+// by one server. The fields that describe the server (subnets, leases, configuration) are the same
+// in all Views of that server.
 type View struct {
 	Server string
-	// Store of the server. Several servers have the same one if they share a hosts-database.
+	// Store identifies the store. Servers that share a hosts-database have the same Store.
 	Store kea.Store
-	// Primary reports whether the server's reservations are written to this store. A server has one
-	// primary store; in another one Kea finds copies.
+	// Primary reports whether the provider writes the server's reservations to this store. Each
+	// server has one primary store; its other store may contain copies.
 	Primary bool
-	// Unavailable reports that the server cannot be reached: the view is as it was last seen.
-	// Nothing is planned for it, and it refuses nothing.
+	// Unavailable means that the server is unreachable and the view shows its last known state.
+	// Such a view gets no steps and blocks nothing.
 	Unavailable bool
 
-	// MayServeDHCPv6 reports that a host of the store may be one of kea-dhcp6, too. Kea shows the half that is for
-	// DHCPv4, and replaces or removes all of it.
+	// MayServeDHCPv6 means that kea-dhcp6 may use the same hosts. kea-dhcp4 returns only the DHCPv4
+	// part of a host, but replaces or removes the whole row.
 	MayServeDHCPv6 bool
 
 	// Subnet is the subnet that the desired reservation names, if SubnetFound.
@@ -35,45 +35,44 @@ type View struct {
 	SubnetsKnown bool
 	Subnets      []kea.Subnet
 
-	// Policy of the subnet, with inherited values, and Identifiers by which Kea looks for
-	// reservations; nil where they are not known.
+	// Policy contains the subnet's settings, including inherited values. Identifiers are Kea's
+	// host-reservation-identifiers. Both are nil if unknown.
 	Policy      *kea.SubnetPolicy
 	Identifiers []string
 	// OptionDefinitions are the entries of option-def; nil if they are unknown.
 	OptionDefinitions []kea.OptionDefinition
 
-	// Host is the device's reservation in the subnet; nil if there is none. Unreadable means that Kea has it
-	// and cannot read it any more: Host is as it was.
+	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no
+	// longer read the reservation; Host is then its last known content.
 	Host       *kea.Reservation
 	Unreadable bool
-	// Former is the resource's own reservation of the device under the subnet-id that the network had before;
-	// nil if there is none.
+	// Former is the resource's reservation under the network's previous subnet-id, or nil.
 	Former *kea.Reservation
-	// ForeignTombstone reports that another resource's reservation of the device has gone without the provider's
-	// doing, and may be about to be restored.
+	// ForeignTombstone means that another resource's reservation of the device has disappeared from
+	// Kea and may be about to be restored.
 	ForeignTombstone bool
-	// Tombstone is the last known reservation of a device whose reservation has gone without the
-	// provider's doing; nil if Host is not, and if another resource's mark was on it.
+	// Tombstone is the last known content of a reservation that disappeared without the provider
+	// deleting it. It is nil if Host is set or if another resource owned the reservation.
 	Tombstone *kea.Reservation
-	// NormalizedForm has the last write and the result, if Kea changed something; nil otherwise.
+	// NormalizedForm records the last write and its result if Kea normalized a value; nil
+	// otherwise.
 	NormalizedForm *NormalizedForm
 	// Refusal is a change that Kea did not accept.
 	Refusal *Refusal
 
-	// Holders are the hosts, other than the device, that have one of the addresses that the desired
-	// reservation may end up with.
+	// Holders are the other hosts that have an address which the desired reservation might use.
 	Holders []kea.Reservation
 
 	// Leases are the device's active leases in the subnet, the newest first.
 	Leases      []kea.Lease
 	LeasesKnown bool
-	// Occupants are the active leases that other devices have of one of the addresses that the
-	// desired reservation may end up with, and the declined leases of these addresses.
+	// Occupants are the declined leases, and the active leases of other devices, of the addresses
+	// which the desired reservation might use.
 	Occupants []kea.Lease
 }
 
-// NormalizedForm records that Kea answered Got after it was given Want: it writes some values in its own
-// way.
+// NormalizedForm records that Kea returned Got after Want was written, because Kea normalizes some
+// values.
 type NormalizedForm struct {
 	Want, Got kea.Reservation
 }
@@ -82,9 +81,10 @@ type NormalizedForm struct {
 type Refusal struct {
 	Want    kea.Reservation
 	Message string
-	// UntilRestart reports that a restart or reload of Kea may have mended it.
+	// UntilRestart means that a restart or reload of Kea may remove the cause.
 	UntilRestart bool
-	// Restored are lost reservations that Kea did not accept either when they were to be put back meanwhile.
+	// Restored are the last good reservations that Kea also refused when the provider tried to
+	// restore them.
 	Restored []kea.Reservation
 }
 
@@ -94,8 +94,8 @@ func (r *Refusal) covers(want kea.Reservation) bool {
 	return r != nil && (isWant(r.Want) || slices.ContainsFunc(r.Restored, isWant))
 }
 
-// hides reports whether Kea finds a host of this store before that of the primary one: it looks in
-// memory first (facts pinned by the contract suite, Targets).
+// hides reports whether this store takes precedence over the primary store. Kea searches its memory
+// first (contract test Targets).
 func (v *View) hides() bool { return !v.Primary && v.Store.Place == kea.TargetMemory }
 
 // serverViews are the views of one server that has the subnet.
@@ -105,7 +105,7 @@ type serverViews struct {
 	copy *View
 }
 
-// firstWith returns the place of the first server whose reservations are written to a store; -1 if there is none.
+// firstWith returns the index of the first server whose primary store is store, or -1.
 func firstWith(servers []serverViews, store kea.Store) int {
 	return slices.IndexFunc(servers, func(s serverViews) bool { return s.primary.Store == store })
 }
@@ -177,7 +177,7 @@ func (v *View) holder(a netip.Addr) *kea.Reservation {
 	return nil
 }
 
-// split returns the views of servers that can be reached, and those of the others.
+// split separates the views of reachable servers from those of unreachable servers.
 func split(views []View) (available, unavailable []View) {
 	if !slices.ContainsFunc(views, func(v View) bool { return v.Unavailable }) {
 		return views, nil
@@ -192,9 +192,10 @@ func split(views []View) (available, unavailable []View) {
 	return available, unavailable
 }
 
-// Address returns the address to reserve: the one asked for; or the one of the existing reservation, which
-// the device was promised; or the one of its newest active lease. The zero Addr
-// if there is none. A server that can be reached knows better than one that cannot.
+// Address returns the address to reserve. In order of precedence, that is the desired address, the
+// address of the device's current or former reservation, or the address of its newest active lease.
+// It returns the zero Addr if there is none. Reachable servers take precedence over unreachable
+// ones.
 func Address(views []View, desired Desired) netip.Addr {
 	if a := promisedAddress(views, desired); a.IsValid() {
 		return a
@@ -205,13 +206,13 @@ func Address(views []View, desired Desired) netip.Addr {
 	return netip.Addr{}
 }
 
-// AddressComesFromLease reports whether nothing but a lease says which address to reserve.
+// AddressComesFromLease reports whether only a lease determines the address to reserve.
 func AddressComesFromLease(views []View, desired Desired) bool {
 	return !promisedAddress(views, desired).IsValid() && newestLease(views) != nil
 }
 
-// NeedsLease reports whether there is no address to reserve until the device has a lease, on a
-// server that can be reached, has the subnet and can list its leases.
+// NeedsLease reports whether the reservation has to wait for a lease, and a reachable server with
+// the subnet can list its leases.
 func NeedsLease(views []View, desired Desired) bool {
 	available, _ := split(views)
 	for _, s := range byServer(available) {

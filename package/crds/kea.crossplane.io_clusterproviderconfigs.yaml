@@ -15,6 +15,8 @@ spec:
     kind: ClusterProviderConfig
     listKind: ClusterProviderConfigList
     plural: clusterproviderconfigs
+    shortNames:
+    - keacpc
     singular: clusterproviderconfig
   scope: Cluster
   versions:
@@ -31,6 +33,10 @@ spec:
     - jsonPath: .status.servers[*].version
       name: VERSION
       type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -38,8 +44,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A ClusterProviderConfig names the Kea servers for KeaReservations and KeaSubnets of
-          all namespaces.
+          A ClusterProviderConfig configures the Kea servers for KeaReservations and KeaSubnets in all
+          namespaces.
         properties:
           apiVersion:
             description: |-
@@ -60,15 +66,15 @@ spec:
             type: object
           spec:
             description: |-
-              A ClusterProviderConfigSpec names the Kea servers that have the host
-              reservations, how to reach them, and who may use them.
+              A ClusterProviderConfigSpec lists the Kea servers, the settings for connecting to them, and the
+              namespaces that may use them.
             properties:
               access:
                 description: |-
-                  Access lists which namespaces may use which subnets. A KeaReservation is allowed
-                  if one entry has its namespace and its subnet, and a KeaSubnet if that entry has
-                  manageSubnets, too. Every namespace may use and make every subnet, and adopt is
-                  Any, if it is left out or empty.
+                  Access lists which namespaces may use which subnets. A KeaReservation is allowed if one entry
+                  matches both its namespace and its subnet. A KeaSubnet also requires manageSubnets in that
+                  entry. If the list is empty or omitted, every namespace may use and manage every subnet, with
+                  adopt: Any.
                 items:
                   description: An Access entry grants a set of namespaces the use
                     of a set of subnets.
@@ -210,14 +216,15 @@ spec:
               credentials:
                 default:
                   source: None
-                description: Credentials for Kea's basic authentication, for servers
-                  without their own.
+                description: |-
+                  Credentials for Kea's basic authentication. They apply to servers that have no credentials of
+                  their own.
                 properties:
                   secretRef:
                     description: |-
-                      SecretRef names the Secret. Its keys are username, and password, which may be
-                      empty. One newline at the end of a value is ignored. They may be made of the files
-                      that Kea reads itself (user-file, password-file).
+                      SecretRef refers to a Secret with the keys username and password. The password may be empty.
+                      One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+                      and password-file.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -226,8 +233,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -236,9 +243,9 @@ spec:
                   source:
                     default: None
                     description: |-
-                      Source of the credentials: None, Secret or Environment. Environment uses the
-                      login and the certificates from the provider's KEA_* variables. It is allowed only
-                      in a ClusterProviderConfig, and only for the servers that these variables name.
+                      Source of the credentials: None, Secret or Environment. Environment uses the username,
+                      password and certificates from the provider's KEA_* environment variables. Environment is
+                      allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
                     enum:
                     - None
                     - Secret
@@ -249,22 +256,22 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
-                - message: 'source: Secret needs secretRef: name the Secret that holds
-                    username and password, or set source to None'
+                - message: 'source: Secret requires secretRef: reference the Secret
+                    that contains the username and password, or set source to None'
                   rule: self.source != 'Secret' || has(self.secretRef)
-                - message: 'source: None takes no secretRef: set source to Secret,
-                    or leave secretRef out'
+                - message: 'source: None does not allow secretRef: set source to Secret,
+                    or remove secretRef'
                   rule: self.source != 'None' || !has(self.secretRef)
-                - message: 'source: Environment takes no secretRef: set source to
-                    Secret, or leave secretRef out'
+                - message: 'source: Environment does not allow secretRef: set source
+                    to Secret, or remove secretRef'
                   rule: self.source != 'Environment' || !has(self.secretRef)
               formerClusterUIDs:
                 description: |-
-                  FormerClusterUIDs are the UIDs that the kube-system namespace of this cluster
-                  had before it was rebuilt. A reservation in Kea that is marked with one of them
-                  belongs to the KeaReservation with the namespace and name of its mark, and gets
-                  this cluster's UID. Never list the UID of a cluster that still runs: the two
-                  would take each other's reservations.
+                  FormerClusterUIDs lists the UIDs that this cluster's kube-system namespace had before the
+                  cluster was rebuilt. If an ownership marker in Kea contains one of these UIDs, the resource
+                  with the marker's namespace and name takes over the object and updates the marker. Never list
+                  the UID of a cluster that is still running, because the two clusters would take each other's
+                  reservations.
                 items:
                   maxLength: 64
                   minLength: 1
@@ -277,23 +284,24 @@ spec:
                   persist: Never
                   shared: false
                   storage: Auto
-                description: Hosts says where the servers keep host reservations.
+                description: Hosts configures where the servers store host reservations.
                 properties:
                   dhcp4Only:
                     default: false
                     description: |-
-                      DHCP4Only means that kea-dhcp4 alone uses the hosts-database. If not, its
-                      rows may serve DHCPv6 too, which a change through kea-dhcp4 would erase: a
-                      reservation without a mark of ownership stays as it is then, unless the
+                      DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
+                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
+                      the provider therefore changes a reservation without an ownership marker only if the
                       KeaReservation has the annotation kea.crossplane.io/adopt.
                     type: boolean
                   persist:
                     default: Never
                     description: |-
-                      Persist is how reservations in memory and the subnets of KeaSubnets survive a
-                      restart of Kea. Never: the provider restores them. ConfigWrite: Kea writes its
-                      whole configuration file some seconds after changes (ARM, config-write). That is
-                      not sent while the configuration has an option whose content Kea would lose.
+                      Persist selects how reservations in memory and the subnets of KeaSubnets survive a restart of
+                      Kea. With Never, the provider restores them after the restart. With ConfigWrite, the provider
+                      also sends config-write a few seconds after a change, and Kea rewrites its whole
+                      configuration file. The provider skips config-write while the configuration contains an
+                      option whose content Kea would lose, or uses a configuration backend (config-control).
                     enum:
                     - Never
                     - ConfigWrite
@@ -301,15 +309,15 @@ spec:
                   shared:
                     default: false
                     description: |-
-                      Shared means that all servers use one hosts-database, so that each
-                      reservation is written once.
+                      Shared declares that all servers use the same hosts-database. The provider then writes each
+                      reservation only once.
                     type: boolean
                   storage:
                     default: Auto
                     description: |-
-                      Storage is where each server keeps host reservations: Memory (Kea's
-                      configuration), Database (a hosts-database), or Auto: the database if Kea has
-                      one. A hosts-database with readonly: true needs Memory.
+                      Storage selects where each server stores host reservations. Memory uses Kea's running
+                      configuration. Database uses the hosts-database. Auto uses the hosts-database if Kea has one,
+                      and memory otherwise. Choose Memory if the hosts-database has readonly: true.
                     enum:
                     - Auto
                     - Memory
@@ -317,26 +325,27 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'shared means one hosts-database behind all servers: set
-                    storage to Database or Auto, or shared to false'
+                - message: 'shared requires a hosts-database: set storage to Database
+                    or Auto, or shared to false'
                   rule: '!self.shared || self.storage != ''Memory'''
               servers:
                 description: |-
-                  Servers are the members of one Kea HA group, backups included, at least one.
-                  Every reservation is kept on each of them that has its subnet.
+                  Servers lists a single Kea server, or all members of one HA group including the backup
+                  servers. The provider writes each reservation to every server that has the reservation's
+                  subnet.
                 items:
-                  description: A Server is the control socket of one kea-dhcp4.
+                  description: A Server is the control socket of one kea-dhcp4 process.
                   properties:
                     credentials:
                       description: |-
-                        Credentials for this server, in place of spec.credentials. With source: None
-                        no credentials are sent to it.
+                        Credentials for this server. They override spec.credentials. With source: None, the provider
+                        sends no credentials to this server.
                       properties:
                         secretRef:
                           description: |-
-                            SecretRef names the Secret. Its keys are username, and password, which may be
-                            empty. One newline at the end of a value is ignored. They may be made of the files
-                            that Kea reads itself (user-file, password-file).
+                            SecretRef refers to a Secret with the keys username and password. The password may be empty.
+                            One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+                            and password-file.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -345,8 +354,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -355,9 +364,9 @@ spec:
                         source:
                           default: None
                           description: |-
-                            Source of the credentials: None, Secret or Environment. Environment uses the
-                            login and the certificates from the provider's KEA_* variables. It is allowed only
-                            in a ClusterProviderConfig, and only for the servers that these variables name.
+                            Source of the credentials: None, Secret or Environment. Environment uses the username,
+                            password and certificates from the provider's KEA_* environment variables. Environment is
+                            allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
                           enum:
                           - None
                           - Secret
@@ -368,32 +377,33 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
-                      - message: 'source: Secret needs secretRef: name the Secret
-                          that holds username and password, or set source to None'
+                      - message: 'source: Secret requires secretRef: reference the
+                          Secret that contains the username and password, or set source
+                          to None'
                         rule: self.source != 'Secret' || has(self.secretRef)
-                      - message: 'source: None takes no secretRef: set source to Secret,
-                          or leave secretRef out'
+                      - message: 'source: None does not allow secretRef: set source
+                          to Secret, or remove secretRef'
                         rule: self.source != 'None' || !has(self.secretRef)
-                      - message: 'source: Environment takes no secretRef: set source
-                          to Secret, or leave secretRef out'
+                      - message: 'source: Environment does not allow secretRef: set
+                          source to Secret, or remove secretRef'
                         rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
-                      description: Name of the server in conditions and metrics, for
-                        example kea1.
+                      description: Name identifies the server in conditions and metrics,
+                        for example kea1.
                       maxLength: 63
                       type: string
                       x-kubernetes-validations:
-                      - message: 'a server''s name must be lower case letters, digits,
-                          dots and dashes: write for example kea1'
+                      - message: a server name must consist of lowercase letters,
+                          digits, dots and dashes, for example kea1
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     tls:
-                      description: TLS settings for this server, in place of all of
-                        spec.tls.
+                      description: TLS settings for this server. They replace spec.tls
+                        completely.
                       properties:
                         caSecretRef:
                           description: |-
-                            CASecretRef names the key of a Secret with the CA certificates, in PEM, that
-                            signed the servers' certificates. The default is the system's.
+                            CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+                            verifying the servers. The default is the system's trust store.
                           properties:
                             key:
                               default: ca.crt
@@ -407,8 +417,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -416,8 +426,8 @@ spec:
                           type: object
                         clientCertificateSecretRef:
                           description: |-
-                            ClientCertificateSecretRef names a Secret of type kubernetes.io/tls that
-                            the provider shows to Kea, in addition to credentials if both are set.
+                            ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+                            certificate that the provider presents to Kea. It can be combined with credentials.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -426,8 +436,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -435,30 +445,29 @@ spec:
                           type: object
                         insecureSkipVerify:
                           description: |-
-                            InsecureSkipVerify accepts any server certificate, for tests only: anyone on
+                            InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
                             the network path can then read the credentials.
                           type: boolean
                         serverName:
                           description: |-
-                            ServerName that the servers' certificates must have. The default is the host
-                            of the URL.
+                            ServerName is the name that the servers' certificates must contain. The default is the host
+                            in the URL.
                           maxLength: 253
                           type: string
                       type: object
                     url:
                       description: |-
-                        URL of the server's HTTP control socket, for example
-                        https://kea1.example.com:8000. The port of an HA listener does not do: it
-                        refuses reservation commands.
+                        URL of the server's HTTP control socket, for example https://kea1.example.com:8000. Do not
+                        use the port of an HA listener, which rejects reservation commands.
                       maxLength: 512
                       type: string
                       x-kubernetes-validations:
-                      - message: 'url must be http:// or https://, a host, and a port
-                          in digits, without blanks: write for example https://kea1.example.com:8000'
+                      - message: url must be an http:// or https:// URL with a host,
+                          a numeric port if any, and no spaces, for example https://kea1.example.com:8000
                         rule: isURL(self) && url(self).getScheme() in ['http', 'https']
                           && url(self).getHostname() != ''
-                      - message: 'url must not hold credentials: put username and
-                          password in a Secret and name it in credentials.secretRef'
+                      - message: 'url must not contain credentials: put the username
+                          and password in a Secret and reference it in credentials.secretRef'
                         rule: '!self.contains(''@'')'
                   required:
                   - name
@@ -471,39 +480,39 @@ spec:
                 - name
                 x-kubernetes-list-type: map
                 x-kubernetes-validations:
-                - message: 'name at least one server: write for example servers: [{name:
-                    kea1, url: ''https://kea1.example.com:8000''}]'
+                - message: 'at least one server is required, for example servers:
+                    [{name: kea1, url: ''https://kea1.example.com:8000''}]'
                   rule: size(self) > 0
-                - message: 'servers need different names: write for example kea1 and
-                    kea2'
+                - message: server names must be unique, for example kea1 and kea2
                   rule: self.all(s, self.exists_one(t, t.name == s.name))
-                - message: 'servers need different urls: name each server once'
+                - message: 'server urls must be unique: list each server once'
                   rule: self.all(s, self.exists_one(t, t.url == s.url))
               snapshotInterval:
                 default: 30s
                 description: |-
-                  SnapshotInterval is how often all reservations and leases are read, for
-                  example 30s. Changes that are made outside the provider are noticed within
-                  this time, and Kea restarts within a sixth of it. The first lease of a
-                  device that waits for one is noticed within a thirtieth, and within a sixth
-                  after some minutes. The interval is prolonged, to ten times itself at most,
-                  where Kea would spend more than 2 % of its time on being read: with 50,000
-                  reservations and leases to about 60s.
+                  SnapshotInterval is how often the provider reads all reservations and leases, and therefore
+                  how soon it detects changes made directly in Kea. Other checks scale with this interval. At
+                  the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+                  waiting device within 1s (within 5s once the device has waited for several minutes). If
+                  reading would take more than 2% of Kea's time, the provider extends the interval by up to a
+                  factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
                 type: string
                 x-kubernetes-validations:
-                - message: 'snapshotInterval must be between 1s and 1h, with a unit:
-                    write for example 30s'
+                - message: snapshotInterval must be a duration between 1s and 1h,
+                    for example 30s
                   rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('1s') && duration(self) <= duration('1h')
               subnetTemplate:
                 description: |-
-                  SubnetTemplate has the values of the KeaSubnets that are made for VitiStack's
-                  NetworkNamespaces. KeaSubnets that exist stay as they are when it changes.
+                  SubnetTemplate contains the settings of the KeaSubnets that the provider creates for
+                  VitiStack NetworkNamespaces. Changing the template does not affect existing KeaSubnets.
                 properties:
                   evaluateAdditionalClasses:
                     description: |-
-                      EvaluateAdditionalClasses are classes that Kea evaluates once it has chosen the
-                      pool for a device. The default is [biosclients, ueficlients, ipxeclients].
+                      EvaluateAdditionalClasses lists the client classes that Kea evaluates for every device in the
+                      subnet, including devices with a reserved address outside the pool. The first matching class
+                      supplies the boot file. The default is [ipxeclients, biosclients, ueficlients].
+                      kea-operator's default, [biosclients, ueficlients, ipxeclients], is treated as this default.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -512,9 +521,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   optionData:
-                    description: |-
-                      OptionData are further DHCPv4 options for the devices of the network, for example
-                      domain-name-servers.
+                    description: OptionData lists additional DHCPv4 options for the
+                      subnet, for example domain-name-servers.
                     items:
                       description: |-
                         OptionData is a DHCPv4 option that Kea sends to clients. See "Standard DHCPv4 Options" in the
@@ -615,8 +623,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
-                    - message: 'optionData has the option routers: set router, which
-                        is counted in each network'
+                    - message: 'optionData must not contain the option routers: set
+                        router, which is an offset in each network'
                       rule: self.all(o, !has(o.name) || o.name != 'routers')
                   pool:
                     description: |-
@@ -624,12 +632,13 @@ spec:
                       {first: 4, last: -2}.
                     properties:
                       first:
-                        description: First address of the pool, for example 4.
+                        description: First is the offset of the pool's first address,
+                          for example 4.
                         format: int32
                         type: integer
                       last:
-                        description: Last address of the pool, which belongs to it,
-                          for example -2.
+                        description: Last is the offset of the pool's last address
+                          (inclusive), for example -2.
                         format: int32
                         type: integer
                     required:
@@ -637,38 +646,38 @@ spec:
                     - last
                     type: object
                   router:
-                    description: Router is the address of the default gateway. The
-                      default is 1; 0 is none.
+                    description: |-
+                      Router is the offset of the default gateway's address. The default is 1. Set 0 for no
+                      gateway.
                     format: int32
                     type: integer
                   validLifetime:
-                    description: |-
-                      ValidLifetime is how long a lease is valid, for example 1h. The default is
-                      4000s.
+                    description: ValidLifetime is the lease time, for example 1h.
+                      The default is 4000s.
                     type: string
                     x-kubernetes-validations:
-                    - message: 'validLifetime must be at least 1s, with a unit: write
-                        for example 1h'
+                    - message: validLifetime must be a duration of at least 1s, for
+                        example 1h
                       rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                         && duration(self) >= duration('1s')
                 type: object
               timeout:
                 default: 10s
-                description: Timeout of one command to Kea, for example 10s.
+                description: Timeout for a single Kea command, for example 10s.
                 type: string
                 x-kubernetes-validations:
-                - message: 'timeout must be between 100ms and 5m, with a unit: write
-                    for example 10s'
+                - message: timeout must be a duration between 100ms and 5m, for example
+                    10s
                   rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('100ms') && duration(self) <= duration('5m')
               tls:
-                description: TLS settings for https URLs, for servers without their
-                  own.
+                description: TLS settings for https URLs. They apply to servers that
+                  have no TLS settings of their own.
                 properties:
                   caSecretRef:
                     description: |-
-                      CASecretRef names the key of a Secret with the CA certificates, in PEM, that
-                      signed the servers' certificates. The default is the system's.
+                      CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+                      verifying the servers. The default is the system's trust store.
                     properties:
                       key:
                         default: ca.crt
@@ -682,8 +691,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -691,8 +700,8 @@ spec:
                     type: object
                   clientCertificateSecretRef:
                     description: |-
-                      ClientCertificateSecretRef names a Secret of type kubernetes.io/tls that
-                      the provider shows to Kea, in addition to credentials if both are set.
+                      ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+                      certificate that the provider presents to Kea. It can be combined with credentials.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -701,8 +710,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -710,13 +719,13 @@ spec:
                     type: object
                   insecureSkipVerify:
                     description: |-
-                      InsecureSkipVerify accepts any server certificate, for tests only: anyone on
+                      InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
                       the network path can then read the credentials.
                     type: boolean
                   serverName:
                     description: |-
-                      ServerName that the servers' certificates must have. The default is the host
-                      of the URL.
+                      ServerName is the name that the servers' certificates must contain. The default is the host
+                      in the URL.
                     maxLength: 253
                     type: string
                 type: object
@@ -903,31 +912,31 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'credentials.secretRef needs a namespace: a ClusterProviderConfig
-            has none of its own'
+        - message: credentials.secretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
           rule: '!has(self.spec.credentials.secretRef) || (has(self.spec.credentials.secretRef.__namespace__)
             && size(self.spec.credentials.secretRef.__namespace__) > 0)'
-        - message: 'tls.caSecretRef needs a namespace: a ClusterProviderConfig has
-            none of its own'
+        - message: tls.caSecretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
           rule: '!has(self.spec.tls) || !has(self.spec.tls.caSecretRef) || (has(self.spec.tls.caSecretRef.__namespace__)
             && size(self.spec.tls.caSecretRef.__namespace__) > 0)'
-        - message: 'tls.clientCertificateSecretRef needs a namespace: a ClusterProviderConfig
-            has none of its own'
+        - message: tls.clientCertificateSecretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
           rule: '!has(self.spec.tls) || !has(self.spec.tls.clientCertificateSecretRef)
             || (has(self.spec.tls.clientCertificateSecretRef.__namespace__) && size(self.spec.tls.clientCertificateSecretRef.__namespace__)
             > 0)'
-        - message: 'servers[].credentials.secretRef needs a namespace: a ClusterProviderConfig
-            has none of its own'
+        - message: servers[].credentials.secretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
           rule: self.spec.servers.all(s, !has(s.credentials) || !has(s.credentials.secretRef)
             || (has(s.credentials.secretRef.__namespace__) && size(s.credentials.secretRef.__namespace__)
             > 0))
-        - message: 'servers[].tls.caSecretRef needs a namespace: a ClusterProviderConfig
-            has none of its own'
+        - message: servers[].tls.caSecretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
           rule: self.spec.servers.all(s, !has(s.tls) || !has(s.tls.caSecretRef) ||
             (has(s.tls.caSecretRef.__namespace__) && size(s.tls.caSecretRef.__namespace__)
             > 0))
-        - message: 'servers[].tls.clientCertificateSecretRef needs a namespace: a
-            ClusterProviderConfig has none of its own'
+        - message: servers[].tls.clientCertificateSecretRef needs a namespace, because
+            a ClusterProviderConfig is cluster-scoped
           rule: self.spec.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef)
             || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__)
             > 0))

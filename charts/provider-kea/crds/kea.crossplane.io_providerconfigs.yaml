@@ -15,6 +15,8 @@ spec:
     kind: ProviderConfig
     listKind: ProviderConfigList
     plural: providerconfigs
+    shortNames:
+    - keapc
     singular: providerconfig
   scope: Namespaced
   versions:
@@ -31,6 +33,10 @@ spec:
     - jsonPath: .status.servers[*].version
       name: VERSION
       type: string
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -38,7 +44,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          A ProviderConfig names the Kea servers for KeaReservations and KeaSubnets of its own
+          A ProviderConfig configures the Kea servers for the KeaReservations and KeaSubnets in its own
           namespace.
         properties:
           apiVersion:
@@ -59,21 +65,21 @@ spec:
           metadata:
             type: object
           spec:
-            description: |-
-              A ProviderConfigSpec names the Kea servers that have the host reservations, and
-              how to reach them.
+            description: A ProviderConfigSpec lists the Kea servers and the settings
+              for connecting to them.
             properties:
               credentials:
                 default:
                   source: None
-                description: Credentials for Kea's basic authentication, for servers
-                  without their own.
+                description: |-
+                  Credentials for Kea's basic authentication. They apply to servers that have no credentials of
+                  their own.
                 properties:
                   secretRef:
                     description: |-
-                      SecretRef names the Secret. Its keys are username, and password, which may be
-                      empty. One newline at the end of a value is ignored. They may be made of the files
-                      that Kea reads itself (user-file, password-file).
+                      SecretRef refers to a Secret with the keys username and password. The password may be empty.
+                      One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+                      and password-file.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -82,8 +88,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -92,9 +98,9 @@ spec:
                   source:
                     default: None
                     description: |-
-                      Source of the credentials: None, Secret or Environment. Environment uses the
-                      login and the certificates from the provider's KEA_* variables. It is allowed only
-                      in a ClusterProviderConfig, and only for the servers that these variables name.
+                      Source of the credentials: None, Secret or Environment. Environment uses the username,
+                      password and certificates from the provider's KEA_* environment variables. Environment is
+                      allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
                     enum:
                     - None
                     - Secret
@@ -105,37 +111,38 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
-                - message: 'source: Secret needs secretRef: name the Secret that holds
-                    username and password, or set source to None'
+                - message: 'source: Secret requires secretRef: reference the Secret
+                    that contains the username and password, or set source to None'
                   rule: self.source != 'Secret' || has(self.secretRef)
-                - message: 'source: None takes no secretRef: set source to Secret,
-                    or leave secretRef out'
+                - message: 'source: None does not allow secretRef: set source to Secret,
+                    or remove secretRef'
                   rule: self.source != 'None' || !has(self.secretRef)
-                - message: 'source: Environment takes no secretRef: set source to
-                    Secret, or leave secretRef out'
+                - message: 'source: Environment does not allow secretRef: set source
+                    to Secret, or remove secretRef'
                   rule: self.source != 'Environment' || !has(self.secretRef)
               hosts:
                 default:
                   persist: Never
                   shared: false
                   storage: Auto
-                description: Hosts says where the servers keep host reservations.
+                description: Hosts configures where the servers store host reservations.
                 properties:
                   dhcp4Only:
                     default: false
                     description: |-
-                      DHCP4Only means that kea-dhcp4 alone uses the hosts-database. If not, its
-                      rows may serve DHCPv6 too, which a change through kea-dhcp4 would erase: a
-                      reservation without a mark of ownership stays as it is then, unless the
+                      DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
+                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
+                      the provider therefore changes a reservation without an ownership marker only if the
                       KeaReservation has the annotation kea.crossplane.io/adopt.
                     type: boolean
                   persist:
                     default: Never
                     description: |-
-                      Persist is how reservations in memory and the subnets of KeaSubnets survive a
-                      restart of Kea. Never: the provider restores them. ConfigWrite: Kea writes its
-                      whole configuration file some seconds after changes (ARM, config-write). That is
-                      not sent while the configuration has an option whose content Kea would lose.
+                      Persist selects how reservations in memory and the subnets of KeaSubnets survive a restart of
+                      Kea. With Never, the provider restores them after the restart. With ConfigWrite, the provider
+                      also sends config-write a few seconds after a change, and Kea rewrites its whole
+                      configuration file. The provider skips config-write while the configuration contains an
+                      option whose content Kea would lose, or uses a configuration backend (config-control).
                     enum:
                     - Never
                     - ConfigWrite
@@ -143,15 +150,15 @@ spec:
                   shared:
                     default: false
                     description: |-
-                      Shared means that all servers use one hosts-database, so that each
-                      reservation is written once.
+                      Shared declares that all servers use the same hosts-database. The provider then writes each
+                      reservation only once.
                     type: boolean
                   storage:
                     default: Auto
                     description: |-
-                      Storage is where each server keeps host reservations: Memory (Kea's
-                      configuration), Database (a hosts-database), or Auto: the database if Kea has
-                      one. A hosts-database with readonly: true needs Memory.
+                      Storage selects where each server stores host reservations. Memory uses Kea's running
+                      configuration. Database uses the hosts-database. Auto uses the hosts-database if Kea has one,
+                      and memory otherwise. Choose Memory if the hosts-database has readonly: true.
                     enum:
                     - Auto
                     - Memory
@@ -159,26 +166,27 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'shared means one hosts-database behind all servers: set
-                    storage to Database or Auto, or shared to false'
+                - message: 'shared requires a hosts-database: set storage to Database
+                    or Auto, or shared to false'
                   rule: '!self.shared || self.storage != ''Memory'''
               servers:
                 description: |-
-                  Servers are the members of one Kea HA group, backups included, at least one.
-                  Every reservation is kept on each of them that has its subnet.
+                  Servers lists a single Kea server, or all members of one HA group including the backup
+                  servers. The provider writes each reservation to every server that has the reservation's
+                  subnet.
                 items:
-                  description: A Server is the control socket of one kea-dhcp4.
+                  description: A Server is the control socket of one kea-dhcp4 process.
                   properties:
                     credentials:
                       description: |-
-                        Credentials for this server, in place of spec.credentials. With source: None
-                        no credentials are sent to it.
+                        Credentials for this server. They override spec.credentials. With source: None, the provider
+                        sends no credentials to this server.
                       properties:
                         secretRef:
                           description: |-
-                            SecretRef names the Secret. Its keys are username, and password, which may be
-                            empty. One newline at the end of a value is ignored. They may be made of the files
-                            that Kea reads itself (user-file, password-file).
+                            SecretRef refers to a Secret with the keys username and password. The password may be empty.
+                            One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+                            and password-file.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -187,8 +195,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -197,9 +205,9 @@ spec:
                         source:
                           default: None
                           description: |-
-                            Source of the credentials: None, Secret or Environment. Environment uses the
-                            login and the certificates from the provider's KEA_* variables. It is allowed only
-                            in a ClusterProviderConfig, and only for the servers that these variables name.
+                            Source of the credentials: None, Secret or Environment. Environment uses the username,
+                            password and certificates from the provider's KEA_* environment variables. Environment is
+                            allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
                           enum:
                           - None
                           - Secret
@@ -210,32 +218,33 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
-                      - message: 'source: Secret needs secretRef: name the Secret
-                          that holds username and password, or set source to None'
+                      - message: 'source: Secret requires secretRef: reference the
+                          Secret that contains the username and password, or set source
+                          to None'
                         rule: self.source != 'Secret' || has(self.secretRef)
-                      - message: 'source: None takes no secretRef: set source to Secret,
-                          or leave secretRef out'
+                      - message: 'source: None does not allow secretRef: set source
+                          to Secret, or remove secretRef'
                         rule: self.source != 'None' || !has(self.secretRef)
-                      - message: 'source: Environment takes no secretRef: set source
-                          to Secret, or leave secretRef out'
+                      - message: 'source: Environment does not allow secretRef: set
+                          source to Secret, or remove secretRef'
                         rule: self.source != 'Environment' || !has(self.secretRef)
                     name:
-                      description: Name of the server in conditions and metrics, for
-                        example kea1.
+                      description: Name identifies the server in conditions and metrics,
+                        for example kea1.
                       maxLength: 63
                       type: string
                       x-kubernetes-validations:
-                      - message: 'a server''s name must be lower case letters, digits,
-                          dots and dashes: write for example kea1'
+                      - message: a server name must consist of lowercase letters,
+                          digits, dots and dashes, for example kea1
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     tls:
-                      description: TLS settings for this server, in place of all of
-                        spec.tls.
+                      description: TLS settings for this server. They replace spec.tls
+                        completely.
                       properties:
                         caSecretRef:
                           description: |-
-                            CASecretRef names the key of a Secret with the CA certificates, in PEM, that
-                            signed the servers' certificates. The default is the system's.
+                            CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+                            verifying the servers. The default is the system's trust store.
                           properties:
                             key:
                               default: ca.crt
@@ -249,8 +258,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -258,8 +267,8 @@ spec:
                           type: object
                         clientCertificateSecretRef:
                           description: |-
-                            ClientCertificateSecretRef names a Secret of type kubernetes.io/tls that
-                            the provider shows to Kea, in addition to credentials if both are set.
+                            ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+                            certificate that the provider presents to Kea. It can be combined with credentials.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -268,8 +277,8 @@ spec:
                               type: string
                             namespace:
                               description: |-
-                                Namespace of the Secret. Required in a ClusterProviderConfig. A
-                                ProviderConfig reads Secrets of its own namespace only, which is the default.
+                                Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                               maxLength: 63
                               type: string
                           required:
@@ -277,30 +286,29 @@ spec:
                           type: object
                         insecureSkipVerify:
                           description: |-
-                            InsecureSkipVerify accepts any server certificate, for tests only: anyone on
+                            InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
                             the network path can then read the credentials.
                           type: boolean
                         serverName:
                           description: |-
-                            ServerName that the servers' certificates must have. The default is the host
-                            of the URL.
+                            ServerName is the name that the servers' certificates must contain. The default is the host
+                            in the URL.
                           maxLength: 253
                           type: string
                       type: object
                     url:
                       description: |-
-                        URL of the server's HTTP control socket, for example
-                        https://kea1.example.com:8000. The port of an HA listener does not do: it
-                        refuses reservation commands.
+                        URL of the server's HTTP control socket, for example https://kea1.example.com:8000. Do not
+                        use the port of an HA listener, which rejects reservation commands.
                       maxLength: 512
                       type: string
                       x-kubernetes-validations:
-                      - message: 'url must be http:// or https://, a host, and a port
-                          in digits, without blanks: write for example https://kea1.example.com:8000'
+                      - message: url must be an http:// or https:// URL with a host,
+                          a numeric port if any, and no spaces, for example https://kea1.example.com:8000
                         rule: isURL(self) && url(self).getScheme() in ['http', 'https']
                           && url(self).getHostname() != ''
-                      - message: 'url must not hold credentials: put username and
-                          password in a Secret and name it in credentials.secretRef'
+                      - message: 'url must not contain credentials: put the username
+                          and password in a Secret and reference it in credentials.secretRef'
                         rule: '!self.contains(''@'')'
                   required:
                   - name
@@ -313,47 +321,45 @@ spec:
                 - name
                 x-kubernetes-list-type: map
                 x-kubernetes-validations:
-                - message: 'name at least one server: write for example servers: [{name:
-                    kea1, url: ''https://kea1.example.com:8000''}]'
+                - message: 'at least one server is required, for example servers:
+                    [{name: kea1, url: ''https://kea1.example.com:8000''}]'
                   rule: size(self) > 0
-                - message: 'servers need different names: write for example kea1 and
-                    kea2'
+                - message: server names must be unique, for example kea1 and kea2
                   rule: self.all(s, self.exists_one(t, t.name == s.name))
-                - message: 'servers need different urls: name each server once'
+                - message: 'server urls must be unique: list each server once'
                   rule: self.all(s, self.exists_one(t, t.url == s.url))
               snapshotInterval:
                 default: 30s
                 description: |-
-                  SnapshotInterval is how often all reservations and leases are read, for
-                  example 30s. Changes that are made outside the provider are noticed within
-                  this time, and Kea restarts within a sixth of it. The first lease of a
-                  device that waits for one is noticed within a thirtieth, and within a sixth
-                  after some minutes. The interval is prolonged, to ten times itself at most,
-                  where Kea would spend more than 2 % of its time on being read: with 50,000
-                  reservations and leases to about 60s.
+                  SnapshotInterval is how often the provider reads all reservations and leases, and therefore
+                  how soon it detects changes made directly in Kea. Other checks scale with this interval. At
+                  the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+                  waiting device within 1s (within 5s once the device has waited for several minutes). If
+                  reading would take more than 2% of Kea's time, the provider extends the interval by up to a
+                  factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
                 type: string
                 x-kubernetes-validations:
-                - message: 'snapshotInterval must be between 1s and 1h, with a unit:
-                    write for example 30s'
+                - message: snapshotInterval must be a duration between 1s and 1h,
+                    for example 30s
                   rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('1s') && duration(self) <= duration('1h')
               timeout:
                 default: 10s
-                description: Timeout of one command to Kea, for example 10s.
+                description: Timeout for a single Kea command, for example 10s.
                 type: string
                 x-kubernetes-validations:
-                - message: 'timeout must be between 100ms and 5m, with a unit: write
-                    for example 10s'
+                - message: timeout must be a duration between 100ms and 5m, for example
+                    10s
                   rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('100ms') && duration(self) <= duration('5m')
               tls:
-                description: TLS settings for https URLs, for servers without their
-                  own.
+                description: TLS settings for https URLs. They apply to servers that
+                  have no TLS settings of their own.
                 properties:
                   caSecretRef:
                     description: |-
-                      CASecretRef names the key of a Secret with the CA certificates, in PEM, that
-                      signed the servers' certificates. The default is the system's.
+                      CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+                      verifying the servers. The default is the system's trust store.
                     properties:
                       key:
                         default: ca.crt
@@ -367,8 +373,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -376,8 +382,8 @@ spec:
                     type: object
                   clientCertificateSecretRef:
                     description: |-
-                      ClientCertificateSecretRef names a Secret of type kubernetes.io/tls that
-                      the provider shows to Kea, in addition to credentials if both are set.
+                      ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+                      certificate that the provider presents to Kea. It can be combined with credentials.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -386,8 +392,8 @@ spec:
                         type: string
                       namespace:
                         description: |-
-                          Namespace of the Secret. Required in a ClusterProviderConfig. A
-                          ProviderConfig reads Secrets of its own namespace only, which is the default.
+                          Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                          defaults to the ProviderConfig's namespace, and no other namespace is allowed.
                         maxLength: 63
                         type: string
                     required:
@@ -395,13 +401,13 @@ spec:
                     type: object
                   insecureSkipVerify:
                     description: |-
-                      InsecureSkipVerify accepts any server certificate, for tests only: anyone on
+                      InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
                       the network path can then read the credentials.
                     type: boolean
                   serverName:
                     description: |-
-                      ServerName that the servers' certificates must have. The default is the host
-                      of the URL.
+                      ServerName is the name that the servers' certificates must contain. The default is the host
+                      in the URL.
                     maxLength: 253
                     type: string
                 type: object

@@ -14,6 +14,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
@@ -57,12 +58,12 @@ func desiredOf(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
 		desired.Texts["next-server"] = new("")
 	}
 	for _, o := range p.OptionData {
-		desired.OptionData = append(desired.OptionData, lifecycle.OptionOf(o))
+		desired.OptionData = append(desired.OptionData, convert.OptionOf(o))
 	}
 	return desired, nil
 }
 
-// textFields returns each text field of the status with that of a reservation.
+// textFields pairs each text field of the status with the matching field of a reservation.
 func textFields(o *v1alpha1.KeaReservationObservation, r *kea.Reservation) []struct{ status, kea *string } {
 	return []struct{ status, kea *string }{
 		{&o.Hostname, &r.Hostname},
@@ -111,7 +112,7 @@ func subnetOf(p v1alpha1.KeaReservationParameters) (kea.SubnetRef, error) {
 	case p.SubnetID != nil && *p.SubnetID > 0 && *p.SubnetID < math.MaxUint32:
 		return kea.SubnetRef{ID: uint32(*p.SubnetID)}, nil
 	default:
-		return kea.SubnetRef{}, errors.New("cannot tell the subnet: set exactly one of subnet and subnetId in spec.forProvider")
+		return kea.SubnetRef{}, errors.New("no subnet is specified: set exactly one of subnet and subnetId in spec.forProvider")
 	}
 }
 
@@ -131,9 +132,8 @@ func setExternalName(mg *v1alpha1.KeaReservation) error {
 	return nil
 }
 
-// acceptedOf returns the reservation in the status, if Kea held the present spec as wanted when it
-// was observed; nil otherwise. It is how a provider that has just started knows what Kea made of
-// the spec.
+// acceptedOf returns the reservation in the status if it was up to date with the current spec, and
+// nil otherwise. After a restart, this tells the provider how Kea normalized the spec.
 func acceptedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
 	p := mg.Status.AtProvider
 	reserved := func(s v1alpha1.ServerObservation) bool { return s.State == v1alpha1.ServerStateReserved }
@@ -181,7 +181,7 @@ func reservationIn(p v1alpha1.KeaReservationObservation) *kea.Reservation {
 	return r
 }
 
-// whole returns text from the status; none if the status does not have it as Kea does.
+// whole returns a text from the status, or "" if invalid UTF-8 in it was replaced.
 func whole(s string) string {
 	if isReplaced(s) {
 		return ""
@@ -189,4 +189,4 @@ func whole(s string) string {
 	return s
 }
 
-func isReplaced(s string) bool { return strings.Contains(s, lifecycle.Replacement) }
+func isReplaced(s string) bool { return strings.Contains(s, convert.Replacement) }

@@ -14,16 +14,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// moment is when an observation is made.
+// moment tells whether an observation precedes or follows a write.
 type moment bool
 
-// An observation is made before a write, if one is needed, and after it.
+// Values of moment.
 const (
 	beforeWrite moment = false
 	afterWrite  moment = true
@@ -36,7 +37,7 @@ func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, 
 	if c, ok := ready(mg, o, m); ok {
 		conditions = append(conditions, c)
 	} else if !lastKnownOf(mg).allowed {
-		// A create follows, and the finalizer before it.
+		// The reconciler adds the finalizer next, and then calls Create.
 		conditions = append(conditions, xpv2.Creating())
 	}
 	for i := range conditions {
@@ -62,8 +63,8 @@ func reservesRouter(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 	return o.Address.Is4() && (slices.Contains(o.Options.Routers, o.Address.As4()) || mg.Status.AtProvider.Gateway == o.Address.String())
 }
 
-// keepTransitions has conditions that are again as they were before the reconcile keep the time of
-// their last transition: a reservation that Kea has lost and got back is no change of the status.
+// keepTransitions keeps the last transition time of conditions that are the same as before the
+// reconcile. Restoring a lost reservation therefore does not change the status.
 func keepTransitions(mg *v1alpha1.KeaReservation, before []xpv2.Condition) {
 	for i, now := range mg.Status.Conditions {
 		for _, was := range before {
@@ -74,8 +75,8 @@ func keepTransitions(mg *v1alpha1.KeaReservation, before []xpv2.Condition) {
 	}
 }
 
-// atProvider returns the reservation in Kea, field by field as Kea returns it. If it is no longer allowed, only its
-// subnet and addresses stay, as a sign that there is something in Kea.
+// atProvider returns the reservation as Kea reports it. If the resource has lost access to its
+// subnet, only the subnet and the addresses remain, to show that Kea still has a reservation.
 func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time) v1alpha1.KeaReservationObservation {
 	if last := mg.Status.AtProvider; o.State == reservation.NotAllowed {
 		if last.IPAddress == "" && last.HWAddress == "" {
@@ -126,9 +127,9 @@ func awaitsRestore(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 	return o.State == reservation.Pending || len(o.Steps) > 0
 }
 
-// lastSeen returns the states of the servers. For a server that has been down since the provider started, it takes the
-// last state from the status: if the server had the reservation as it is wanted now, it most likely still has. It is
-// read when it returns.
+// lastSeen returns the states of the servers. For a server that has been down since the provider
+// started, it uses the state in the status: a server that had the desired reservation most likely
+// still has it. The provider reads the server when it returns.
 func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []reservation.ServerPlan {
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
 		return servers
@@ -149,24 +150,24 @@ func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []r
 
 // setObserved sets the fields of a reservation.
 func setObserved(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
-	out.HWAddress = lifecycle.Printable(r.Identifier.Value)
+	out.HWAddress = convert.Printable(r.Identifier.Value)
 	if r.IPAddress.IsValid() {
 		out.IPAddress = r.IPAddress.String()
 	}
 	for _, f := range textFields(out, r) {
-		*f.status = lifecycle.Printable(*f.kea)
+		*f.status = convert.Printable(*f.kea)
 	}
-	out.ClientClasses = lifecycle.AllPrintable(r.ClientClasses)
+	out.ClientClasses = convert.AllPrintable(r.ClientClasses)
 	for _, o := range r.OptionData {
-		out.OptionData = append(out.OptionData, lifecycle.ObservedOption(o))
+		out.OptionData = append(out.OptionData, convert.ObservedOption(o))
 	}
 }
 
-// bounded returns a message that may have text from Kea in it as one line of a bounded length.
+// bounded shortens a message, which may contain text from Kea, to one line of limited length.
 func bounded(s string) string { return kea.Printable(s, kea.MaxMessage) }
 
-// subnetOptions returns the gateway and the DNS servers of the subnet. One that is not known now stays as it was,
-// if the subnet is the same.
+// subnetOptions returns the subnet's gateway and DNS servers. A value that is currently unknown is
+// kept from the last status, unless the subnet has changed.
 func subnetOptions(last v1alpha1.KeaReservationObservation, o apply.Observation) (gateway string, dnsServers []string) {
 	if o.Subnet.ID == 0 {
 		return "", nil
@@ -193,8 +194,8 @@ func subnetOptions(last v1alpha1.KeaReservationObservation, o apply.Observation)
 	return gateway, dnsServers
 }
 
-// firstSubnetID returns the subnet's id on the first server that has it, also where only the status says
-// so (see lastSeen); 0 if none has.
+// firstSubnetID returns the subnet-id on the first server that has the subnet, or 0. The id may
+// come from the status (see lastSeen).
 func firstSubnetID(servers []reservation.ServerPlan) uint32 {
 	for _, s := range servers {
 		if s.SubnetID != 0 {
@@ -212,8 +213,8 @@ func subnetID(id uint32) *int64 {
 	return &v
 }
 
-// leaseOf returns the device's lease. A renewal is reported only when the end reported before has
-// passed: a fleet that renews its leases causes no status writes.
+// leaseOf returns the device's lease. It reports a renewal only after the previously reported
+// expiry has passed, so that most renewals cause no status write.
 func leaseOf(before *v1alpha1.Lease, l *kea.Lease, now time.Time) *v1alpha1.Lease {
 	if l == nil {
 		return nil
@@ -241,8 +242,8 @@ func serverState(s reservation.ServerPlan) v1alpha1.ServerState {
 	return v1alpha1.ServerStateAbsent
 }
 
-// ready returns whether the address is reserved, and Kea honors that; false before a write that
-// will show.
+// ready returns the Ready condition, which is True if the address is reserved and Kea honors the
+// reservation. It returns false if a create follows that will determine the condition.
 func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Condition, bool) {
 	info := reservation.InfoOf(o.State)
 	switch {
@@ -255,7 +256,7 @@ func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Con
 	case o.Ignored != "":
 		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored), true
 	case o.Observed != nil && o.Observed.IPAddress.IsValid() && acceptsAddress(mg, o.Observed.IPAddress):
-		// The address does not differ: it is pinned.
+		// Other fields differ, but the address is reserved.
 		return reserved(differs(o)), true
 	case m == beforeWrite && mayCreate(mg, o):
 		return xpv2.Condition{}, false
@@ -264,22 +265,23 @@ func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Con
 	}
 }
 
-// remedy returns the advice for a state. The subnet of a machine's KeaReservation comes from VitiStack: it is of no use
-// to correct it here.
+// remedy returns the remedy for a state. If a NetworkConfiguration controls the resource, the
+// subnet comes from VitiStack and has to be corrected there.
 func remedy(mg *v1alpha1.KeaReservation, s reservation.State) string {
 	if c := metav1.GetControllerOf(mg); s == reservation.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
-		return "add the subnet to Kea, or correct status.ipv4Prefix of the NetworkNamespace that it comes from"
+		return "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace"
 	}
 	return reservation.InfoOf(s).Remedy
 }
 
-// mayCreate reports whether there is nothing in Kea yet, and the management policies let it be made.
+// mayCreate reports whether the reservation is missing and the management policies allow creating
+// it.
 func mayCreate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 	return !o.Exists && lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 }
 
-// observeOnlyReady is the Ready condition of a reservation that is only observed. It says how Kea differs
-// from the spec, which other management policies would change.
+// observeOnlyReady returns the Ready condition of an observe-only resource. The message lists the
+// differences that full management would correct.
 func observeOnlyReady(o apply.Observation) xpv2.Condition {
 	if o.Ignored != "" {
 		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored)
@@ -294,7 +296,7 @@ func differs(o apply.Observation) string {
 	if d := o.Difference(); d != "" {
 		return "Kea differs: " + d
 	}
-	return "Kea does not hold it yet"
+	return "the reservation does not exist in Kea yet"
 }
 
 func reserved(message string) xpv2.Condition {
@@ -313,12 +315,13 @@ func joinNonEmpty(separator string, parts ...string) string {
 	return strings.Join(out, separator)
 }
 
-// acceptsAddress reports whether an address is the one asked for, or none is.
+// acceptsAddress reports whether the spec has this address or no address.
 func acceptsAddress(mg *v1alpha1.KeaReservation, a netip.Addr) bool {
 	return mg.Spec.ForProvider.IPAddress == "" || mg.Spec.ForProvider.IPAddress == a.String()
 }
 
-// leaseConfirmed returns whether the device has the address that is reserved.
+// leaseConfirmed returns the condition that reports whether the device has leased the reserved
+// address.
 func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	condition := func(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) xpv2.Condition {
 		return xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, LastTransitionTime: metav1.Now()}.WithMessage(bounded(message))
@@ -336,7 +339,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case o.Lease == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet")
 	case other != nil && other.ClientID != o.Lease.ClientID:
-		// In an order that renewals do not change.
+		// Sort by address, so that renewals do not change the message.
 		first, second := *o.Lease, *other
 		if second.IPAddress.Less(first.IPAddress) {
 			first, second = second, first
@@ -352,7 +355,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	}
 }
 
-// otherAddress says which address the device has instead of the reserved one, and until when.
+// otherAddress describes the address that the device has instead of the reserved one.
 func otherAddress(o apply.Observation) string {
 	text := fmt.Sprintf("the device has %s", o.Lease.IPAddress)
 	if other := notReserved(o); other != nil {
@@ -365,7 +368,7 @@ func otherAddress(o apply.Observation) string {
 	case o.Ignored != "":
 		return text + "; " + o.Ignored
 	case o.State == reservation.Reserved:
-		return text + "; it gets the reserved address when it next asks for a lease"
+		return text + "; it gets the reserved address at its next DHCP request"
 	default:
 		return text
 	}
@@ -407,8 +410,8 @@ func leaseText(l kea.Lease) string {
 	return fmt.Sprintf("%s under client-id %s", l.IPAddress, l.ClientID)
 }
 
-// replicated returns whether every server holds the reservation: as wanted, or at all where it is
-// only observed.
+// replicated returns the condition that reports whether every server has the desired reservation.
+// For an observe-only resource, any reservation of the device counts.
 func replicated(mg *v1alpha1.KeaReservation, o apply.Observation) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
 	if reservation.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
@@ -426,5 +429,5 @@ func replicated(mg *v1alpha1.KeaReservation, o apply.Observation) xpv2.Condition
 		return c
 	}
 	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonServersMissing
-	return c.WithMessage(bounded("not held as wanted by " + strings.Join(missing, "; ")))
+	return c.WithMessage(bounded("missing or out of date on " + strings.Join(missing, "; ")))
 }

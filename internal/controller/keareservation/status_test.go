@@ -91,7 +91,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; it gets the reserved address when it next asks for a lease"},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonOtherLease, "the device has 10.123.0.51; it gets the reserved address at its next DHCP request"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -134,7 +134,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99: the device gets another address until that lease ends"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99: this device gets a different address until that lease expires"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -148,7 +148,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99: the device gets another address until that lease ends"},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99: this device gets a different address until that lease expires"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -162,7 +162,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined: a device found it in use by an unknown host; Kea offers it again when the declined lease ends"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined by a client that found the address in use; Kea offers the address again when the declined lease expires"},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -234,7 +234,7 @@ func TestSetStatus(t *testing.T) {
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up"},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonServersMissing, "not held as wanted by kea1"},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonServersMissing, "missing or out of date on kea1"},
 			},
 		},
 	}
@@ -440,7 +440,7 @@ func TestRemedyOfMachine(t *testing.T) {
 	machine := wanted(func(mg *v1alpha1.KeaReservation) {
 		mg.OwnerReferences = []metav1.OwnerReference{{APIVersion: "vitistack.io/v1alpha1", Kind: "NetworkConfiguration", Name: "vm", Controller: new(true)}}
 	})
-	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "set spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the NetworkNamespace"} {
+	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "update spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the machine's NetworkNamespace"} {
 		if c, _ := ready(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
 		}

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package networknamespace makes a KeaSubnet for each VitiStack NetworkNamespace that asks for one, and widens it with the
-// network. It never deletes one, and changes nothing else of one that is there: it is its users' from then on.
+// Package networknamespace creates a KeaSubnet for each VitiStack NetworkNamespace that requests
+// one, and widens the KeaSubnet when the network grows. It never deletes a KeaSubnet or changes its
+// other settings, which belong to the user after creation.
 //
 //	NetworkNamespace ─┐                 caches, what Kea has
 //	KeaSubnet ────────┼─▶ queue ──▶ reconciler ──▶ targetOf, find ──▶ create, with the values of the template
 //	servers were read ┘  (unread.go)                (find.go)    └──▶ widen                  (template.go)
 //
-// A NetworkNamespace is handled by the process that has the servers of its provider configuration. setup.go registers the
-// controller with the gate, which runs it while VitiStack's CRD and that of KeaSubnets are there.
+// The process that serves a NetworkNamespace's provider configuration reconciles that
+// NetworkNamespace. setup.go registers the controller with the gate, which runs it while the
+// NetworkNamespace and KeaSubnet CRDs are installed.
 //
-// unread.mu guards the NetworkNamespaces that wait for servers. All else belongs to one reconcile. Objects from a cache are
-// copied before a change.
+// unread.mu guards the NetworkNamespaces that wait for servers. All other state belongs to a single
+// reconcile. Objects from a cache are copied before they are changed.
 package networknamespace

@@ -17,7 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// annotationSubnet, on a NetworkNamespace, asks for a KeaSubnet if it is subnetManaged.
+// A NetworkNamespace requests a KeaSubnet by setting annotationSubnet to subnetManaged.
 const (
 	annotationSubnet = v1alpha1.Group + "/subnet"
 	subnetManaged    = "managed"
@@ -27,23 +27,23 @@ const (
 type policy struct {
 	network.Policy
 
-	// all NetworkNamespaces get a KeaSubnet, and not only those with the annotation.
+	// all creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
 	all bool
 }
 
-// targetOf returns the target of a NetworkNamespace that is to have a KeaSubnet; nil if it is not, or if the target is not
-// known. wrong is a mistake that a user has to correct.
+// targetOf returns the target of a NetworkNamespace that needs a KeaSubnet. It returns nil if none
+// is needed or the target is not known yet. wrong describes a mistake that the user has to correct.
 func (p policy) targetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wrong string) {
 	value, annotated := nn.Annotations[annotationSubnet]
 	switch {
 	case annotated && !strings.EqualFold(strings.TrimSpace(value), subnetManaged):
-		return nil, fmt.Sprintf("annotation %s is %q: write %s, or remove it", annotationSubnet, value, subnetManaged)
+		return nil, fmt.Sprintf("annotation %s is %q: set it to %s, or remove it", annotationSubnet, value, subnetManaged)
 	case !annotated && !p.all, meta.WasDeleted(nn):
 		return nil, ""
 	}
 	if ours, _ := network.ServedByKea(nn, ""); !ours {
 		if annotated {
-			wrong = fmt.Sprintf("annotation %s has no effect: by its spec, Kea does not serve this network", annotationSubnet)
+			wrong = fmt.Sprintf("annotation %s has no effect, because the spec of this NetworkNamespace does not select Kea", annotationSubnet)
 		}
 		return nil, wrong
 	}
@@ -54,16 +54,18 @@ func (p policy) targetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wr
 	return &found, ""
 }
 
-// find returns the KeaSubnet that a network has, which may have to be widened; nil if it has none. Others that overlap with
-// the network are in its way: Kea would give them the devices. Only those of its provider configuration count. One whose
-// namespace may not have the subnet counts for no one else: any tenant can create it.
+// find returns the network's KeaSubnet, which may need widening, or nil. others are overlapping
+// KeaSubnets, which block creation because Kea would serve the network's devices from them. find
+// considers only KeaSubnets of the same provider configuration. It ignores a KeaSubnet that
+// spec.access denies, unless the NetworkNamespace controls it, because any tenant can create such a
+// KeaSubnet.
 func find(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
 	for _, s := range all {
 		prefix := prefixOf(s.Spec.ForProvider.Subnet)
 		switch {
 		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, isDenied(s) && !controls(nn, s):
 		case prefix == at.Prefix:
-			return s, nil // Several NetworkNamespaces may be one network.
+			return s, nil // Several NetworkNamespaces may share a network.
 		default:
 			others = append(others, s)
 		}
@@ -74,7 +76,8 @@ func find(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.Kea
 	return nil, others
 }
 
-// prefixOf returns the prefix in a text, without host bits; not valid, so that it overlaps with none, if it cannot be read.
+// prefixOf parses a prefix and clears its host bits. For invalid text it returns the zero Prefix,
+// which overlaps with nothing.
 func prefixOf(text string) netip.Prefix {
 	p, err := netip.ParsePrefix(strings.TrimSpace(text))
 	if err != nil {
@@ -83,7 +86,7 @@ func prefixOf(text string) netip.Prefix {
 	return p.Masked()
 }
 
-// isDenied reports whether the namespace of a KeaSubnet may not have the subnet.
+// isDenied reports whether spec.access denies the KeaSubnet's namespace this subnet.
 func isDenied(s *v1alpha1.KeaSubnet) bool {
 	return s.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
 }

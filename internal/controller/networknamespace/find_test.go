@@ -43,7 +43,7 @@ func TestTargetOf(t *testing.T) {
 			nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: kind, Provider: provider}
 		}
 	}
-	const noEffect = "annotation kea.crossplane.io/subnet has no effect: by its spec, Kea does not serve this network"
+	const noEffect = "annotation kea.crossplane.io/subnet has no effect, because the spec of this NetworkNamespace does not select Kea"
 	ours := target("10.0.0.0/24")
 	cases := map[string]struct {
 		reason string
@@ -58,7 +58,7 @@ func TestTargetOf(t *testing.T) {
 		"Flag":            {reason: "Every network has one then.", nn: networkNamed("net", "10.0.0.0/24", ""), all: true, want: &ours},
 		"Mistyped": {
 			reason: "It may mean yes or no.", nn: networkNamed("net", "10.0.0.0/24", "true"), all: true,
-			wrong: `annotation kea.crossplane.io/subnet is "true": write managed, or remove it`,
+			wrong: `annotation kea.crossplane.io/subnet is "true": set it to managed, or remove it`,
 		},
 		"Static":          {reason: "The annotation cannot be meant so.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("static", "")), wrong: noEffect},
 		"OtherServer":     {reason: "Nor where another server has the network.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("dhcp", "other")), wrong: noEffect},

@@ -37,23 +37,25 @@ import (
 
 // Reasons of events about a NetworkNamespace.
 const (
-	// reasonMisconfigured means that the NetworkNamespace, or what its KeaSubnet is made of, has to be
-	// corrected. The message says what.
+	// reasonMisconfigured means that the NetworkNamespace or the subnet template is invalid.
+	// Correct the NetworkNamespace's annotations or prefix, or spec.subnetTemplate of the
+	// ClusterProviderConfig.
 	reasonMisconfigured event.Reason = "Misconfigured"
-	// reasonOverlap means that another KeaSubnet overlaps with the network, which gets none. Do what the message
-	// says.
+	// reasonOverlap means that the network gets no KeaSubnet because an existing KeaSubnet overlaps
+	// with it. Delete that KeaSubnet if it is no longer needed, or correct the network's prefix.
 	reasonOverlap event.Reason = "SubnetOverlaps"
-	// reasonCannotAct means that the KeaSubnet cannot be created or changed. The message has the API server's
-	// answer.
+	// reasonCannotAct means that the API server rejected the creation or update of the KeaSubnet.
+	// Check the provider's permissions and the namespace's quotas and admission policies.
 	reasonCannotAct event.Reason = "CannotChangeKeaSubnet"
 )
 
 // fieldOwner owns the fields that this controller sets in KeaSubnets.
 const fieldOwner = "provider-kea-networknamespace"
 
-// A reconciler has each network get its KeaSubnet. It runs for one NetworkNamespace at a time: several may be one network.
+// A reconciler creates the KeaSubnet of each network. It reconciles one NetworkNamespace at a time,
+// because several NetworkNamespaces may share a network.
 type reconciler struct {
-	// vitistack reads NetworkNamespaces from a cache, and networks is the store of that.
+	// vitistack reads NetworkNamespaces from a cache, and networks is that cache's store.
 	vitistack client.Reader
 	networks  toolscache.Store
 	// kube reads from the manager's cache, and writes.
@@ -89,7 +91,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	return reconcile.Result{}, err
 }
 
-// reconcile creates or widens the KeaSubnet of a network, and returns warnings about what is to be corrected before.
+// reconcile creates or widens the KeaSubnet of a network. It returns warning events for problems
+// that prevent this.
 func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespace) ([]event.Event, error) {
 	at, wrong := r.policy.targetOf(nn)
 	if wrong != "" {
@@ -111,8 +114,8 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 		return nil, r.update(ctx, nn, observed, at)
 	case len(others) > 0:
 		o := others[0]
-		return warning(reasonOverlap, fmt.Sprintf("no KeaSubnet is made for %s: KeaSubnet %s/%s has %s, which overlaps with it; "+
-			"delete that one if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)), nil
+		return warning(reasonOverlap, fmt.Sprintf("cannot create a KeaSubnet for %s: KeaSubnet %s/%s has the overlapping prefix %s; "+
+			"delete that KeaSubnet if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)), nil
 	case !r.isFirst(nn, at, all):
 		return nil, nil
 	}
@@ -123,7 +126,8 @@ func warning(reason event.Reason, message string) []event.Event {
 	return []event.Event{event.Warning(reason, errors.New(message))}
 }
 
-// isFirst reports whether a NetworkNamespace is the oldest of those with its target that are to get a KeaSubnet: one is enough.
+// isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this
+// target. Only the oldest creates the KeaSubnet.
 func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) bool {
 	for _, o := range r.networks.List() {
 		other, ok := o.(*vitistack.NetworkNamespace)
@@ -133,7 +137,7 @@ func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target,
 		if its, _ := r.policy.targetOf(other); its == nil || *its != *at {
 			continue
 		}
-		// One that has a KeaSubnet nevertheless may not have the subnet, see find.
+		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see find.
 		if has, _ := find(other, *at, all); has == nil {
 			return false
 		}
@@ -147,7 +151,8 @@ func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace,
 	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
 	s.Namespace, s.Name, s.OwnerReferences = nn.Namespace, name, []metav1.OwnerReference{controllerRef(nn)}
 	if isThere(ctx, set, at.Prefix) {
-		// It is someone else's, as a rule kea-operator's: its values stay, and so does it when the network is deleted.
+		// Someone else, usually kea-operator, created the subnet. Keep its settings, and leave it
+		// in Kea when the network is deleted.
 		s.Spec.ForProvider.Subnet = at.Prefix.String()
 		s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 			xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
@@ -169,8 +174,9 @@ func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace,
 	return nil, nil
 }
 
-// awaitCached waits until the cache has a new KeaSubnet, so that the next NetworkNamespace finds it. That takes milliseconds as
-// a rule. One that is deleted at once may never be seen, which is no error.
+// awaitCached waits until the cache contains a new KeaSubnet, so that the next reconcile finds it.
+// This usually takes milliseconds. A timeout is not an error, because a KeaSubnet that is deleted
+// immediately may never appear.
 func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
 	const poll, limit = 2 * time.Millisecond, 10 * time.Second
 	_ = wait.PollUntilContextTimeout(ctx, poll, limit, true, func(ctx context.Context) (bool, error) {
@@ -178,8 +184,9 @@ func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
 	})
 }
 
-// isThere reports whether a server has a subnet. Those that answer are asked: what is known may be older than a subnet, whose
-// pools would be replaced, or than its end.
+// isThere reports whether any server has a subnet. It queries reachable servers directly, because
+// the mirror may not show a recent creation or deletion yet. Missing a new subnet would overwrite
+// its pools.
 func isThere(ctx context.Context, set *servers.Set, prefix netip.Prefix) bool {
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
 		if s.CheckAnswers() == nil {
@@ -204,12 +211,13 @@ func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alph
 	return pc.Spec.SubnetTemplate, nil
 }
 
-// hashLength is in hexadecimal digits: a NetworkNamespace has few KeaSubnets.
+// hashLength is the number of hexadecimal digits in a name suffix. A short suffix suffices, because
+// a NetworkNamespace has few KeaSubnets.
 const hashLength = 8
 
-// nameFor returns the name of the KeaSubnet for a target, which is that of its NetworkNamespace. If another one has that, as
-// the network had another prefix before, a hash is added. It is the same in every reconcile, so that one that is not in the
-// cache yet is not created twice.
+// nameFor returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
+// If a KeaSubnet for an earlier prefix has that name, nameFor appends a hash. The hash is
+// deterministic, so a stale cache cannot cause a second KeaSubnet.
 func nameFor(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) string {
 	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
 		return nn.Name
@@ -241,7 +249,7 @@ func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace,
 	if equality.Semantic.DeepEqual(observed, with) {
 		return nil
 	}
-	// Lists are patched as a whole: with the lock no other change to them is lost.
+	// A merge patch replaces whole lists. The optimistic lock protects concurrent changes to them.
 	patch := client.MergeFromWithOptions(observed, client.MergeFromWithOptimisticLock{})
 	if err := r.kube.Patch(ctx, with, patch, client.FieldOwner(fieldOwner)); err != nil {
 		return fmt.Errorf("cannot change KeaSubnet %s: %w", observed.Name, err)
@@ -250,8 +258,8 @@ func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace,
 	return nil
 }
 
-// controllerRef returns a KeaSubnet's reference to its NetworkNamespace. It does not block the owner's deletion, which does
-// not wait for leases.
+// controllerRef returns the owner reference from a KeaSubnet to its NetworkNamespace. The reference
+// does not block deletion, so the NetworkNamespace does not wait for leases to expire.
 func controllerRef(nn *vitistack.NetworkNamespace) metav1.OwnerReference {
 	ref := *metav1.NewControllerRef(nn, nn.GroupVersionKind())
 	ref.BlockOwnerDeletion = new(false)

@@ -294,7 +294,7 @@ func overlap(fx *fixture) {
 	large := fx.network("large", "10.1.0.0/16")
 	fx.subnets("10.1.0.0/16")
 	small := fx.network("small", "10.1.0.0/24")
-	fx.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has 10.1.0.0/16")
+	fx.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has the overlapping prefix 10.1.0.0/16")
 	fx.delete(large)
 	fx.subnets("10.1.0.0/24")
 }
@@ -310,7 +310,7 @@ func later(fx *fixture) {
 func refused(fx *fixture) {
 	fx.open()
 	nn := fx.network("net", "10.1.0.0/30")
-	fx.event(nn, "Misconfigured", "10.1.0.0/30 has no room for the pool")
+	fx.event(nn, "Misconfigured", "10.1.0.0/30 is too small for spec.subnetTemplate.pool")
 	fx.prefix(nn, "10.1.0.0/29")
 	fx.subnets("10.1.0.0/29")
 }

@@ -27,20 +27,22 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// controllerName is its name in logs, metrics and events.
+// controllerName identifies the controller in logs, metrics and events.
 const controllerName = "networknamespace"
 
 // Options of the controller.
 type Options struct {
 	Logger logging.Logger
 
-	// DefaultProviderConfig is used for NetworkNamespaces that name none, without a namespace.
+	// DefaultProviderConfig applies to NetworkNamespaces that name no provider configuration. Its
+	// namespace is empty.
 	DefaultProviderConfig connection.Ref
 
-	// StrictProvider refuses NetworkNamespaces without a spec.ipAllocation. Otherwise that means Kea.
+	// StrictProvider rejects NetworkNamespaces without spec.ipAllocation. Otherwise they default to
+	// Kea.
 	StrictProvider bool
 
-	// ManageSubnets has all NetworkNamespaces get a KeaSubnet, and not only those with the annotation.
+	// ManageSubnets creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
 	ManageSubnets bool
 
 	// Sets has the Kea servers of each provider configuration that this process serves.
@@ -53,8 +55,8 @@ type Options struct {
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 }
 
-// Setup has the gate run a controller that makes KeaSubnets for NetworkNamespaces, while their CRDs and the permissions are
-// there. Call it before the manager starts.
+// Setup registers the controller with the gate, which runs it while the required CRDs and
+// permissions exist. Call Setup before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
 	s := &starter{
 		Options: o, mgr: mgr, unread: newUnread(o.Sets),
@@ -73,7 +75,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
 	})
 }
 
-// A starter runs the controller whenever its CRDs and permissions are there.
+// A starter starts the controller whenever its CRDs and permissions become available.
 type starter struct {
 	Options
 
@@ -82,7 +84,7 @@ type starter struct {
 	events *network.Recorder
 }
 
-// run runs the controller until ctx ends, which the gate has it do when the CRDs change.
+// run runs the controller until ctx is canceled. The gate cancels ctx when the CRDs change.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err := s.Subnets.Fill(ctx); err != nil {
 		return err
@@ -107,12 +109,12 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	o := controller.Options{
 		Reconciler: r, RateLimiter: s.RateLimiter, CacheSyncTimeout: network.ReadLimit, Logger: s.mgr.GetLogger(),
-		SkipNameValidation: new(true), // The second controller of this name is the first one, started again.
+		SkipNameValidation: new(true), // A restarted controller reuses its name.
 	}
 	o.DefaultFromConfig(s.mgr.GetControllerOptions())
 	c, err := controller.NewUnmanaged(controllerName, o)
 	if err != nil {
-		return fmt.Errorf("cannot make the controller: %w", err)
+		return fmt.Errorf("cannot create the controller: %w", err)
 	}
 	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
 	for _, src := range []source.Source{
@@ -133,7 +135,8 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	return nil
 }
 
-// concerned returns the NetworkNamespaces that a NetworkNamespace or KeaSubnet concerns: those that overlap with it.
+// concerned returns the NetworkNamespaces whose prefix overlaps with that of a changed
+// NetworkNamespace or KeaSubnet.
 func (r *reconciler) concerned(_ context.Context, o client.Object) []reconcile.Request {
 	var out []reconcile.Request
 	text := ""

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// What kea-operator gives the subnets that it makes.
+// Defaults of kea-operator for new subnets.
 const (
 	keaOperatorLifetime = 4000 * time.Second
 	keaOperatorRouter   = 1
@@ -31,13 +31,14 @@ var (
 // tests of the other two, and Kea takes the boot file from the first class that matches.
 var defaultClasses = []string{"ipxeclients", "biosclients", "ueficlients"}
 
-// valuesOf returns what a template makes of a network. An error if its pool or router is not in the network.
+// valuesOf applies a template to a network. It returns an error if the pool or the router lies
+// outside the network.
 func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetParameters, error) {
 	pool := ptr.Deref(t.Pool, keaOperatorPool)
 	first, last := addressIn(of, pool.First), addressIn(of, pool.Last)
 	if !first.IsValid() || last.Less(first) {
-		return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s has no room for the pool of spec.subnetTemplate, which is {first: %d, last: %d}: "+
-			"change that in the ClusterProviderConfig, or create a KeaSubnet for this network", of, pool.First, pool.Last)
+		return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s is too small for spec.subnetTemplate.pool {first: %d, last: %d}: "+
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, pool.First, pool.Last)
 	}
 	classes := t.EvaluateAdditionalClasses
 	if classes == nil || slices.Equal(classes, keaOperatorClasses) { // Settings copied from kea-operator may spell out its default.
@@ -53,8 +54,8 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetPar
 	if n := ptr.Deref(t.Router, keaOperatorRouter); n != 0 {
 		router := addressIn(of, n)
 		if !router.IsValid() {
-			return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s has no address %d for the router of spec.subnetTemplate: "+
-				"change that in the ClusterProviderConfig, or create a KeaSubnet for this network", of, n)
+			return v1alpha1.KeaSubnetParameters{}, fmt.Errorf("%s has no address at offset %d for spec.subnetTemplate.router: "+
+				"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network", of, n)
 		}
 		out.OptionData = append(out.OptionData, v1alpha1.OptionData{Name: "routers", Data: router.String()})
 	}
@@ -62,7 +63,8 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetPar
 	return out, nil
 }
 
-// addressIn returns the address of a network that a template means by a number; not valid if the network has none.
+// addressIn returns the address at a template's offset, or the zero Addr if the offset lies outside
+// the network.
 func addressIn(of netip.Prefix, n int32) netip.Addr {
 	offset, size := int64(n), int64(1)<<(of.Addr().BitLen()-of.Bits())
 	if offset < 0 {

@@ -61,13 +61,13 @@ func TestValuesOf(t *testing.T) {
 				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.4", Last: "10.64.3.254"}}, EvaluateAdditionalClasses: []string{},
 			},
 		},
-		"TooSmall": {reason: "As with kea-operator.", of: "10.64.3.8/30", err: "10.64.3.8/30 has no room for the pool of spec.subnetTemplate, which is {first: 4, last: -2}: " +
-			"change that in the ClusterProviderConfig, or create a KeaSubnet for this network"},
+		"TooSmall": {reason: "As with kea-operator.", of: "10.64.3.8/30", err: "10.64.3.8/30 is too small for spec.subnetTemplate.pool {first: 4, last: -2}: " +
+			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
 		"Reversed": {reason: "Kea refuses it, too.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 200, Last: 100}},
-			err: "10.64.3.0/24 has no room for the pool of spec.subnetTemplate, which is {first: 200, last: 100}: " +
-				"change that in the ClusterProviderConfig, or create a KeaSubnet for this network"},
+			err: "10.64.3.0/24 is too small for spec.subnetTemplate.pool {first: 200, last: 100}: " +
+				"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
 		"RouterOutside": {reason: "No device would reach it.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Router: new(int32(256))},
-			err: "10.64.3.0/24 has no address 256 for the router of spec.subnetTemplate: change that in the ClusterProviderConfig, or create a KeaSubnet for this network"},
+			err: "10.64.3.0/24 has no address at offset 256 for spec.subnetTemplate.router: change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -17,13 +17,13 @@ import (
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// unread has the NetworkNamespaces that wait for servers to be read. Its methods may be called by several goroutines at once,
-// and do not block.
+// unread tracks the NetworkNamespaces that wait for the first snapshot of their servers. Its
+// methods are safe for concurrent use and do not block.
 type unread struct {
 	sets *connection.Sets
 
 	mu sync.Mutex // guards the fields below
-	// queue is that of the running controller.
+	// queue belongs to the running controller.
 	queue   queue
 	waiting map[connection.Ref]map[reconcile.Request]bool
 }
@@ -34,10 +34,11 @@ func newUnread(sets *connection.Sets) *unread {
 	return u
 }
 
-// serversOf returns the servers of a provider configuration, once there has been an attempt to read each of them, and one has
-// been read: nobody else can tell whether Kea has a subnet, whose values must stay. Before that it returns nil, and a
-// NetworkNamespace is enqueued when that may have changed. So it is if another process serves the configuration: it may come to
-// this one.
+// serversOf returns the servers of a provider configuration once all of them have been probed and
+// at least one has been read. Until then it is unknown whether Kea already has a subnet whose
+// settings must be kept. In that case serversOf returns nil, and the NetworkNamespace is enqueued
+// when the servers change. The same applies if another process serves the configuration, because it
+// may move to this process.
 func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Set {
 	if set := u.read(ref); set != nil {
 		return set

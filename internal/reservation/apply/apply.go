@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// BlockedError reports that a reservation cannot be written as things are in Kea.
+// BlockedError reports that the current state of Kea prevents writing a reservation.
 type BlockedError struct {
 	State   reservation.State
 	Message string
@@ -22,8 +22,8 @@ type BlockedError struct {
 // Error returns the message.
 func (e *BlockedError) Error() string { return e.Message }
 
-// attempts is how often a plan is made when Kea refuses a step. Another one may be right after that, such as an
-// update where someone else has just added the host.
+// attempts is how many plans Reserve tries. A second plan may succeed after Kea refuses a step, for
+// example with an update if another client has just added the host.
 const attempts = 2
 
 // Result describes what Reserve did. It is valid even after an error.
@@ -49,7 +49,7 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, err error) {
 	for attempt := range attempts {
 		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {
-			return nil, cmp.Or(err, failed) // The first says more.
+			return nil, cmp.Or(err, failed) // The first error is more informative.
 		}
 		if len(plan.Steps) == 0 {
 			return nil, blocked(plan)
@@ -81,8 +81,8 @@ func isRefusal(err error) bool {
 	return !errors.As(err, &b) && (errors.As(err, &r) || errors.Is(err, kea.ErrNotFound))
 }
 
-// execute takes the steps of a plan, those of each server in order, and all servers at once. An error
-// on one does not keep the others from their steps.
+// execute runs the steps of a plan, in order on each server and on all servers in parallel. An
+// error on one server does not stop the others.
 func (e *executor) execute(ctx context.Context, steps []reservation.Step) error {
 	own := map[string][]reservation.Step{}
 	for _, step := range steps {
@@ -91,15 +91,16 @@ func (e *executor) execute(ctx context.Context, steps []reservation.Step) error 
 	involved := slices.DeleteFunc(slices.Clone(e.set.All()), func(s *servers.Server) bool { return len(own[s.Name]) == 0 })
 	return servers.Outcome(servers.EachForWrite(involved, func(s *servers.Server, before []error) error {
 		if err := errors.Join(before...); err != nil && e.set.IsShared() {
-			// A copy in the memory of a server must not go before the database has the reservation.
+			// A copy in a server's memory must not be removed before the database has the
+			// reservation.
 			return err
 		}
 		return server{s, e}.executeAll(ctx, own[s.Name], len(before) > 0)
 	}), e.topic())
 }
 
-// executeAll takes the steps of one server, in order; after those of another one with a database, if
-// after is set.
+// executeAll runs the steps of one server in order. after means that another server, which may use
+// the same database, has already run its steps.
 func (s server) executeAll(ctx context.Context, steps []reservation.Step, after bool) error {
 	for _, step := range steps {
 		if after && step.Store.Place == kea.TargetDatabase && s.hasAlready(ctx, step) {
@@ -113,8 +114,8 @@ func (s server) executeAll(ctx context.Context, steps []reservation.Step, after 
 	return nil
 }
 
-// hasAlready reports whether the database is as the step would make it: another server has just
-// written to it.
+// hasAlready reports whether the database already contains the result of a step, because another
+// server has just written it.
 func (s server) hasAlready(ctx context.Context, step reservation.Step) bool {
 	got, err := s.FetchHost(ctx, step.Store, keyOf(step.Want))
 	if err != nil || got == nil || step.Action == reservation.Remove || !reservation.Same(step.Want, *got) {

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package apply brings host reservations to the servers of a set: it makes the views that package reservation decides
-// by, and carries its plans out.
+// Package apply writes host reservations to the servers of a set. It builds the views for package
+// reservation and executes the resulting plans.
 //
 //	Observe ──▶ mirror ──views──▶ reservation.Observe                 never waits
 //	Refresh ──▶ single reads ──▶ mirror                               a command or two
 //	Reserve ──▶ single reads ──▶ reservation.Decide ──▶ steps, each read back      all servers at once
 //	Release ──▶ single reads ──▶ what is left to remove                            all servers at once
 //
-// Before a write, the device's hosts and the holders of its address are read, except before an add: Kea refuses that
-// itself if it conflicts (prepare.go). After a write, the host is read back. An add that restores a host after a restart
-// of Kea is not read: there may be very many, and the pages of the next snapshot show them.
+// Before a write, the package reads the device's hosts and the holders of its address. It skips
+// these reads before an add if Kea itself would reject a conflict (prepare.go). After a write, it
+// reads the host back. Hosts that are restored after a Kea restart are not read back one by one,
+// because there may be very many; the next snapshot confirms them.
 //
-// The package keeps nothing between two calls, so that it needs no lock: what is known is in the mirror, and the servers
-// know who waits for them.
+// The package keeps no state between calls. The mirror stores what is known about Kea, and the
+// servers track the resources that wait for them.
 package apply

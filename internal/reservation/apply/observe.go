@@ -23,8 +23,9 @@ type Observation struct {
 	Options kea.SubnetOptions
 }
 
-// Observe returns the state of a desired reservation according to the mirror. It sends no command. It
-// returns an error if no server that may have the subnet can be used; that never means "not there".
+// Observe returns the state of a desired reservation according to the mirror, without sending a
+// command. It returns an error if all servers that may have the subnet are unavailable. That error
+// never means that the reservation is missing.
 func Observe(set *servers.Set, desired reservation.Desired) (Observation, error) {
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
@@ -62,7 +63,7 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 	return o, nil
 }
 
-// forgetRefusals drops the changes that Kea did not accept, unless they are still wanted.
+// forgetRefusals drops the recorded refusals once the desired state is no longer refused.
 func (e *executor) forgetRefusals(state reservation.State, views []reservation.View) {
 	for _, v := range views {
 		if v.Refusal != nil && state != reservation.Refused && state != reservation.InvalidOption {
@@ -71,13 +72,13 @@ func (e *executor) forgetRefusals(state reservation.State, views []reservation.V
 	}
 }
 
-// Refresh reads from the servers whatever Observe needs and the mirror lacks. That is a host whose
-// last write had no known outcome. Where a lease is to give the address, it is also the device's
-// reservation and lease: a device keeps its address for good, so Refresh must miss neither a
-// reservation that was created after the last snapshot nor a newer lease. With adds, a missing
-// reservation is added next, which finds an existing one (see Desired.LateInitialized); it is read
-// only if something is in the way of that. Refresh sends no other command, and none for a desired
-// reservation that may not use its subnet.
+// Refresh reads the data that Observe needs and the mirror lacks: a host whose last write has an
+// unknown outcome, and, if a lease is to supply the address, the device's reservation and lease.
+// The device keeps its address permanently, so Refresh must not miss a newer lease or a reservation
+// that was created after the last snapshot. adds means that the caller adds a missing reservation
+// next. That add detects an existing reservation (see Desired.LateInitialized), so Refresh then
+// reads the reservation only if something blocks the add. Refresh sends no command for a resource
+// that may not use its subnet.
 func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired, adds bool) error {
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
@@ -91,7 +92,7 @@ func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	err = e.onEach(v, func(s server, v reservation.View) error {
 		s.AskSubnetOptions(ctx, v.Subnet.ID)
 		if adds && v.Host == nil && s.PassedOverHosts() {
-			// A create that begins while an unreadable host is there would make that count as the resource's.
+			// An unreadable host would count as the resource's own once a create has started.
 			if err := s.readOwn(ctx, e.key(v)); err != nil {
 				return err
 			}
@@ -112,16 +113,17 @@ func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	return e.onEach(v, func(s server, v reservation.View) error { return s.refreshHost(ctx, e.key(v)) })
 }
 
-// refreshHost asks a server for a host. One that Kea refuses to read stays as it is known.
+// refreshHost reads a host from a server. If Kea cannot read the host, the mirror keeps its last
+// known content.
 func (s server) refreshHost(ctx context.Context, k mirror.Key) error {
 	if err := s.readHostEverywhere(ctx, k); err != nil && !kea.IsUnreadable(err) {
-		return fmt.Errorf("cannot tell what server %s holds for %s: %w", s.Name, k.ID, err)
+		return fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, k.ID, err)
 	}
 	return nil
 }
 
-// adoptsAddress reports whether the address comes from a reservation which is not marked as the
-// owner's, and which anyone may have changed since the last snapshot.
+// adoptsAddress reports whether the address comes from a reservation that the resource does not own
+// yet. Anyone may have changed that reservation since the last snapshot.
 func (e *executor) adoptsAddress(v views) bool {
 	return !e.desired.Address.IsValid() && slices.ContainsFunc(v.stores, func(v reservation.View) bool {
 		o, _ := ownership.OwnerOf(v.Host)
@@ -146,9 +148,8 @@ func Expect(set *servers.Set, desired reservation.Desired) bool {
 	return true
 }
 
-// ExpectedAddress returns the address that would be used for a desired reservation now, according
-// to the mirror. It sends no command. The address is not valid if there is none, or something is in
-// the way.
+// ExpectedAddress returns the address that would be reserved now according to the mirror, without
+// sending a command. It returns the zero Addr if there is no address or the reservation is blocked.
 func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
 	e := newExecutor(set, desired)
 	v := e.views((*servers.Server).CheckUsable)
@@ -158,8 +159,8 @@ func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
 	return reservation.Address(v.stores, desired)
 }
 
-// Forget drops the tombstones, normalized forms and refusals of a desired reservation that no
-// resource has any longer, and calls StopWaiting.
+// Forget drops the tombstones, normalized forms and refusals of a reservation whose resource no
+// longer exists, and calls StopWaiting.
 func Forget(set *servers.Set, desired reservation.Desired) {
 	e := newExecutor(set, desired)
 	e.mirror.Forget(e.query(), e.owner)

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// plan returns the plan for a desired reservation on the servers that answer, after reading the
-// hosts that the plan depends on. With trusting, it does not read what Kea checks itself.
+// plan reads the hosts that the plan depends on, and returns the plan for the reachable servers.
+// With trusting, it skips reads for conflicts that Kea detects itself.
 func (e *executor) plan(ctx context.Context, trusting bool) (reservation.Plan, error) {
 	v, err := e.viewsOfAnswering()
 	if err != nil {
@@ -47,11 +47,12 @@ func (e *executor) plan(ctx context.Context, trusting bool) (reservation.Plan, e
 	return p, nil
 }
 
-// hostsToRead reports whether the device's hosts, and the holders of its address, are to be read before
-// planning. Kea refuses to add a host that the store has, and an address that another host of the store has,
-// unless it is configured not to (contract suite, AddConflict and NotUnique). That is enough for an add to one
-// server with one store. Of several servers none may be written to if another one refuses; hosts of another
-// store, and global ones, are not checked; and a host that is updated or adopted is read first.
+// hostsToRead reports whether the device's hosts and the holders of its address must be read before
+// planning. Kea refuses to add a duplicate host to a store, and by default a duplicate address too
+// (contract tests AddConflict and NotUnique). That suffices for an add to a single server with a
+// single store. In all other cases the reads are needed: with several servers, nothing may be
+// written if one of them would refuse; Kea does not check other stores or global reservations; and
+// an update or adoption needs the current host.
 func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
 		return true, true
@@ -74,7 +75,7 @@ func (e *executor) readHosts(ctx context.Context, v views) error {
 			return err
 		}
 		if v.Former != nil {
-			// It is copied, and removed then.
+			// The former reservation is copied and then removed.
 			if err := s.readHostEverywhere(ctx, keyOf(*v.Former)); err != nil {
 				return err
 			}
@@ -83,8 +84,8 @@ func (e *executor) readHosts(ctx context.Context, v views) error {
 	})
 }
 
-// readHostEverywhere reads a host from every store of the server into the mirror. One that Kea cannot read
-// keeps no other store from being read, and does not matter where nothing is written to its store.
+// readHostEverywhere reads a host from every store of the server into the mirror. An unreadable
+// host does not stop the other reads, and is an error only in the primary store.
 func (s server) readHostEverywhere(ctx context.Context, k mirror.Key) error {
 	var unreadable error
 	for i, at := range s.mirror.Stores(s.Name) {
@@ -109,9 +110,9 @@ func (s server) readHost(ctx context.Context, at kea.Store, k mirror.Key) error 
 	return nil
 }
 
-// readHolders reads the hosts that have the addresses to be written. Kea checks an address in the store that
-// it writes to and in no other, and with ip-reservations-unique false not even there (contract suite,
-// AddConflict and NotUnique).
+// readHolders reads the hosts that have the addresses to be written. Kea checks for a duplicate
+// address only in the store that it writes to, and not at all if ip-reservations-unique is false
+// (contract tests AddConflict and NotUnique).
 func (e *executor) readHolders(ctx context.Context) error {
 	v := e.views((*servers.Server).CheckAnswers)
 	address := reservation.Address(v.stores, e.desired)
@@ -138,7 +139,7 @@ func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr
 			}
 		}
 		if err != nil {
-			return taken, fmt.Errorf("cannot look up who has %s: %w", a, err)
+			return taken, fmt.Errorf("cannot look up the reservations of %s: %w", a, err)
 		}
 		s.Notify(s.mirror.PutHolders(at, subnetID, a, holders))
 		taken = taken || slices.ContainsFunc(holders, func(r kea.Reservation) bool { return r.Identifier != id })
@@ -146,8 +147,8 @@ func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr
 	return taken, nil
 }
 
-// subnetsOfHolders returns the ids under which another host may have an address of the subnet: its
-// own, and that of global reservations, where Kea looks for these.
+// subnetsOfHolders returns the subnet-ids under which another host may have an address of the
+// subnet: the subnet's own id, and the global id if Kea uses global reservations.
 func subnetsOfHolders(v reservation.View) []uint32 {
 	if v.Policy != nil && v.Policy.ReservationsGlobal {
 		return []uint32{v.Subnet.ID, mirror.GlobalSubnetID}

@@ -18,17 +18,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// WaitingError reports that a reservation is gone from every server that answers, and that others may
-// still hold it.
+// WaitingError reports that a reservation has been removed from every reachable server, but
+// unreachable servers may still have it.
 type WaitingError struct {
-	// Servers that are waited for.
+	// Servers are the unreachable servers.
 	Servers []string
 }
 
-// Error names the servers and the ways out.
+// Error names the servers and the remedies.
 func (e *WaitingError) Error() string {
-	return fmt.Sprintf("cannot remove the reservation from %s, which cannot be used now (see the status of the provider configuration): "+
-		"it is removed there when that changes; to leave it there, set the annotation kea.crossplane.io/abandon: %s here, "+
+	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
+		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
 		"or take the server out of spec.servers", strings.Join(e.Servers, ", "), strings.Join(e.Servers, ","))
 }
 
@@ -98,16 +98,16 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	return err
 }
 
-// lastKnownLeftovers returns the reservations that a server may have to release though it does not answer. If nothing
-// is known of them, that is one without content. There are none if the server is abandoned, and none in a database that
-// another server releases them from.
+// lastKnownLeftovers returns the reservations that may have to be removed from an unreachable
+// server. If the server's content is unknown, it returns one empty placeholder. It returns nothing
+// for an abandoned server, or for a database from which another server removes them.
 func (s server) lastKnownLeftovers(wasReserved bool) []reservation.Copy {
 	if slices.Contains(s.desired.Abandon, s.Name) {
 		return nil
 	}
 	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
 	unconfirmed := found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.desired.Device})
-	// A database that is lost was read as an empty one.
+	// A database that Kea has lost appears to be empty.
 	if s.mirror.LastSnapshot(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
 		return []reservation.Copy{{}}
 	}
@@ -145,7 +145,7 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 	if err := s.CheckAnswers(); err != nil {
 		return nil, err
 	}
-	// Where the subnet is missing for a moment, nothing can be said.
+	// The result is unknown while the subnet is temporarily missing.
 	if _, errs := s.mirror.Views([]string{s.Name}, s.query(), time.Now()); errs[s.Name] != nil {
 		return nil, errs[s.Name]
 	}
@@ -168,11 +168,11 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == ownHost:
 			unreadable = append(unreadable, k)
 		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == unknownOwner && !slices.Contains(s.desired.Abandon, s.Name):
-			return nil, fmt.Errorf("cannot tell whose reservation server %[1]s holds for %[2]s: %[3]w; or leave it there with the annotation kea.crossplane.io/abandon: %[1]s",
+			return nil, fmt.Errorf("cannot determine the owner of the reservation on server %[1]s for %[2]s: %[3]w; to leave the reservation in Kea, set the annotation kea.crossplane.io/abandon: %[1]s",
 				s.Name, s.desired.Device, err)
 		case kea.IsUnreadable(err):
 		case err != nil:
-			return nil, fmt.Errorf("cannot tell what server %s holds for %s: %w", s.Name, s.desired.Device, err)
+			return nil, fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, s.desired.Device, err)
 		}
 	}
 	left := reservation.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
@@ -188,9 +188,9 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 	return nil, s.confirmNothingRemains(ctx)
 }
 
-// confirmNothingRemains returns an error if Kea may have lost the database that the reservation is
-// in. While no other host is known to be there, reading cannot tell, so that a command which would
-// write does: a deleted reservation must not stay there.
+// confirmNothingRemains returns an error if Kea may have lost the connection to the database that
+// stores the reservation. A lost database and an empty one look the same to a read, so it probes
+// with a write command. Otherwise a deleted reservation could remain in the database.
 func (s server) confirmNothingRemains(ctx context.Context) error {
 	if s.mirror.Settings(s.Name).Primary != kea.TargetDatabase {
 		return nil

@@ -13,9 +13,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// Kea accepts some hosts into a hosts-database that it cannot read again (see kea.UnreadableError). Such a
-// host is there: nothing is restored, given away or released because of it. But its device gets no answer,
-// so a resource replaces or removes its own without reading it.
+// Kea accepts some hosts into a hosts-database and then cannot read them (see kea.UnreadableError).
+// Such a host still exists, so the provider does not restore it, reassign its address or treat it
+// as deleted. Its device gets no DHCP answer, however, so a resource replaces or removes its own
+// unreadable host without reading it.
 
 // ownerKind says who owns a host that Kea cannot read.
 type ownerKind int
@@ -26,8 +27,8 @@ const (
 	ownHost
 )
 
-// ownerOfUnreadable returns the owner of a host by its last known mark; or if there is none, by the status
-// and annotations of the resource.
+// ownerOfUnreadable determines the owner of a host from its last known marker, or else from the
+// resource's status and annotations.
 func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
 	copies := slices.DeleteFunc(s.copies(), func(c reservation.Copy) bool {
 		return c.Store.Place != kea.TargetDatabase || keyOf(c.Host) != k
@@ -44,8 +45,8 @@ func (s server) ownerOfUnreadable(k mirror.Key, wasReserved bool) ownerKind {
 	}
 }
 
-// readOwn is readHostEverywhere before a write, for which the resource's own host need not be read: Kea
-// replaces it without that.
+// readOwn is readHostEverywhere before a write. It ignores that the resource's own host is
+// unreadable, because Kea can replace a host without reading it.
 func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 	err := s.readHostEverywhere(ctx, k)
 	if kea.IsUnreadable(err) && s.ownerOfUnreadable(k, s.desired.WasReserved) == ownHost {
@@ -54,22 +55,22 @@ func (s server) readOwn(ctx context.Context, k mirror.Key) error {
 	return err
 }
 
-// replaceUnreadable writes a reservation that Kea refused to add, as it has one that it cannot read. If it
-// cannot read the new one either, that stays, so that its address is not given away.
+// replaceUnreadable updates an unreadable reservation after Kea refused to add a duplicate. If the
+// new reservation is unreadable too, it stays in Kea so that no other device gets its address.
 func (s server) replaceUnreadable(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
 	if s.ownerOfUnreadable(k, s.desired.WasReserved) != ownHost {
-		return errors.New("another reservation of the device has come meanwhile, which Kea cannot read")
+		return errors.New("another client added a reservation for the device, and Kea cannot read that reservation")
 	}
 	if err := s.Client().UpdateReservation(ctx, step.Store.Place, step.Want); err != nil {
 		return wrap("cannot replace the reservation that Kea cannot read", err)
 	}
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if unreadable, ok := errors.AsType[*kea.UnreadableError](err); ok {
-		return s.refuse(step, untilRestart, fmt.Sprintf("Kea cannot read the reservation, also after it was written again: %v", unreadable.Refusal))
+		return s.refuse(step, untilRestart, fmt.Sprintf("Kea still cannot read the reservation after it was rewritten: %v", unreadable.Refusal))
 	}
 	if err == nil && got == nil {
-		err = errors.New("it is not there, though Kea accepted it")
+		err = errors.New("Kea accepted the reservation but does not return it")
 	}
 	if err != nil {
 		return wrap("cannot read the reservation back", err)
@@ -78,25 +79,26 @@ func (s server) replaceUnreadable(ctx context.Context, step reservation.Step) er
 	return s.judge(ctx, step, got, nil)
 }
 
-// takeBack removes a reservation that Kea has accepted and cannot read again, and puts the former one back.
-// The same is not sent again until Kea has read its configuration, in which the option may have another type.
+// takeBack removes a reservation that Kea accepted but cannot read, and restores the previous one.
+// The change is not retried until Kea reloads its configuration, which may change the option's
+// type.
 func (s server) takeBack(ctx context.Context, step reservation.Step, cause error) error {
 	k := keyOf(step.Want)
 	if err := s.Client().DeleteReservation(ctx, step.Store.Place, k.SubnetID, k.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
-		return errors.Join(cause, wrap("cannot take the reservation back", err))
+		return errors.Join(cause, wrap("cannot remove the unreadable reservation", err))
 	}
-	message := "Kea accepted the reservation and cannot read it again, so it was taken back"
+	message := "Kea accepted the reservation but cannot read it back, so the reservation was removed"
 	if step.Old == nil {
 		s.record(step, nil)
 		if !step.Restore { // The refusal of the desired reservation must outlast a failed restore.
 			s.mirror.Forget(s.query(), s.owner) // The tombstone may have the same unreadable content.
 		}
 	} else {
-		// The old one may have become unreadable before. It is back then, too.
+		// The old reservation may already have been unreadable. It is restored all the same.
 		if err := s.putOldBack(ctx, step); err != nil && !kea.IsUnreadable(err) {
 			return errors.Join(cause, err)
 		}
-		message = "Kea accepted the change and cannot read the reservation again, so the old one was put back"
+		message = "Kea accepted the change but cannot read the reservation back, so the previous reservation was restored"
 	}
 	if unreadable, ok := errors.AsType[*kea.UnreadableError](cause); ok {
 		message += ": " + unreadable.Refusal.Error()

@@ -37,7 +37,7 @@ type server struct {
 	*executor
 }
 
-// topic is notified when the device is to be looked at again.
+// topic enqueues the device's resources when it is notified.
 func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.Device) }
 
 // query selects the content of the mirror that concerns the desired reservation.
@@ -53,10 +53,9 @@ func (e *executor) query() mirror.Query {
 type views struct {
 	// servers are those of the set.
 	servers []*servers.Server
-	// stores has a view for each store of each server that has been read. Those of servers that cannot be
-	// used are Unavailable.
+	// stores has a view for each store of each server that has been read.
 	stores []reservation.View
-	// errs says, by server, why it cannot be used.
+	// errs contains the error of each unavailable server.
 	errs map[string]error
 	// unread are the servers that have no view.
 	unread []string
@@ -172,9 +171,9 @@ func (v views) check() error {
 	return errors.Join(errs...)
 }
 
-// onEach does something for the primary view of each server that has the subnet and can be used, at
-// once for all servers. A server that does not answer causes no error as long as another server
-// answers: the device is enqueued when the server returns.
+// onEach calls do in parallel with the primary view of each available server that has the subnet.
+// An unreachable server causes no error as long as another server answers; the device is enqueued
+// when the server returns.
 func (e *executor) onEach(v views, do func(server, reservation.View) error) error {
 	var some []*servers.Server
 	of := map[*servers.Server]reservation.View{}

@@ -16,7 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// take takes one step.
+// take executes one step.
 func (s server) take(ctx context.Context, step reservation.Step) error {
 	switch step.Action {
 	case reservation.Add:
@@ -30,22 +30,23 @@ func (s server) take(ctx context.Context, step reservation.Step) error {
 	}
 }
 
-// record puts the host of a step into the mirror as it was read, or removed, after the step.
+// record stores the result of a step in the mirror. got is nil if the host no longer exists.
 func (s server) record(step reservation.Step, got *kea.Reservation) {
 	s.Notify(s.mirror.PutHost(step.Store, keyOf(step.Want), got, s.desired.Cause()))
 }
 
 func keyOf(r kea.Reservation) mirror.Key { return mirror.Key{SubnetID: r.SubnetID, ID: r.Identifier} }
 
-// add makes a reservation and reads it back, unless it only restores one that Kea has lost by a restart.
+// add creates a reservation and reads it back, unless it only restores a reservation that Kea lost
+// in a restart.
 func (s server) add(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
 	s.mirror.SetUnconfirmed(step.Store, k, nil)
 	werr := wrap("cannot add the reservation", s.Client().AddReservation(ctx, step.Store.Place, step.Want))
 	s.MarkUnsaved(step.Store.Place, k, nil)
 	if werr == nil && s.mirror.PutBack(step.Store, k, step.Want) {
-		// The pages of the next snapshot confirm it, a thousand at once: all reservations of a server
-		// may have to be put back.
+		// The next snapshot confirms the restore, 1,000 hosts per page. That matters because all
+		// reservations of a server may need restoring.
 		return nil
 	}
 	ctx = servers.WithReadBack(ctx, werr)
@@ -69,12 +70,12 @@ func (s server) add(ctx context.Context, step reservation.Step) error {
 	return s.judge(ctx, step, got, werr)
 }
 
-// update changes a reservation, reads it back, and puts the old one back if Kea lost it:
-// reservation-update deletes the host and adds it again, and fails in between where the new one is
-// refused (contract suite, UpdateLosesHost).
+// update changes a reservation and reads it back. reservation-update deletes the host and then adds
+// it, so Kea loses the host if it refuses the new content (contract test UpdateLosesHost). update
+// then restores the old reservation.
 func (s server) update(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
-	// Whatever happens now, even to the connection: the former host is known.
+	// Record the old host first, so that it is known even if the connection fails.
 	s.mirror.SetUnconfirmed(step.Store, k, step.Old)
 	werr := wrap("cannot update the reservation", s.Client().UpdateReservation(ctx, step.Store.Place, step.Want))
 	s.MarkUnsaved(step.Store.Place, k, nil)
@@ -90,7 +91,7 @@ func (s server) update(ctx context.Context, step reservation.Step) error {
 		return errors.Join(werr, wrap("cannot read the reservation back", err))
 	}
 	if got == nil && errors.Is(werr, kea.ErrNotFound) {
-		// It had gone before: someone else has removed it, and that is not undone.
+		// Another client deleted the host before the update. Do not revert that deletion.
 		s.record(step, nil)
 		return werr
 	}
@@ -105,31 +106,31 @@ func (s server) update(ctx context.Context, step reservation.Step) error {
 	return s.judge(ctx, step, got, werr)
 }
 
-// putBack adds the old reservation again after Kea lost it over an update. A change that Kea
-// refused is not sent again: the device would be without its reservation each time.
+// putBack restores the old reservation after a failed update deleted it. A refused change is not
+// retried, because each attempt would briefly leave the device without its reservation.
 func (s server) putBack(ctx context.Context, step reservation.Step, werr error) error {
 	if err := s.putOldBack(ctx, step); err != nil {
 		return errors.Join(werr, err)
 	}
 	if taken := s.addressTaken(ctx, step.Want); isRefusal(werr) && !taken {
-		return s.refuse(step, untilSpecChanges, fmt.Sprintf("%v; Kea lost the reservation over it, and the old one was put back", werr))
+		return s.refuse(step, untilSpecChanges, fmt.Sprintf("%v; the failed update deleted the reservation, so the previous reservation was restored", werr))
 	}
-	return errors.Join(werr, errors.New("Kea lost the reservation over the change, and the old one was put back"))
+	return errors.Join(werr, errors.New("the failed update deleted the reservation, so the previous reservation was restored"))
 }
 
 // putOldBack adds the reservation that an update replaced, and reads it back.
 func (s server) putOldBack(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
 	if err := s.Client().AddReservation(ctx, step.Store.Place, reservation.PutBack(*step.Old, step.Want)); err != nil {
-		return wrap("cannot put the old reservation back", err)
+		return wrap("cannot restore the previous reservation", err)
 	}
 	s.MarkUnsaved(step.Store.Place, k, nil)
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if err == nil && got == nil {
-		err = errors.New("it is not there, though Kea accepted it")
+		err = errors.New("Kea accepted the reservation but does not return it")
 	}
 	if err != nil {
-		return wrap("cannot read the old reservation back", err)
+		return wrap("cannot read the restored reservation back", err)
 	}
 	s.record(step, got)
 	return nil
@@ -139,7 +140,7 @@ func (s server) putOldBack(ctx context.Context, step reservation.Step) error {
 func (s server) judge(ctx context.Context, step reservation.Step, got *kea.Reservation, werr error) error {
 	switch {
 	case got != nil && reservation.Same(step.Want, *got):
-		return nil // Also where the answer to a write that took effect was lost.
+		return nil // This includes a successful write whose response was lost.
 	case kea.IsInvalid(werr):
 		return s.refuse(step, untilRestart, werr.Error()+optionAdvice(werr))
 	case werr != nil:
@@ -149,33 +150,34 @@ func (s server) judge(ctx context.Context, step reservation.Step, got *kea.Reser
 	wanted, _ := ownership.OwnerOf(&step.Want)
 	has, _ := ownership.OwnerOf(got)
 	if got.IPAddress != step.Want.IPAddress || wanted != has {
-		// The nearest kind of error is a refusal: the plan is made again.
-		return &kea.RejectedError{Command: "the write", Text: "someone else has changed the reservation meanwhile"}
+		// Report a refusal, which makes Reserve plan again.
+		return &kea.RejectedError{Command: "the write", Text: "another client changed the reservation at the same time"}
 	}
 	if field := reservation.NotKept(step.Want, *got, s.desired); field != "" && !step.Restore {
-		return s.refuse(step, untilRestart, "Kea accepted the change, but did not keep "+field)
+		return s.refuse(step, untilRestart, "Kea accepted the change but did not store "+field)
 	}
 	s.mirror.PutNormalizedForm(step.Store, keyOf(step.Want), mirror.NormalizedForm{Want: step.Want, Got: *got})
 	return nil
 }
 
-// optionAdvice returns the remedy for an option that Kea cannot read, where its answer does not say so; "" for others.
+// optionAdvice returns a remedy for Kea's errors about options that it cannot parse, and "" for
+// other errors.
 func optionAdvice(err error) string {
-	const inBytes = "write its bytes with csvFormat: false (0a000005 for 10.0.0.5, text in single quotes)"
+	const inBytes = "set csvFormat: false and write the data in hexadecimal (0a000005 for 10.0.0.5) or as text in single quotes"
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "having code"), strings.Contains(text, "string of hexadecimal digits"):
 		return ": Kea has no definition of the option: " + inBytes + ", or define it in Kea (option-def)"
 	case strings.Contains(text, "definition for the option"):
-		return ": Kea has no option of that name: write it as Kea's manual does, for example domain-name-servers, or define it in Kea (option-def)"
-	case strings.Contains(text, "invalid option data field type"): // Of type empty, as vendor-encapsulated-options is.
-		return ": Kea takes no values for the option: " + inBytes
+		return ": Kea has no option of that name: use the name from Kea's manual, for example domain-name-servers, or define the option in Kea (option-def)"
+	case strings.Contains(text, "invalid option data field type"): // An option of type empty, such as option 43.
+		return ": the option does not accept comma-separated values: " + inBytes
 	default:
 		return ""
 	}
 }
 
-// refusalPeriod is how long a change that Kea did not accept is not sent again.
+// refusalPeriod determines when a refused change may be sent again.
 type refusalPeriod int
 
 const (
@@ -195,8 +197,9 @@ func (s server) refuse(step reservation.Step, period refusalPeriod, message stri
 	return &BlockedError{State: reservation.Refused, Message: message}
 }
 
-// addressTaken reports whether another device has the address by now, and has the next plan say
-// which. It explains a failure: where it cannot be read, it is not known to be taken.
+// addressTaken reports whether another device has taken the address in the meantime, and records
+// the holder in the mirror for the next plan. It only explains a failure, so a read error counts as
+// not taken.
 func (s server) addressTaken(ctx context.Context, want kea.Reservation) bool {
 	if !want.IPAddress.IsValid() {
 		return false
@@ -205,7 +208,7 @@ func (s server) addressTaken(ctx context.Context, want kea.Reservation) bool {
 	return taken
 }
 
-// remove removes a reservation from one store, as it was read just before.
+// remove deletes a reservation, which the caller has just read, from one store.
 func (s server) remove(ctx context.Context, step reservation.Step) error {
 	k := keyOf(step.Want)
 	err := s.Client().DeleteReservation(ctx, step.Store.Place, k.SubnetID, k.ID)

@@ -162,9 +162,11 @@ func fits(r *v1alpha1.KeaReservation, at *target) bool {
 }
 
 // holds reports whether Kea has reserved an address for a KeaReservation, according to its status.
-// The status is kept while Kea is unreachable.
+// The status is kept while Kea is unreachable. While the subnet is missing, an address in the status
+// is only a record for a later restore.
 func holds(r *v1alpha1.KeaReservation) bool {
-	return isReady(r) || r.Status.AtProvider.IPAddress != "" && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+	reason := r.GetCondition(xpv2.TypeReady).Reason
+	return isReady(r) || r.Status.AtProvider.IPAddress != "" && reason != v1alpha1.ReasonOwnedByAnother && reason != v1alpha1.ReasonSubnetNotFound
 }
 
 // isReady reports whether the device has its address reserved.

@@ -24,6 +24,7 @@ spec:
   hosts:
     storage: Auto # where each server stores reservations: Auto, Memory or Database
     shared: false # true if all servers use the same hosts database
+    dhcp4Only: false # true if kea-dhcp6 does not use the hosts database
     persist: Never # ConfigWrite saves subnets and in-memory reservations to Kea's configuration file
   # Basic authentication. If you also set a client certificate, the provider sends both. Remove
   # whichever your servers do not require.
@@ -50,7 +51,7 @@ spec:
       first: 4
       last: -2
     router: 1
-    evaluateAdditionalClasses: [biosclients, ueficlients, ipxeclients]
+    evaluateAdditionalClasses: [ipxeclients, biosclients, ueficlients]
     optionData: # default: none
     - name: domain-name-servers
       data: 10.0.0.2

@@ -43,9 +43,13 @@ spec:
       e.operator == 'In' ? e.key in variables.labels && variables.labels[e.key] in e.values :
       !(e.key in variables.labels) || !(variables.labels[e.key] in e.values)))))
   validations:
+  # containsCIDR would be shorter, but it returns wrong results in Kubernetes 1.31.
   - expression: >-
       !variables.refers || size(variables.entries) == 0 ||
-      variables.own.exists(a, (object.kind != 'KeaSubnet' || (has(a.manageSubnets) && a.manageSubnets)) && (!has(a.subnets) || a.subnets.exists(p, cidr(p).containsCIDR(object.spec.forProvider.subnet))))
+      variables.own.exists(a, (object.kind != 'KeaSubnet' || (has(a.manageSubnets) && a.manageSubnets)) &&
+      (!has(a.subnets) || a.subnets.exists(p,
+      cidr(p).containsIP(cidr(object.spec.forProvider.subnet).ip()) &&
+      cidr(p).prefixLength() <= cidr(object.spec.forProvider.subnet).prefixLength())))
     messageExpression: "'namespace ' + namespaceObject.metadata.name + (object.kind == 'KeaSubnet' ? ' may not make ' : ' may not use ') + object.spec.forProvider.subnet + ' of ClusterProviderConfig ' + params.metadata.name"
     reason: Forbidden
 ---

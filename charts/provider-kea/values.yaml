@@ -17,7 +17,7 @@ kea:
   # port: 8000 # added to every URL without a port; "" adds none
   # timeoutSeconds: 10
   # disableKeepalives: false
-  # requireClientClasses: biosclients,ueficlients,ipxeclients
+  # requireClientClasses: ipxeclients,biosclients,ueficlients
   auth:
     username: ""
     password: "" # stored in a Secret

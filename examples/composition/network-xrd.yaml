@@ -33,8 +33,8 @@ spec:
                 x-kubernetes-validations:
                 - rule: "isCIDR(self) && cidr(self).ip().family() == 4 && string(cidr(self).masked()) == self"
                   message: "subnet must be an IPv4 network: write for example 10.64.4.0/24"
-                - rule: "self == oldSelf || cidr(self).containsCIDR(oldSelf)"
-                  message: "subnet can be changed only to a prefix that contains the former one: for another network, create another Network"
+                - rule: "self == oldSelf || cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength() <= cidr(oldSelf).prefixLength()"
+                  message: "subnet can be changed only to a prefix that contains the current prefix: for a different network, create another Network"
               gateway:
                 type: string
                 description: Gateway of the machines, for example 10.64.4.1.

@@ -131,7 +131,9 @@ func (s schema) typeName() string {
 	case len(s.Enum) > 0:
 		return code(s.Enum...)
 	default:
-		return cmp.Or(s.Type, "any")
+		// Durations and option data have no type in the schema, so that a validation rule can
+		// explain why it rejects a number.
+		return cmp.Or(s.Type, "string")
 	}
 }
 

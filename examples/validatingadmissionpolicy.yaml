@@ -50,7 +50,7 @@ spec:
       (!has(a.subnets) || a.subnets.exists(p,
       cidr(p).containsIP(cidr(object.spec.forProvider.subnet).ip()) &&
       cidr(p).prefixLength() <= cidr(object.spec.forProvider.subnet).prefixLength())))
-    messageExpression: "'namespace ' + namespaceObject.metadata.name + (object.kind == 'KeaSubnet' ? ' may not make ' : ' may not use ') + object.spec.forProvider.subnet + ' of ClusterProviderConfig ' + params.metadata.name"
+    messageExpression: "'namespace ' + namespaceObject.metadata.name + (object.kind == 'KeaSubnet' ? ' may not manage ' : ' may not use ') + object.spec.forProvider.subnet + ' of ClusterProviderConfig ' + params.metadata.name"
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

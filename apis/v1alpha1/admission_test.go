@@ -41,7 +41,7 @@ func TestAdmissionPolicyExample(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const use, makes = "use", "make"
+	const use, makes = "use", "manage"
 	try := func(ctx context.Context, namespace, config, verb, object string) error {
 		kind := v1alpha1.KeaSubnetKind
 		if verb == use {

@@ -154,6 +154,7 @@ var plainWord = regexp.MustCompile(`^[a-z]+[ ,]`)
 
 // sentence turns a clause into a sentence. A name such as spec.servers keeps its case.
 func sentence(clause string) string {
+	clause = strings.ReplaceAll(clause, ", or that ", ", or ") // continues "means that"
 	if plainWord.MatchString(clause) {
 		clause = strings.ToUpper(clause[:1]) + clause[1:]
 	}

@@ -20,7 +20,7 @@ const labelServer = "server"
 
 // Reasons of a Thing's Ready condition.
 const (
-	// ReasonDown means that the server is down. Start the server. Then wait.
+	// ReasonDown means that the server is down, or that it hangs. Start the server. Then wait.
 	ReasonDown = "Down"
 	// ReasonUnset means that spec.url is empty.
 	ReasonUnset = "Unset"
@@ -74,7 +74,7 @@ func TestTables(t *testing.T) {
 		},
 		"flags of run": {{"`--log-level`", "`LOG_LEVEL`", "`info`", `Use \* or a|b.`}},
 		"reasons of a Thing's Ready condition": {
-			{"`Down`", "The server is down.", "Start the server. Then wait."},
+			{"`Down`", "The server is down, or it hangs.", "Start the server. Then wait."},
 			{"`Unset`", "spec.url is empty.", ""},
 		},
 		"metrics of x_": {{"`x_count`", "`kind`", "A count."}, {"`x_up`", "`server`", "Whether the server is up."}},

@@ -27,15 +27,15 @@ import (
 // subnet is the subnet that every fixture's Kea has, with subnet-id 1.
 const subnet = "10.123.0.0/24"
 
-// fixture is what a test has to itself: a Kea, a namespace, and a
-// ClusterProviderConfig of the namespace's name that leads to the Kea.
+// A fixture contains one test's own Kea, namespace and ClusterProviderConfig. The configuration is
+// named after the namespace.
 type fixture struct {
 	*environment
 
 	t         testing.TB
 	kea       *testenv.Kea
 	namespace string
-	// at talks to the Kea behind the provider's back.
+	// at sends commands to Kea directly, without the provider.
 	at *kea.Client
 	// http replaces the default client of ask.
 	http *http.Client
@@ -73,7 +73,7 @@ func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
 	return fx
 }
 
-// look lets the test talk to a Kea itself.
+// look connects at to a Kea.
 func (fx *fixture) look(k *testenv.Kea, username, password string) {
 	fx.t.Helper()
 	at, err := kea.NewClient(kea.Config{URL: k.URL, Username: username, Password: password})
@@ -117,7 +117,7 @@ func (fx *fixture) config() *v1alpha1.ClusterProviderConfig {
 	}
 }
 
-// reservation is a KeaReservation on the fixture's Kea, not created yet.
+// reservation returns a KeaReservation for the fixture's Kea without creating it.
 func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters) *v1alpha1.KeaReservation {
 	if p.Subnet == "" && p.SubnetID == nil {
 		p.Subnet = subnet
@@ -128,7 +128,7 @@ func (fx *fixture) reservation(name string, p v1alpha1.KeaReservationParameters)
 	return r
 }
 
-// numbered is a reservation that is told its address; n tells those of a Kea apart.
+// numbered returns the n-th KeaReservation with a fixed address, without creating it.
 func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
 	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{HWAddress: macOf(n), IPAddress: fmt.Sprintf("10.123.0.%d", n)})
 }
@@ -147,7 +147,7 @@ func (fx *fixture) create(o client.Object) {
 	}
 }
 
-// edit changes an object as a user does who tries again on a conflict.
+// edit updates an object, and retries on a conflict.
 func edit[T client.Object](fx *fixture, o T, change func(T)) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "edit "+o.GetName(), func(ctx context.Context) error {
@@ -166,7 +166,7 @@ func (fx *fixture) delete(o client.Object, opts ...client.DeleteOption) {
 	}
 }
 
-// awaitGone waits until an object is no longer there.
+// awaitGone waits until an object has been deleted.
 func (fx *fixture) awaitGone(o client.Object) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, o.GetName()+" to be gone", func(ctx context.Context) error {
@@ -178,12 +178,12 @@ func (fx *fixture) awaitGone(o client.Object) {
 	})
 }
 
-// is is what a test expects of a condition; an empty Reason is any.
+// is describes an expected condition. An empty Reason matches any reason.
 type is struct {
 	Type    xpv2.ConditionType
 	Status  corev1.ConditionStatus
 	Reason  xpv2.ConditionReason
-	Message string // a part of it
+	Message string // a substring of the message
 }
 
 // conditioned is a resource with Crossplane's conditions.
@@ -192,8 +192,7 @@ type conditioned interface {
 	GetCondition(ct xpv2.ConditionType) xpv2.Condition
 }
 
-// await reads the object until all conditions are as expected, of its present
-// generation.
+// await waits until an object has the expected conditions for its current generation.
 func (fx *fixture) await(o conditioned, want ...is) {
 	fx.t.Helper()
 	var last error
@@ -206,8 +205,7 @@ func (fx *fixture) await(o conditioned, want ...is) {
 	})
 }
 
-// differs names the conditions that are not as expected, or not of the object's
-// present generation.
+// differs reports the conditions that are unexpected or belong to an earlier generation.
 func differs(o conditioned, want []is) error {
 	var errs []error
 	for _, w := range want {
@@ -224,7 +222,7 @@ var (
 	isSynced = is{Type: xpv2.TypeSynced, Status: corev1.ConditionTrue}
 )
 
-// words are the conditions, without when and of which generation they are.
+// words formats the Ready and Synced conditions without their times and generations.
 func words(o conditioned) string {
 	var b strings.Builder
 	for _, ct := range []xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced} {
@@ -235,7 +233,7 @@ func words(o conditioned) string {
 	return b.String()
 }
 
-// observed reads what the Kea has of a device in memory; nil if nothing.
+// observed returns a device's reservation in Kea's memory, or nil.
 func (fx *fixture) observed(hw string) *kea.Reservation {
 	fx.t.Helper()
 	return fx.observedIn(kea.TargetMemory, hw)
@@ -265,7 +263,7 @@ func (fx *fixture) awaitInKea(hw, ip string) {
 	})
 }
 
-// put makes a reservation behind the provider's back.
+// put adds a reservation to Kea without the provider.
 func (fx *fixture) put(r kea.Reservation) {
 	fx.t.Helper()
 	r.SubnetID = 1
@@ -280,13 +278,13 @@ func (fx *fixture) lease(hw, ip string) {
 	fx.command("lease4-add", map[string]any{"ip-address": ip, "hw-address": hw, "subnet-id": 1, "valid-lft": 3600})
 }
 
-// command sends Kea a command that the client does not have, and that succeeds.
+// command sends a command that kea.Client has no method for, and fails the test on an error.
 func (fx *fixture) command(name string, arguments map[string]any) {
 	fx.t.Helper()
 	fx.mustAsk(name, arguments)
 }
 
-// addr is an address of a test.
+// addr parses an address.
 func addr(s string) netip.Addr { return netip.MustParseAddr(s) }
 
 // key names an object of the fixture's namespace.

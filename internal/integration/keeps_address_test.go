@@ -9,7 +9,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestWiderSubnet: a subnet becomes wider in Kea, which loses its reservations in memory with that.
+// TestWiderSubnet widens a subnet in Kea, which drops the subnet's reservations from memory.
 func TestWiderSubnet(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
@@ -21,7 +21,7 @@ func TestWiderSubnet(t *testing.T) {
 	fx.awaitInKea(mac, "10.123.0.50")
 }
 
-// TestFirstBoot: a machine gets its boot file before it has ever had a lease.
+// TestFirstBoot checks that a machine gets its boot file before its first lease.
 func TestFirstBoot(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})

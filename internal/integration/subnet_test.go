@@ -20,7 +20,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// network is a KeaSubnet on the fixture's servers, not created yet. The fixture's Kea does not have it.
+// network returns a KeaSubnet without creating it. The fixture's Kea does not have the default
+// prefix.
 func (fx *fixture) network(name string, p v1alpha1.KeaSubnetParameters) *v1alpha1.KeaSubnet {
 	if p.Subnet == "" {
 		p.Subnet = "10.64.3.0/24"
@@ -46,10 +47,10 @@ func (fx *fixture) checkSubnetQuiet(n *v1alpha1.KeaSubnet) {
 	fx.awaitStill(n)
 }
 
-// networkID is the subnet-id of 10.64.3.0/24 where nobody has given it another one.
+// networkID is the ID that the provider derives from 10.64.3.0/24.
 const networkID = 10<<24 + 64<<16 + 3<<8 + 128
 
-// awaitSubnet waits until a server has a subnet, or has it no more.
+// awaitSubnet waits until a subnet exists on a server, or until it no longer exists.
 func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
 	t.Helper()
 	testenv.Eventually(t, fmt.Sprintf("Kea to have subnet %d: %t", id, there), func(ctx context.Context) error {
@@ -61,8 +62,9 @@ func awaitSubnet(t testing.TB, at *kea.Client, id uint32, there bool) {
 	})
 }
 
-// TestNetworkWithMachines: a subnet and its machines are applied together. They outlast a restart of Kea, whose file has neither.
-// The subnet is deleted once its machines are gone, and the leases that are left may be lost.
+// TestNetworkWithMachines applies a subnet and its machines together. Both are restored after a
+// restart of Kea. The subnet is deleted once the machines are deleted and the loss of the remaining
+// leases is confirmed.
 func TestNetworkWithMachines(t *testing.T) {
 	t.Parallel()
 	const id = networkID

@@ -34,8 +34,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Namespaces knows the labels of namespaces, from a cache of their metadata. Without spec.access no one asks for them, so that
-// the provider also runs without the permission. Its methods may be called by several goroutines at once.
+// Namespaces provides the labels of namespaces from a metadata cache. Only spec.access needs the
+// labels, so the provider also runs without permission to list namespaces. Its methods are safe for
+// concurrent use.
 type Namespaces struct {
 	cache cache.Cache
 	// reader reads from the API server.
@@ -60,8 +61,8 @@ func NewNamespaces(mgr ctrl.Manager, g *gate.Gate) *Namespaces {
 	return n
 }
 
-// fillIfAllowed fills the cache if the provider may list namespaces, so that it is filled before
-// the first resource asks. Otherwise the gate's part does when the permission comes.
+// fillIfAllowed fills the cache before the first reconcile if the provider may list namespaces.
+// Otherwise the gate fills the cache when the permission is granted.
 func (n *Namespaces) fillIfAllowed(ctx context.Context) error {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("NamespaceList"))
@@ -75,8 +76,8 @@ func (n *Namespaces) fillIfAllowed(ctx context.Context) error {
 	return n.fill(ctx)
 }
 
-// fill fills the cache, unless that was done before. It blocks until that is done, two minutes at
-// most, and may be called again after an error.
+// fill fills the cache unless it is already filled. It blocks for up to syncLimit, and may be
+// called again after an error.
 func (n *Namespaces) fill(ctx context.Context) error {
 	n.filling.Lock()
 	defer n.filling.Unlock()
@@ -90,7 +91,8 @@ func (n *Namespaces) fill(ctx context.Context) error {
 		return fmt.Errorf("cannot fill the cache of namespaces: %w", err)
 	}
 	n.filled.Store(true)
-	// All are announced at first: resources may have been reconciled before the labels were known.
+	// Announce every namespace once, because resources may have been reconciled before the labels
+	// were known.
 	_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
 		AddFunc: n.announce,
 		UpdateFunc: func(before, now any) {
@@ -129,8 +131,8 @@ func (n *Namespaces) announce(o any) {
 	}
 }
 
-// labelsOf returns the labels of a namespace. An error if they are not known yet, which is not the same
-// as none: the namespace is announced when they are.
+// labelsOf returns the labels of a namespace, or an error if they are not known yet. The namespace
+// is announced when they become known.
 func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]string, error) {
 	if !n.filled.Load() {
 		return nil, fmt.Errorf("cannot list and watch namespaces, whose labels spec.access of the provider configuration names: %s", gate.ApplyClusterRole)
@@ -138,7 +140,7 @@ func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]stri
 	o := namespaceMetadata()
 	err := n.cache.Get(ctx, types.NamespacedName{Name: name}, o)
 	if kerrors.IsNotFound(err) {
-		return nil, fmt.Errorf("cannot tell what namespace %s may use: its labels are not known yet", name)
+		return nil, fmt.Errorf("cannot determine the rights of namespace %s: its labels are not known yet", name)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot get the labels of namespace %s: %w", name, err)
@@ -149,8 +151,8 @@ func (n *Namespaces) labelsOf(ctx context.Context, name string) (map[string]stri
 // labeler returns the labels of a namespace.
 type labeler func(ctx context.Context, namespace string) (map[string]string, error)
 
-// grantOf returns a namespace's rights in a provider configuration. A ProviderConfig is its own
-// namespace's, which may use all of it.
+// grantOf returns a namespace's rights in a provider configuration. A ProviderConfig does not
+// restrict its own namespace.
 func (c *kindController) grantOf(ctx context.Context, pc resource.ProviderConfig, namespace string) (ownership.Grant, error) {
 	access := accessOf(pc)
 	if len(access) == 0 {
@@ -172,7 +174,7 @@ func accessOf(o client.Object) []v1alpha1.Access {
 	return nil
 }
 
-// formerClusters returns the UIDs whose marks count as this cluster's.
+// formerClusters returns the previous UIDs of this cluster, whose markers count as its own.
 func formerClusters(o client.Object) []string {
 	if pc, ok := o.(*v1alpha1.ClusterProviderConfig); ok {
 		return pc.Spec.FormerClusterUIDs

@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// kindController is what the parts of a kind's controller share.
+// kindController contains the state that the parts of a kind's controller share.
 type kindController struct {
 	kind   kind
 	lister *lister
@@ -31,9 +31,9 @@ func newKindController(reader client.Reader, o Options, lister *lister, k kind) 
 	}
 }
 
-// serves reports whether a resource is served by this process: its provider configuration is in the shard. Others are left
-// alone, even while they are being deleted. That is decided when a resource is reconciled, since its provider configuration
-// may have moved to another shard after it was enqueued.
+// serves reports whether a resource's provider configuration is in this process's shard. Other
+// resources are ignored, even during deletion. The check runs in each reconcile, because the
+// provider configuration may have moved to another shard after the resource was enqueued.
 func (c *kindController) serves(ctx context.Context, r Resource) (bool, error) {
 	return c.shard.Serves(ctx, c.reader, connection.RefOf(r))
 }

@@ -13,6 +13,7 @@
 // docs/design/architecture.md explains why each adapter exists.
 //
 // The enqueuer enqueues the resources that a change in Kea affects, so polling is only a fallback.
+// Rivals decides between resources that name the same object, in an adoption or a rename.
 // A Scope gives an external client the servers of its ProviderConfig and the rights of its
 // namespace. The UsageTracker keeps a ProviderConfig from being deleted while resources use it.
 package lifecycle

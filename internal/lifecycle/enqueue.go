@@ -17,17 +17,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// enqueuer enqueues the resources that a change in Kea concerns: those that depend on its topics.
+// enqueuer enqueues the resources that depend on the topics of a change in Kea.
 type enqueuer struct {
 	// kind is the name of the resources' kind.
 	kind string
 	all  *lister
-	// perSecond is how many resources of one provider configuration are enqueued in a second, on
-	// average. What changes meanwhile is enqueued together: a server of which everything changes all
-	// the time costs no more than that. All may be enqueued once more than that at the beginning: Kea
-	// may lose its memory soon after another change.
+	// perSecond limits the average number of resources that one provider configuration enqueues per
+	// second, even if a server's content changes constantly. Changes that arrive in the meantime are
+	// batched. One extra batch is allowed at first, because Kea may restart soon after another
+	// change.
 	perSecond int
-	// signal has room for one: a change that finds it full has been announced.
+	// signal has a capacity of one. If it is full, the goroutine is already about to run.
 	signal chan struct{}
 
 	mu      sync.Mutex // guards pending
@@ -38,24 +38,25 @@ type enqueuer struct {
 
 // enqueuePace is how far a provider configuration is ahead of its average rate.
 type enqueuePace struct {
-	// until is when it is no longer ahead.
+	// until is when the provider configuration is back at its average rate.
 	until time.Time
-	// most is how far the largest change so far has put it ahead. Another one of that size need not wait.
+	// most is the lead that the largest batch so far has caused. Another batch of that size need not
+	// wait.
 	most time.Duration
 }
 
-// batchKey is a provider configuration of which changes are pending. Those that concern many resources are
-// kept apart, so that a device does not wait for all others.
+// batchKey identifies the pending changes of a provider configuration. Changes that affect many
+// resources have their own batch, so that a single device does not wait behind them.
 type batchKey struct {
 	ref  connection.Ref
 	many bool
 }
 
-// enqueueShare is which part of all reconciles the changes of one provider configuration may cause on
-// average, a quarter: all that a server holds may change all the time.
+// enqueueShare limits the changes of one provider configuration to 1/4 of all reconciles on
+// average.
 const enqueueShare = 4
 
-// few is how many devices and addresses are few.
+// few is the largest number of topics in a change that does not count as affecting many resources.
 const few = 100
 
 func newEnqueuer(kind string, all *lister, perSecond int) *enqueuer {
@@ -85,7 +86,7 @@ func (en *enqueuer) notify(ref connection.Ref, c mirror.Changes) {
 	}
 }
 
-// start is a source of controller-runtime.
+// start implements source.Func.
 func (en *enqueuer) start(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	go func() {
 		timer := time.NewTimer(0)
@@ -105,7 +106,8 @@ func (en *enqueuer) start(ctx context.Context, q workqueue.TypedRateLimitingInte
 	return nil
 }
 
-// enqueue enqueues the resources that are due, and returns how long to wait for the next ones; 0 if none are left.
+// enqueue enqueues the resources that are due. It returns the time until the next batch is due, or
+// 0.
 func (en *enqueuer) enqueue(q workqueue.TypedRateLimitingInterface[reconcile.Request]) time.Duration {
 	due, again := en.take()
 	for key, c := range due {
@@ -119,7 +121,7 @@ func (en *enqueuer) enqueue(q workqueue.TypedRateLimitingInterface[reconcile.Req
 	return again
 }
 
-// take returns the changes that are due, and how long it takes until others are; 0 if there are none.
+// take returns the changes that are due, and the time until the next batch is due, or 0.
 func (en *enqueuer) take() (due map[batchKey]mirror.Changes, again time.Duration) {
 	now := time.Now()
 	maps.DeleteFunc(en.paces, func(_ batchKey, p enqueuePace) bool { return !p.until.After(now) })
@@ -140,12 +142,11 @@ func (en *enqueuer) take() (due map[batchKey]mirror.Changes, again time.Duration
 	return due, again
 }
 
-// add enqueues the resources that changes concern, and returns how many.
+// add enqueues the resources that the changes affect, and returns their number.
 func (en *enqueuer) add(q workqueue.TypedRateLimitingInterface[reconcile.Request], key batchKey, c mirror.Changes) int {
 	reqs := en.concerned(key.ref, c)
 	for _, req := range reqs {
-		// The backoff of a resource that was to be retried after an error starts over: the cause may
-		// be gone.
+		// Reset the backoff, because the change may have removed the cause of the error.
 		q.Forget(req)
 	}
 	priority := prioritySingle
@@ -156,7 +157,8 @@ func (en *enqueuer) add(q workqueue.TypedRateLimitingInterface[reconcile.Request
 	return len(reqs)
 }
 
-// concerned returns the resources that changes concern, but for those whose own write was the cause.
+// concerned returns the resources that the changes affect, except a resource that caused the
+// change.
 func (en *enqueuer) concerned(ref connection.Ref, c mirror.Changes) []reconcile.Request {
 	reqs := map[reconcile.Request]struct{}{}
 	add := func(all []Resource, cause string) {

@@ -18,18 +18,20 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// headStart is how long a new resource is held back while Kea is asked for what it needs, such as the lease of its device: most
-// are done at once then, without a status that says that they wait. Resources that come together share one question.
+// headStart is how long a new resource waits for a lookup in Kea, such as its device's lease. Most
+// resources then become Ready in their first reconcile, without an intermediate status write.
+// Resources that are created together share one lookup.
 const headStart = 500 * time.Millisecond
 
-// eventHandler enqueues the resources of a kind when they change, and others that have waited for that.
+// eventHandler enqueues the resources of a kind when they change, and the rivals that wait for
+// them.
 type eventHandler struct {
 	handler.EnqueueRequestForObject
 	*kindController
 }
 
-// enqueues lets updates pass that concern the resource itself: changes of the status are our own doing, and would defeat the
-// backoff.
+// enqueues accepts the updates that affect the resource itself. It ignores status changes, which
+// come from the provider and would defeat the backoff.
 var enqueues = resource.DesiredStateChanged()
 
 // concerns accepts updates that affect the resource itself, or other resources with the same
@@ -46,11 +48,11 @@ func (h *eventHandler) concerns() predicate.Predicate {
 func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	r, ok := e.Object.(Resource)
 	if ok && !h.mayServe(ctx, r) {
-		return // At the start, the queue would let many of them through one after the other.
+		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
 	if ok && !e.IsInInitialList {
 		if s, ok := h.scopeNow(ctx, r); ok && h.kind.expect(r, s) {
-			// What the servers answer enqueues the resource, see enqueuer; this is for one that gets no answer.
+			// The result of the lookup enqueues the resource. This is the fallback if no result arrives.
 			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, headStart)
 			return
 		}
@@ -58,8 +60,8 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 	h.EnqueueRequestForObject.Create(ctx, e, q)
 }
 
-// Delete implements handler.EventHandler. A resource may be gone without having been observed as
-// deleted: with a management policy that leaves Kea alone.
+// Delete implements handler.EventHandler. If the management policies lack Delete, the external
+// client never sees the deletion.
 func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	if r, ok := e.Object.(Resource); ok {
 		h.forget(r)

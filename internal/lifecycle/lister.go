@@ -21,11 +21,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// syncLimit is how long a cache may take to fill. After that the wait starts over.
+// syncLimit is the timeout for filling a cache. The caller then tries again.
 const syncLimit = 2 * time.Minute
 
-// A Lister is all resources of a kind in the manager's cache. What it returns is the cache's, and must not be changed. It finds
-// nothing before Fill has returned. It may be used by several goroutines at once.
+// A Lister looks up the resources of a kind in the manager's cache. The results belong to the cache
+// and must not be modified. A Lister finds nothing until Fill has returned. It is safe for
+// concurrent use.
 type Lister[T Resource] struct{ *lister }
 
 // lister is a Lister without its type.
@@ -56,7 +57,7 @@ func NewLister[T Resource](informers cache.Informers, empty T, topics func(T) []
 	}}
 }
 
-// Fill waits until the cache is filled, two minutes at most. It may be called again.
+// Fill waits for up to syncLimit until the cache is filled. It may be called again.
 func (l *lister) Fill(ctx context.Context) error {
 	l.filling.Lock()
 	defer l.filling.Unlock()
@@ -88,7 +89,7 @@ func find[K ~string](l *lister, by cached.Index[Resource, K], key K) []Resource 
 func (l *lister) of(ref connection.Ref) []Resource   { return find(l, l.byConfig, ref.Key()) }
 func (l *lister) with(topic mirror.Topic) []Resource { return find(l, l.byTopic, topic) }
 
-// in returns the resources in a namespace; all where that is "".
+// in returns the resources in a namespace, or in all namespaces if namespace is "".
 func (l *lister) in(namespace string) []Resource {
 	store := l.store.Load()
 	if store == nil {
@@ -109,22 +110,22 @@ func (l *lister) in(namespace string) []Resource {
 	return out
 }
 
-// All returns all resources, as the cache had them at one moment.
+// All returns a consistent view of all resources in the cache.
 func (l *Lister[T]) All() []T { return typed[T](l.in("")) }
 
-// Of returns the resources that have a provider configuration.
+// Of returns the resources that refer to a provider configuration.
 func (l *Lister[T]) Of(ref connection.Ref) []T { return typed[T](l.of(ref)) }
 
 // With returns the resources that depend on a topic.
 func (l *Lister[T]) With(topic mirror.Topic) []T { return typed[T](l.with(topic)) }
 
-// ControlledBy returns the resources in a namespace that an owner with a UID controls. A reference from another namespace is
-// forged.
+// ControlledBy returns the resources in a namespace whose controller has a UID. An owner reference
+// from another namespace is invalid and is ignored.
 func (l *Lister[T]) ControlledBy(namespace string, uid types.UID) []T {
 	return slices.DeleteFunc(typed[T](find(l.lister, l.byController, string(uid))), func(r T) bool { return r.GetNamespace() != namespace })
 }
 
-// Older reports whether a was created before b. If both were in the same second, the namespace and the name decide.
+// Older reports whether a was created before b. The namespace and the name break a tie.
 func Older(a, b client.Object) bool {
 	if at, bt := a.GetCreationTimestamp(), b.GetCreationTimestamp(); !at.Equal(&bt) {
 		return at.Before(&bt)

@@ -16,32 +16,31 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// Priorities of requests. New and edited resources have 0, which is that of controller-runtime.
+// Priorities of requests. New and edited resources have controller-runtime's default of 0.
 const (
-	// prioritySingle is for a resource that a change in Kea concerns, and for a retry.
+	// prioritySingle is for a retry, and for a change in Kea that affects few resources.
 	prioritySingle = -10
-	// priorityMany is for resources that one event concerns together, and for those that are polled:
-	// the same as controller-runtime gives those that are there when the provider starts.
+	// priorityMany is for polls, and for a change that affects many resources. controller-runtime
+	// uses the same priority for the resources that exist at startup.
 	priorityMany = handler.LowPriority
 )
 
-// burst is how many seconds' worth of reconciles may come at once after a time without any.
+// burst is the number of seconds of the rate limit that an idle queue can save up.
 const burst = 10
 
 const (
-	// yield is how much a request's priority is lowered while its tenant has its share of the workers: the
-	// requests of all others go first then, and those of the tenant keep their order.
+	// yield is subtracted from a request's priority while its tenant uses its full share of the
+	// workers. Other tenants then go first, and the tenant's own requests keep their order.
 	yield = 1000
-	// yieldPause is how long a worker rests that finds only such requests.
+	// yieldPause is how long a worker waits if it finds only requests that have to yield.
 	yieldPause = 100 * time.Millisecond
 )
 
-// queue is controller-runtime's priority queue, which hands requests out to workers at a limited rate,
-// and limits how many workers a tenant has.
+// queue wraps controller-runtime's priority queue. It limits the rate at which workers get
+// requests, and the number of workers that one tenant can occupy.
 //
-// The rate is limited before a request is chosen: with a limit on requests, as that of
-// crossplane-runtime, a new resource would wait until all have been let through that came before,
-// and those that came several times more than once.
+// The rate limit applies before a request is chosen. crossplane-runtime limits each request
+// instead, which makes a new resource wait for all earlier requests, including duplicates.
 type queue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
@@ -49,16 +48,16 @@ type queue struct {
 	limit   *rate.Limiter
 	// refOf returns the provider configuration of a resource, and whether the resource exists.
 	refOf func(reconcile.Request) (connection.Ref, bool)
-	// open ends with the queue.
-	open context.Context // The interface has none.
+	// open is canceled when the queue shuts down.
+	open context.Context // The queue's interface takes no context.
 	shut context.CancelFunc
 
 	mu sync.Mutex // guards running
-	// running has the tenant of each request that a worker has.
+	// running maps each request that a worker is processing to its tenant.
 	running map[reconcile.Request]connection.Ref
 }
 
-// newQueue returns a function that makes a queue for a controller with some workers.
+// newQueue returns the queue constructor for a controller with the given number of workers.
 func newQueue(workers, perSecond int, refOf func(reconcile.Request) (connection.Ref, bool)) func(string, workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	return func(name string, backoff workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 		open, shut := context.WithCancel(context.Background())
@@ -101,9 +100,9 @@ func (q *queue) GetWithPriority() (req reconcile.Request, priority int, shutdown
 	}
 }
 
-// begin reports whether a request may be worked on, and counts it then. A tenant may have as many workers as
-// are left over by all: one has half of them, two have a third each. So a further one always finds a free
-// worker, whatever the others wait for.
+// begin reports whether a request may start, and records it as running if so. A tenant may occupy
+// as many workers as remain idle: one tenant gets 1/2 of them, and two tenants get 1/3 each.
+// Another tenant therefore always finds an idle worker.
 func (q *queue) begin(req reconcile.Request) bool {
 	ref, exists := q.refOf(req)
 	if !exists {
@@ -124,8 +123,8 @@ func (q *queue) begin(req reconcile.Request) bool {
 	return true
 }
 
-// tenant returns the provider configuration as one of its tenant: all ProviderConfigs of a namespace are one
-// tenant's, who may have any number of them, and each ClusterProviderConfig is a tenant of its own.
+// tenant returns the tenant of a provider configuration. All ProviderConfigs of a namespace belong
+// to one tenant, and each ClusterProviderConfig is a separate tenant.
 func tenant(ref connection.Ref) connection.Ref {
 	if ref.Namespace != "" {
 		ref.Name = ""
@@ -138,7 +137,7 @@ func (q *queue) Done(req reconcile.Request) {
 	q.mu.Lock()
 	delete(q.running, req)
 	q.mu.Unlock()
-	// After it has been counted: it may be handed out again at once.
+	// This comes last, because the queue may hand the request out again at once.
 	q.PriorityQueue.Done(req)
 }
 
@@ -148,11 +147,11 @@ func (q *queue) ShutDown() {
 	q.PriorityQueue.ShutDown()
 }
 
-// ShutDownWithDrain implements workqueue.TypedInterface. It does not drain, as that of the priority
-// queue does not.
+// ShutDownWithDrain implements workqueue.TypedInterface. Like the priority queue, it does not
+// drain.
 func (q *queue) ShutDownWithDrain() { q.ShutDown() }
 
-// addWithPriority adds requests to the queue of the controller, which is one of this package.
+// addWithPriority adds requests to a queue that newQueue has created.
 func addWithPriority(q workqueue.TypedRateLimitingInterface[reconcile.Request], priority int, reqs ...reconcile.Request) {
 	if p, ok := q.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
 		p.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reqs...)

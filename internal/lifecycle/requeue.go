@@ -16,12 +16,13 @@ import (
 )
 
 const (
-	// minPoll is the shortest poll interval that a resource may ask for with the
-	// annotation crossplane.io/poll-interval: changes come as events, not by polling.
+	// minPoll is the shortest interval that the annotation crossplane.io/poll-interval can set.
+	// Changes in Kea arrive as events, so frequent polls are unnecessary.
 	minPoll = 10 * time.Second
-	// pollJitter spreads the polls of resources that were made together, as a part of their poll interval.
+	// pollJitter is the fraction of the poll interval over which the polls of resources are spread.
 	pollJitter = 0.1
-	// configPoll is how often the cache is read for a provider configuration that is not there yet.
+	// configPoll is how often the cache is checked for a provider configuration that is still
+	// missing.
 	configPoll = 250 * time.Millisecond
 )
 
@@ -54,8 +55,8 @@ func (s *scheduler) retry(r Resource, err error) reconcile.Result {
 	return withBackoff()
 }
 
-// untilTried returns how long a resource is to be left alone since its servers have not been read for the first time yet: it is
-// enqueued when they have. No worker waits for a server to be read.
+// untilTried returns how long to postpone a resource whose servers have not been read yet. The
+// first snapshot enqueues the resource, so no worker has to wait for it.
 func (c *kindController) untilTried(ctx context.Context, r Resource) time.Duration {
 	if set, ok := c.sets.Running(connection.RefOf(r)); ok {
 		if externalKey := c.kind.externalKey(r); externalKey != "" {
@@ -63,7 +64,8 @@ func (c *kindController) untilTried(ctx context.Context, r Resource) time.Durati
 		}
 		return 0
 	}
-	// Both may have been created together, and a cache may have one before the other.
+	// The resource and its provider configuration may have been created together, and their caches
+	// are updated independently.
 	if time.Since(r.GetCreationTimestamp().Time).Abs() > readWait || meta.WasDeleted(r) {
 		return 0
 	}

@@ -47,8 +47,8 @@ func (s Scope) Close() {
 // A ScopeOpener returns the scope of a resource. The caller must close the scope.
 type ScopeOpener func(context.Context, Resource) (Scope, error)
 
-// readWait is how long a worker waits for a provider configuration that was created just now: no longer, since it may be
-// that it cannot be read.
+// readWait is how long a worker waits for the servers of a new provider configuration. It is short
+// because the configuration may be unusable.
 const readWait = 2 * time.Second
 
 // openScope is a ScopeOpener. It waits briefly for the servers of a new ProviderConfig, unless the
@@ -102,7 +102,8 @@ func (c *kindController) serversOf(ctx context.Context, ref connection.Ref) (*se
 	return set, nil
 }
 
-// scopeNow returns the scope of a new resource without waiting; not ok if no servers run, or if it may not use its subnet.
+// scopeNow returns the scope of a new resource without waiting. It returns false if the servers are
+// not running or the resource may not use its subnet.
 func (c *kindController) scopeNow(ctx context.Context, r Resource) (s Scope, ok bool) {
 	ref := connection.RefOf(r)
 	running, ok := c.sets.Running(ref)
@@ -135,12 +136,12 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 				return true
 			}
 			pc, err := configOf(ctx, c.reader, connection.RefOf(other))
-			return err == nil && !meta.WasDeleted(pc) // One that is being deleted gets no new users.
+			return err == nil && !meta.WasDeleted(pc) // A terminating configuration accepts no new users.
 		},
 	}
 }
 
-// configMissingError is that of a provider configuration that does not exist.
+// configMissingError reports that a provider configuration does not exist.
 type configMissingError struct{ ref connection.Ref }
 
 // Error implements error.
@@ -153,7 +154,7 @@ func isConfigMissing(err error) bool {
 	return missing
 }
 
-// configOf returns a provider configuration; the error for a missing one names it.
+// configOf returns a provider configuration, or a configMissingError if it does not exist.
 func configOf(ctx context.Context, c client.Reader, ref connection.Ref) (resource.ProviderConfig, error) {
 	pc := ref.Empty()
 	if pc == nil {

@@ -22,16 +22,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 )
 
-// Options of the controllers of all kinds.
+// Options configure the controllers of all kinds.
 type Options struct {
 	Logger logging.Logger
 	// Poll is the time between two reconciles without a change.
 	Poll time.Duration
-	// Workers is how many resources of a kind are reconciled at the same time, and PerSecond how many in a second at most.
+	// Workers limits the concurrent reconciles of a kind, and PerSecond its reconciles per second.
 	Workers, PerSecond int
-	// ManagementPolicies has spec.managementPolicies honored.
+	// ManagementPolicies enables spec.managementPolicies.
 	ManagementPolicies bool
-	// ChangeLogger is told about each change in Kea; nil for none.
+	// ChangeLogger receives each change in Kea. It may be nil.
 	ChangeLogger managed.ChangeLogger
 	Metrics      *Metrics
 	// CountInterval is how often the resources are counted for the metrics.
@@ -40,17 +40,17 @@ type Options struct {
 	Sets       *connection.Sets
 	Usage      *UsageTracker
 	Namespaces *Namespaces
-	// Shard has the provider configurations whose resources are reconciled.
+	// Shard selects the provider configurations whose resources are reconciled.
 	Shard connection.Shard
 }
 
-// A Controller is that of a kind.
+// A Controller reconciles the resources of one kind.
 type Controller[T Resource] struct {
 	running atomic.Pointer[kindController]
 }
 
-// ScopeNow returns what a new resource could work with now, without waiting. Not ok if it may not use its subnet, or if its
-// servers, or the controller, do not run.
+// ScopeNow returns the scope that a new resource would get, without waiting. It returns false if
+// the resource may not use its subnet, or if the controller or the servers are not running.
 func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
 	if running := c.running.Load(); running != nil {
 		return running.scopeNow(ctx, r)
@@ -58,8 +58,9 @@ func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
 	return Scope{}, false
 }
 
-// Setup has the gate add the controller of a kind to the manager, once the kind is served. It stays there: should the CRD go, the
-// controller has nothing to do until it is back. Call it before the manager starts.
+// Setup registers the controller of a kind with the gate, which adds it to the manager once the CRD
+// is served. If the CRD is deleted later, the controller stays and is idle until the CRD returns.
+// Call Setup before the manager starts.
 func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister[T], of Kind[T]) *Controller[T] {
 	out, k, trackUsage := &Controller[T]{}, of.untyped(), Register(o.Usage, of)
 	o.Usage.lacks = g.Lacks
@@ -71,8 +72,8 @@ func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister
 			Permissions: append(gate.MayWatch(k.crd.GroupResource()), uses.Permissions...),
 		},
 		Run: func(ctx context.Context, _ gate.CRDs) error {
-			// The steps that can fail come first, and are tried again: a cluster takes a moment to know a
-			// new kind.
+			// The steps that can fail come first and are retried, because the API server takes a moment
+			// to serve a new kind.
 			if err := o.Namespaces.fillIfAllowed(ctx); err != nil {
 				return err
 			}
@@ -90,7 +91,7 @@ func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister
 	return out
 }
 
-// add adds a controller to the manager, which runs already.
+// add adds a controller to the running manager.
 func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T]) error {
 	o.Sets.Listen(c.enqueuer.notify)
 	o.Namespaces.listen(c.namespaceChanged)

@@ -22,35 +22,38 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 )
 
-// isUser reports whether a resource uses its provider configuration: it cannot be removed from Kea without it. One that is
-// not allowed does not keep the configuration, unless Kea had something of it.
+// isUser reports whether a resource needs its provider configuration to delete its object from Kea.
+// A resource that is not allowed counts only if its object was created.
 func (k kind) isUser(r Resource) bool {
 	return meta.FinalizerExists(r, managed.FinalizerName) && (k.creationState(r) == Created || !isDenied(r))
 }
 
-// isNew reports whether a resource does not use its provider configuration yet. One that is being deleted gets no new users.
+// isNew reports whether a resource has yet to start using its provider configuration. A terminating
+// configuration accepts no new users.
 func (k kind) isNew(r Resource) bool { return !k.isUser(r) || k.creationState(r) < CreationStarted }
 
-// UsageTracker counts the resources that use each provider configuration, by the events of the shared cache. Its methods
-// may be called by several goroutines at once.
+// UsageTracker counts the resources that use each provider configuration, from the events of the
+// shared cache. Its methods are safe for concurrent use.
 type UsageTracker struct {
-	// kinds are those of the resources. They do not change after the manager has started.
+	// kinds contains the registered kinds. It does not change after the manager has started.
 	kinds []kind
-	// lacks reports whether a kind is known not to be served, or may not be watched; nil if there is no such kind. It is not waited
-	// for: the permission may never come.
+	// lacks reports whether a kind is not served or may not be watched. The tracker does not wait for
+	// such a kind, because the permission may never be granted. lacks may be nil.
 	lacks func(gate.CRD) bool
 
 	mu sync.Mutex // guards the fields below
-	// counted has the kinds of which all resources in the cache are counted, and known is set once it has all that are served.
+	// counted contains the kinds whose cached resources are all counted. known is set once that is
+	// true of every served kind.
 	counted map[string]bool
 	known   bool
-	// configs has the provider configuration of each user, and counts the number of users of each configuration.
+	// configs maps each user to its provider configuration, and counts contains the number of users
+	// of each configuration.
 	configs map[user]unique.Handle[connection.Ref]
 	counts  map[connection.Ref]int64
 	// beginning counts the reconciles between Begin and end.
 	beginning map[connection.Ref]int
-	// closed has the UIDs of configurations that get no new users. listed is when the API server was last asked for
-	// their users.
+	// closed contains the UIDs of the configurations that accept no new users. listed records when
+	// their users were last listed in the API server.
 	closed    map[connection.Ref]types.UID
 	listed    map[connection.Ref]time.Time
 	listeners []func(connection.Ref)
@@ -70,8 +73,9 @@ func NewUsageTracker() *UsageTracker {
 	}
 }
 
-// Register adds a kind whose resources use provider configurations. Call it before the manager starts. The function that it returns
-// starts to count them. It blocks until the cache has all of them, for two minutes at most, and may be called again after an error.
+// Register adds a kind whose resources use provider configurations. Call it before the manager
+// starts. The returned function starts counting the resources. It blocks for up to syncLimit until
+// the cache is filled, and may be called again after an error.
 func Register[T Resource](u *UsageTracker, of Kind[T]) (count func(context.Context, cache.Informers) error) {
 	k := of.untyped()
 	u.kinds = append(u.kinds, k)
@@ -101,7 +105,8 @@ func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k kind) err
 	return nil
 }
 
-// reset drops the counts of a watch that failed. The next watch would not notice that their resources are gone.
+// reset drops the counts of a failed watch. The next watch would not report the resources that were
+// deleted in between.
 func (u *UsageTracker) reset(k kind) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -137,7 +142,7 @@ func (u *UsageTracker) handler(k kind) toolscache.ResourceEventHandler {
 	}
 }
 
-// set records the provider configuration of a user; the zero Ref if the resource is no user any more.
+// set records the provider configuration of a user. The zero Ref removes the user.
 func (u *UsageTracker) set(who user, now connection.Ref) {
 	u.mu.Lock()
 	before := connection.Ref{}
@@ -160,7 +165,7 @@ func (u *UsageTracker) set(who user, now connection.Ref) {
 	}
 }
 
-// add adds to the count of a provider configuration. The caller has locked mu.
+// add adjusts the count of a provider configuration. The caller must hold mu.
 func (u *UsageTracker) add(ref connection.Ref, n int64) {
 	if ref == (connection.Ref{}) {
 		return
@@ -170,8 +175,8 @@ func (u *UsageTracker) add(ref connection.Ref, n int64) {
 	}
 }
 
-// setCounted records that all resources of a kind are counted. Until that is so of every kind, a provider configuration may have
-// more users than are known.
+// setCounted records that all resources of a kind are counted. Until every kind is counted, a
+// provider configuration may have unknown users.
 func (u *UsageTracker) setCounted(k kind) {
 	u.mu.Lock()
 	u.counted[k.gvk.Kind] = true
@@ -215,13 +220,15 @@ func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
 	return u.counts[ref], u.known
 }
 
-// A KindCount is how many resources of a kind use a provider configuration; 0 if that is not known.
+// A KindCount is the number of resources of one kind that use a provider configuration, or 0 if the
+// number is unknown.
 type KindCount struct {
 	Kind string
 	N    int64
 }
 
-// countKinds returns the known users of a provider configuration by their kinds; none before all are known.
+// countKinds returns the users of a provider configuration by kind, or nothing until all kinds are
+// counted.
 func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -241,8 +248,9 @@ func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
 	return out
 }
 
-// Begin keeps the configuration from being deleted until end is called, once. A reconcile calls Begin before it creates
-// a user, and end when the API server has the user. It is an error if the configuration is being deleted already.
+// Begin keeps a configuration from being deleted until end is called, which must happen exactly
+// once. A reconcile calls Begin before its resource becomes a user, and end when the API server has
+// stored that. Begin returns an error if the configuration is already being deleted.
 func (u *UsageTracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (end func(), err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -261,8 +269,8 @@ func (u *UsageTracker) end(ref connection.Ref) {
 	}
 }
 
-// Close keeps a provider configuration from getting new users, even if a cache lacks its deletion. It reports whether a
-// reconcile has begun to create one.
+// Close stops a provider configuration from accepting new users, even if a cache has not seen its
+// deletion yet. It reports whether a reconcile is between Begin and end.
 func (u *UsageTracker) Close(ref connection.Ref, uid types.UID) (beginning bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -270,11 +278,12 @@ func (u *UsageTracker) Close(ref connection.Ref, uid types.UID) (beginning bool)
 	return u.beginning[ref] > 0
 }
 
-// listInterval is how often the API server is asked for users of a provider configuration while some are known.
+// listInterval is how often the API server is asked for the users of a provider configuration that
+// has known users.
 const listInterval = time.Minute
 
-// listDue reports whether to ask the API server for users of a provider configuration. That is costly, since it walks over
-// all resources.
+// listDue reports whether to list the users of a provider configuration in the API server. Listing
+// is expensive because it walks over all resources.
 func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -285,7 +294,7 @@ func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
 	return true
 }
 
-// Forget drops a provider configuration that is gone.
+// Forget drops a deleted provider configuration.
 func (u *UsageTracker) Forget(ref connection.Ref) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

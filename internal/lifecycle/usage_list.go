@@ -21,7 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-// Fields that resources of all kinds can be selected by.
+// Selectable fields of every kind.
 const (
 	FieldConfigKind = "spec.providerConfigRef.kind"
 	FieldConfigName = "spec.providerConfigRef.name"
@@ -30,22 +30,23 @@ const (
 // usagePageSize is the number of resources in one page of a list.
 const usagePageSize = 100
 
-// usageList finds users of a provider configuration that is being deleted in the API server. A cache may lag behind, and the
-// provider may lack the permission to fill it.
+// usageList searches the API server for users of a terminating provider configuration. The cache
+// may be out of date, and the provider may lack the permission to fill it.
 type usageList struct {
 	reader client.Reader
 	ref    connection.Ref
 	config resource.ProviderConfig
-	// barred has the namespaces that were looked at, and whether spec.access allows them nothing.
+	// barred records, for each namespace seen so far, whether spec.access allows it nothing.
 	barred map[string]bool
 }
 
-// InUse returns the kinds of the users that a provider configuration which is being deleted has: those that are known, or one that
-// the API server has. While users are known, the API server is asked once in a minute. An error is for a kind that cannot be listed,
-// if no other one has users.
+// InUse returns the users of a terminating provider configuration by kind. These are the counted
+// users, or else a kind that has a user in the API server. While users are counted, the API server
+// is asked once a minute. InUse returns an error if a kind cannot be listed and no other kind has
+// users.
 func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref connection.Ref, pc resource.ProviderConfig) ([]KindCount, error) {
 	if !u.listDue(ref, time.Now()) {
-		if known := u.countKinds(ref); len(known) > 0 { // The last one may have gone just now.
+		if known := u.countKinds(ref); len(known) > 0 { // The last user may have just been deleted.
 			return known, nil
 		}
 	}
@@ -64,7 +65,7 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 	return nil, failed
 }
 
-// kind reports whether a resource of a kind is a user. Without its CRD there is none.
+// kind reports whether any resource of a kind is a user. A kind without a CRD has no users.
 func (s usageList) kind(ctx context.Context, k kind) (bool, error) {
 	all := []client.ListOption{client.InNamespace(s.ref.Namespace), client.Limit(usagePageSize)}
 	its := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
@@ -113,13 +114,14 @@ func (s usageList) anyOf(ctx context.Context, k kind, opts []client.ListOption) 
 	}
 }
 
-// refused reports whether a resource was created after the deletion of the configuration, and refused for that.
+// refused reports whether a resource was refused because it was created after the deletion of the
+// configuration.
 func (s usageList) refused(k kind, r Resource) bool {
 	return k.isNew(r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
 }
 
-// isBarred reports whether spec.access allows a namespace nothing. A tenant there could otherwise keep the configuration with a
-// paused resource that has the finalizer.
+// isBarred reports whether spec.access allows a namespace nothing. Otherwise, a tenant in that
+// namespace could block the deletion with a paused resource that has the finalizer.
 func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error) {
 	cluster, ok := s.config.(*v1alpha1.ClusterProviderConfig)
 	if barred, known := s.barred[namespace]; known || !ok || len(cluster.Spec.Access) == 0 {
@@ -133,8 +135,8 @@ func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error)
 	return s.barred[namespace], nil
 }
 
-// crdExists reports whether the CRD of a kind exists. The kind may exist and not be served for a moment. Without
-// Crossplane the provider may list CRDs, but not get one.
+// crdExists reports whether the CRD of a kind exists, even if the kind is not being served. It
+// lists the CRDs because the provider may not get a single CRD when it runs without Crossplane.
 func (s usageList) crdExists(ctx context.Context, k kind) (bool, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))

@@ -13,10 +13,10 @@ type addressKey struct {
 	address  netip.Addr
 }
 
-// addresses are hosts by their address.
+// addresses indexes hosts by address.
 type addresses struct {
 	first map[addressKey]*entry
-	// rest has the others of an address that several hosts have, which is rare.
+	// rest contains the additional hosts in the rare case that several hosts have one address.
 	rest map[addressKey][]*entry
 }
 
@@ -38,7 +38,7 @@ func (a addresses) add(e *entry) {
 	}
 }
 
-// remove takes a host out, if it is there.
+// remove removes a host if it is present.
 func (a addresses) remove(e *entry) {
 	k := addressOfEntry(e)
 	rest := a.rest[k]
@@ -46,7 +46,7 @@ func (a addresses) remove(e *entry) {
 	case a.first[k] != e:
 		rest = slices.DeleteFunc(rest, func(o *entry) bool { return o == e })
 	case len(rest) > 0:
-		// Not in one assignment: the order in which that would take and delete it is not defined.
+		// Use two statements, because Go does not define the order of the read and the deletion in one.
 		a.first[k] = rest[0]
 		rest = slices.Delete(rest, 0, 1)
 	default:
@@ -59,7 +59,7 @@ func (a addresses) remove(e *entry) {
 	a.rest[k] = rest
 }
 
-// drop takes all hosts of an address out.
+// drop removes all hosts with an address.
 func (a addresses) drop(k addressKey) {
 	delete(a.first, k)
 	delete(a.rest, k)

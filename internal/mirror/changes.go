@@ -13,7 +13,7 @@ import (
 // A Topic names something in Kea that resources can depend on: a device, an address or a subnet.
 type Topic string
 
-// Kinds of topics are what they begin with.
+// Each kind of topic has its own prefix.
 const (
 	deviceTopics  = "id/"
 	addressTopics = "ip/"
@@ -21,16 +21,17 @@ const (
 	configTopics  = "subnet-config/"
 )
 
-// AnySubnet changes whenever a subnet does. It is for resources that name one which no server has: their message
-// lists which there are.
+// AnySubnet changes whenever any subnet changes. It enqueues the resources whose messages list or
+// name other subnets.
 const AnySubnet Topic = subnetTopics
 
-// DeviceTopic returns the topic of a device, whose reservations and leases it concerns: id/hw-address/00:02:12:34:56:78.
+// DeviceTopic returns the topic of a device's reservations and leases, such as
+// id/hw-address/00:02:12:34:56:78.
 func DeviceTopic(id kea.Identifier) Topic {
 	return Topic(deviceTopics + id.Type.String() + "/" + id.Value)
 }
 
-// AddressTopic returns the topic of an address, whose holder it concerns: ip/10.0.0.1.
+// AddressTopic returns the topic that changes with the holder of an address, such as ip/10.0.0.1.
 func AddressTopic(a netip.Addr) Topic { return Topic(addressTopics + a.String()) }
 
 // PrefixTopic returns the topic of a subnet by its prefix: subnet/10.0.0.0/24.
@@ -41,8 +42,8 @@ func SubnetIDTopic(id uint32) Topic {
 	return Topic(subnetTopics + strconv.FormatUint(uint64(id), 10))
 }
 
-// ConfigTopic returns the topic of the configuration of a subnet, by its prefix, which is for those who manage it:
-// subnet-config/10.0.0.0/24.
+// ConfigTopic returns the topic of a subnet's configuration, such as subnet-config/10.0.0.0/24.
+// Only KeaSubnets depend on it.
 func ConfigTopic(p netip.Prefix) Topic { return Topic(configTopics + p.String()) }
 
 // IsDevice reports whether the topic is a device.
@@ -51,19 +52,19 @@ func (t Topic) IsDevice() bool { return strings.HasPrefix(string(t), deviceTopic
 // IsSubnet reports whether the topic is a subnet, which many resources can depend on.
 func (t Topic) IsSubnet() bool { return strings.HasPrefix(string(t), subnetTopics) }
 
-// Changes says which resources a change in Kea concerns. The zero value is none.
+// Changes identifies the resources that a change in Kea affects. The zero value affects none.
 type Changes struct {
-	// Everything is set where every resource is concerned: where there is another set of servers, where
-	// the subnets of one cannot be listed, or too much has changed.
+	// Everything is set if every resource is affected: the set of servers has changed, a server
+	// cannot list its subnets, or there are too many topics.
 	Everything bool
-	// Topics are those that have changed. The value is the resource whose own write was the cause, and
-	// which need not hear of it; empty if the cause came from elsewhere.
+	// Topics maps each changed topic to the resource whose write caused the change. That resource is
+	// not enqueued. The value is empty for an external change.
 	Topics map[Topic]string
 	// Servers is set if the reported status of a server has changed.
 	Servers bool
 }
 
-// TopicsChanged returns changes of some topics that came from elsewhere.
+// TopicsChanged returns an external change of the given topics.
 func TopicsChanged(topics ...Topic) Changes {
 	var c Changes
 	for _, t := range topics {
@@ -84,8 +85,8 @@ func (c *Changes) Merge(o Changes) {
 	}
 }
 
-// maxTopics is how many topics are listed one by one. More are as good as everything, and a server that lists
-// others each time must not make them more and more.
+// maxTopics limits the number of topics in Changes, and so the memory that a server can use up by
+// listing different hosts each time. Beyond the limit, Everything is set.
 const maxTopics = 100_000
 
 func (c *Changes) add(t Topic, cause string) {
@@ -114,7 +115,7 @@ func (c *Changes) address(a netip.Addr, cause string) {
 	}
 }
 
-// subnet adds a subnet that has come or gone on a server, or of which settings have changed.
+// subnet adds a subnet that was added, deleted or changed on a server.
 func (c *Changes) subnet(sub kea.Subnet) { c.subnetBy(sub, "") }
 
 func (c *Changes) subnetBy(sub kea.Subnet, cause string) {
@@ -125,7 +126,7 @@ func (c *Changes) subnetBy(sub kea.Subnet, cause string) {
 	c.add(AnySubnet, cause)
 }
 
-// host adds a reservation that was changed from outside.
+// host adds a reservation that was changed externally.
 func (c *Changes) host(h *kea.Host) {
 	c.device(h.Identifier, "")
 	c.address(h.IPAddress, "")

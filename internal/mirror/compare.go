@@ -4,9 +4,10 @@ package mirror
 
 import "github.com/vitistack/provider-kea/internal/kea"
 
-// compareHosts adds the hosts that differ between the former and the present content of a server's store, and remembers
-// the reservations of this cluster that have gone. Kea may write one host differently when it is read by
-// itself, so hosts of other bytes are parsed before they are taken for changed. It needs the lock.
+// compareHosts adds the hosts that differ between the previous and the current content of a store,
+// and adds tombstones for this cluster's reservations that have disappeared. Kea may format a host
+// differently in a single read, so hosts whose bytes differ are parsed before they count as
+// changed. The caller must hold the lock.
 func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.Store) {
 	if before == now {
 		return
@@ -33,8 +34,8 @@ func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.
 	compareAddresses(c, before, now)
 }
 
-// compareAddresses adds the addresses that another number of hosts has, where that does not follow from
-// the hosts in byKey.
+// compareAddresses adds the addresses whose number of holders has changed in a way that byKey does
+// not show.
 func compareAddresses(c *Changes, before, now *hosts) {
 	if !before.detached && !now.detached {
 		return
@@ -48,7 +49,7 @@ func compareAddresses(c *Changes, before, now *hosts) {
 	}
 }
 
-// leastRoom is how many bytes hosts that have gone may take in any case.
+// leastRoom is the minimum number of bytes available for tombstones.
 const leastRoom = 1 << 20
 
 // roomForTombstones returns how many bytes are available for tombstones of the hosts that a

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package mirror holds the last known content of a set of Kea servers: their subnets, hosts and
-// leases, as paging has read them and as single reads have corrected them since. Looking at it is a
-// map lookup.
+// Package mirror stores the last known subnets, hosts and leases of a set of Kea servers. Paged
+// snapshots fill it, single reads correct it, and a query is a map lookup.
 //
 //	pages ──────▶ Snapshot ────Commit──┐
 //	                                   ▼
-//	single reads ───────Put…──▶ Mirror{server → subnets, leases, policies}  ──Views──▶ what a kind wants
+//	single reads ───────Put…──▶ Mirror{server → subnets, leases, policies}  ──Views──▶ plans
 //	                              │    {store  → hosts, tombstones, normalized forms, refusals}
 //	                              ▼
 //	                           Changes (topics: devices, addresses and subnets; or everything)
 //
-// A store is the memory of a server, its hosts-database, or the one hosts-database that several servers share: that is
-// read through one of them, and single reads and writes through any of them go into it.
+// A store is the memory of a server, its hosts-database, or a hosts-database that several
+// servers share. A shared database is listed through one server, and is updated by single reads and
+// writes through any of them.
 //
 // There are many hosts, so each is kept as its key, its address and its JSON, which is parsed when
 // a View is made (entry.go). A snapshot reuses the entries of hosts that are unchanged byte for

@@ -7,24 +7,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// entry is a host as it is kept. It is never modified, and several lists of hosts share it: a
-// snapshot reuses the entry of an unchanged host.
+// entry is the stored form of a host. It is never modified, so a snapshot can reuse the entry of an
+// unchanged host.
 type entry struct {
 	kea.Host
 
-	// resource is the "namespace/name" that the host is marked with as this cluster's; "" if it is
-	// not.
+	// resource is the "namespace/name" in the host's marker, or "" if the marker is not this
+	// cluster's.
 	resource string
-	// unread is set for a host that Kea has accepted as it was, and that has not been read since.
+	// unread is set for a host that was restored unchanged and has not been read since.
 	unread bool
-	// unreadable is set for a host of a database that Kea has and cannot read any more.
+	// unreadable is set for a host in a database that Kea can no longer read.
 	unreadable bool
 }
 
-// ours reports whether the host is marked as that of a resource of this cluster.
+// ours reports whether the host carries this cluster's marker.
 func (e *entry) ours() bool { return e.resource != "" }
 
-// Memory returns about how many bytes the entry takes.
+// Memory returns the approximate size of the entry in bytes.
 func (e *entry) Memory() int { return e.Host.Memory() + len(e.resource) }
 
 // newEntry returns the entry of a host.
@@ -38,7 +38,7 @@ func (m *Mirror) newEntry(h kea.Host) *entry {
 
 func (e *entry) key() Key { return Key{e.SubnetID, e.Identifier} }
 
-// owner returns the owner that the host is marked with; false if e is nil or has no mark.
+// owner returns the owner in the host's marker, or false if e is nil or has no marker.
 func (e *entry) owner() (ownership.Owner, bool) {
 	if e == nil {
 		return ownership.Owner{}, false
@@ -46,7 +46,7 @@ func (e *entry) owner() (ownership.Owner, bool) {
 	return ownership.OwnerOf(&kea.Reservation{UserContext: e.UserContext()})
 }
 
-// reservation parses the host; nil if e is nil.
+// reservation parses the host. It returns nil if e is nil.
 func (e *entry) reservation() *kea.Reservation {
 	if e == nil {
 		return nil

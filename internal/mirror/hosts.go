@@ -26,14 +26,14 @@ type hosts struct {
 	byAddress addresses
 	// subnets counts the hosts in byKey of each subnet.
 	subnets map[uint32]int
-	// ours is the number of hosts that are marked as this cluster's, and memory about how many bytes all
-	// take.
+	// ours is the number of hosts with this cluster's marker. memory is the approximate size of all
+	// hosts in bytes.
 	ours, memory int
 	// detached is set once a host in byKey may have an address without being in byAddress.
 	detached bool
 }
 
-// newHosts returns an empty list, with room for some.
+// newHosts returns an empty list with the given capacity.
 func newHosts(room int) *hosts {
 	return &hosts{byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{}}
 }
@@ -51,7 +51,7 @@ func (h *hosts) put(e *entry) {
 	h.memory += e.Memory()
 }
 
-// remove takes a host out, if it is there.
+// remove removes a host if it is present.
 func (h *hosts) remove(k Key) {
 	old, ok := h.byKey[k]
 	if !ok {
@@ -68,8 +68,8 @@ func (h *hosts) remove(k Key) {
 	h.byAddress.remove(old)
 }
 
-// putHolders replaces the holders of an address by those that a read returned. A former holder
-// stays in byKey: the next snapshot finds its new address.
+// putHolders replaces the holders of an address with the result of a read. A previous holder stays
+// in byKey until the next snapshot finds its new address.
 func (h *hosts) putHolders(k addressKey, holders []*entry) Changes {
 	var c Changes
 	h.byAddress.drop(k)
@@ -88,14 +88,14 @@ func (h *hosts) putHolders(k addressKey, holders []*entry) Changes {
 	return c
 }
 
-// Bounds of how many holders of an address a view has, and of their JSON: one is enough to say that it
-// is taken, and each has to be parsed.
+// Limits on the number and JSON size of an address's holders in a view. Each holder has to be
+// parsed, and one is enough to show that the address is taken.
 const (
 	maxHolders      = 64
 	maxHoldersBytes = 64 << 10
 )
 
-// holdersBut returns the hosts with an address other than those of a device, the first few of them.
+// holdersBut returns the first few hosts that have an address and belong to other devices.
 func (h *hosts) holdersBut(k addressKey, id kea.Identifier) []kea.Reservation {
 	var out []kea.Reservation
 	size := 0
@@ -111,8 +111,8 @@ func (h *hosts) holdersBut(k addressKey, id kea.Identifier) []kea.Reservation {
 	return out
 }
 
-// NormalizedForm records that Kea answered Got after it was given Want: it writes some values in its own
-// way.
+// NormalizedForm records that Kea returned Got after Want was written, because Kea normalizes some
+// values.
 type NormalizedForm struct {
 	Want, Got kea.Reservation
 }
@@ -121,9 +121,10 @@ type NormalizedForm struct {
 type Refusal struct {
 	Want    kea.Reservation
 	Message string
-	// UntilRestart reports that a restart or reload of Kea may have mended it.
+	// UntilRestart means that the refusal is dropped when Kea restarts or reloads its configuration.
 	UntilRestart bool
-	// Restored are lost reservations that Kea did not accept either when they were to be put back meanwhile.
+	// Restored contains the previous reservations that Kea also refused when they were being
+	// restored.
 	Restored []kea.Reservation
 }
 
@@ -131,17 +132,17 @@ type Refusal struct {
 type store struct {
 	*hosts
 
-	// tombstones are the last known reservations, with a mark of this cluster, of hosts that have
-	// gone without the provider's doing.
+	// tombstones contains the last known form of this cluster's reservations that disappeared without
+	// the provider deleting them.
 	tombstones map[Key]*entry
 	// withMemory are the tombstones of hosts that existed when they were last read and were lost
 	// with the server's memory.
 	withMemory map[Key]*entry
-	// normalizedForms are hosts that Kea keeps in another form than they were written, and refusals are changes that it
-	// did not accept.
+	// normalizedForms contains the hosts that Kea has normalized, and refusals the changes that Kea
+	// refused.
 	normalizedForms map[Key]*NormalizedForm
 	refusals        map[Key]*Refusal
-	// unconfirmed are hosts of which a write's outcome is not known.
+	// unconfirmed contains the hosts whose last write has an unknown outcome.
 	unconfirmed map[Key]struct{}
 	// putDuringSnapshot are the hosts that were read individually during snapshots, which may have
 	// read them earlier; nil while no snapshot is in progress. snapshots counts the snapshots in
@@ -177,8 +178,7 @@ func (s *store) settle(k Key) {
 	delete(s.unconfirmed, k)
 }
 
-// noteWithMemory brings withMemory up to date after a snapshot, before which Kea may have lost its
-// memory.
+// noteWithMemory updates withMemory after a snapshot, which may follow a restart of Kea.
 func (s *store) noteWithMemory(before *hosts, memoryLost bool) {
 	maps.DeleteFunc(s.withMemory, func(k Key, e *entry) bool { return s.tombstones[k] != e })
 	if !memoryLost {

@@ -10,22 +10,24 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// leases are the leases of one server that matter: those that were active when they were read, and
-// declined ones, which keep an address from being given to anyone (contract suite: a lease4 listing
-// has reclaimed and released ones too). Leases of devices that no resource asks for are among them: a new
-// resource finds the lease of its device, and the holder of its address, without a question to Kea.
+// leases contains the active and the declined leases of one server. Kea gives a declined address to
+// nobody. A listing also returns reclaimed and released leases (contract suite), which are dropped.
+// The leases of unmanaged devices are kept, so that a new resource finds its device's lease and the
+// holder of its address without a command.
 type leases struct {
 	byAddress map[netip.Addr]kea.Lease
-	// byDevice has the addresses of each device's active leases, and perhaps some that others have by now.
+	// byDevice contains the addresses of each device's active leases. Some may belong to other
+	// devices by now.
 	byDevice map[kea.Identifier][]netip.Addr
-	// asked is when Kea was asked for all leases, and askedOf when it was asked for those of a device since.
+	// asked is when all leases were last read. askedOf records later reads of single devices.
 	asked   time.Time
 	askedOf map[kea.Identifier]time.Time
-	// memory is about how many bytes the leases took that were added.
+	// memory is the approximate size of the added leases in bytes.
 	memory int
 }
 
-// leaseMemory is about how many bytes a lease takes beside its texts, with the maps: see TestMemoryPerLease.
+// leaseMemory is the approximate size of a lease and its map entries, without its strings. See
+// TestMemoryPerLease.
 const leaseMemory = 380
 
 func newLeases(asked time.Time) *leases {
@@ -38,17 +40,17 @@ func newLeases(asked time.Time) *leases {
 // A LeaseListing collects the leases of a server page by page. It is used by one goroutine.
 type LeaseListing struct{ leases *leases }
 
-// NewLeaseListing begins a listing of a server that is asked for its leases now.
+// NewLeaseListing begins a listing of leases that are read from now on.
 func NewLeaseListing(now time.Time) *LeaseListing { return &LeaseListing{newLeases(now)} }
 
-// Add adds a page of leases of any state. Of several of one address, the last one counts.
+// Add adds a page of leases in any state. If several leases have one address, the last one is kept.
 func (l *LeaseListing) Add(page []kea.Lease) {
 	for i := range page {
 		l.leases.add(&page[i], l.leases.asked)
 	}
 }
 
-// Memory returns about how many bytes the listing takes.
+// Memory returns the approximate size of the listing in bytes.
 func (l *LeaseListing) Memory() int { return l.leases.memory }
 
 // add adds a lease, if it is active or declined.
@@ -64,7 +66,8 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.Hostname)
 }
 
-// ofDevice returns the leases of a device that were active when they were read, some perhaps twice.
+// ofDevice returns the leases of a device that were active when they were read. It may return
+// duplicates.
 func (l *leases) ofDevice(id kea.Identifier) []kea.Lease {
 	var out []kea.Lease
 	for _, a := range l.byDevice[id] {
@@ -75,12 +78,12 @@ func (l *leases) ofDevice(id kea.Identifier) []kea.Lease {
 	return out
 }
 
-// maxLeasesOf bounds how many leases of a device are looked at: a device has one or a few, and a server
-// could list any number.
+// maxLeasesOf limits the leases that are considered for one device. A real device has only a few,
+// but a server could list any number.
 const maxLeasesOf = 1000
 
-// putDevice replaces the leases of a device by those, of any state, that a read of it returned. It adds the
-// devices and addresses that have changed to the changes.
+// putDevice replaces the leases of a device with the result of a read, in any state. It adds the
+// affected devices and addresses to the changes.
 func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked time.Time) {
 	before := map[netip.Addr]kea.Lease{}
 	for _, old := range l.ofDevice(id) {
@@ -101,7 +104,7 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 	}
 }
 
-// age returns how long ago Kea was asked for a device's leases.
+// age returns the time since a device's leases were last read.
 func (l *leases) age(id kea.Identifier, now time.Time) time.Duration {
 	if asked, ok := l.askedOf[id]; ok {
 		return now.Sub(asked)
@@ -109,7 +112,7 @@ func (l *leases) age(id kea.Identifier, now time.Time) time.Duration {
 	return now.Sub(l.asked)
 }
 
-// takeNewer takes over the leases of devices that Kea was asked about after it was asked for all.
+// takeNewer copies the leases of the devices that were read individually after the full listing.
 func (l *leases) takeNewer(older *leases) {
 	for id, asked := range older.askedOf {
 		if asked.After(l.asked) {
@@ -118,8 +121,8 @@ func (l *leases) takeNewer(older *leases) {
 	}
 }
 
-// in returns a device's active leases in a subnet, the newest first. One outside the prefix is from
-// a time when another subnet had this subnet-id.
+// in returns a device's active leases in a subnet, newest first. It ignores leases outside the
+// prefix, which belong to an earlier subnet with the same ID.
 func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.Lease {
 	out := slices.DeleteFunc(l.ofDevice(id), func(lease kea.Lease) bool {
 		inside := !subnet.Prefix.IsValid() || subnet.Prefix.Contains(lease.IPAddress)
@@ -134,8 +137,8 @@ func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.L
 	return slices.CompactFunc(out, func(a, b kea.Lease) bool { return a.IPAddress == b.IPAddress })
 }
 
-// compareLeases adds the devices that have got or lost a lease, and the addresses that have got or
-// lost a holder.
+// compareLeases adds the devices that gained or lost a lease, and the addresses that gained or lost
+// a holder.
 func compareLeases(c *Changes, older, newer *leases) {
 	for a, o := range older.byAddress {
 		compareLease(c, a, o, newer.byAddress[a])
@@ -147,8 +150,8 @@ func compareLeases(c *Changes, older, newer *leases) {
 	}
 }
 
-// compareLease does so for one address; a zero lease is none. A renewal is no change: an idle fleet that renews
-// its leases changes nothing.
+// compareLease compares the leases of one address. The zero lease means no lease. A renewal does
+// not count as a change, so an idle fleet enqueues nothing.
 func compareLease(c *Changes, a netip.Addr, older, newer kea.Lease) {
 	if older.HWAddress == newer.HWAddress && older.SubnetID == newer.SubnetID && older.State == newer.State {
 		return

@@ -12,15 +12,15 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Mirror has the last known content of a set of servers. Its methods may be called by several
-// goroutines at once, and do not block on anything but each other.
+// Mirror contains the last known content of a set of servers. Its methods are safe for concurrent
+// use and do no I/O.
 type Mirror struct {
-	// cluster is the UID in the marks of this cluster's resources.
+	// cluster is the UID in the ownership markers of this cluster's resources.
 	cluster string
 
 	mu      sync.RWMutex
 	servers map[string]*server
-	// shared is the hosts-database of all servers whose settings say that they share one; nil if there is none.
+	// shared is the hosts-database that the servers share according to their settings, or nil.
 	shared *store
 	// subnetNotes is indexed by server name.
 	subnetNotes map[string]subnetNotes
@@ -30,40 +30,41 @@ type Mirror struct {
 type server struct {
 	settings Settings
 	subnets  []kea.Subnet
-	// index finds them.
+	// index looks up subnets by prefix and by ID.
 	index subnetIndex
-	// missing are subnets that the server listed before and does not list now, and since when.
+	// missing records since when the server has not listed a subnet that it listed before.
 	missing map[kea.Subnet]time.Time
-	// putSubnets has the subnets that were put since a snapshot began, by id; nil for one that was
-	// removed.
+	// putSubnets contains the subnets that were written since the running snapshot began, by ID. A
+	// nil value is a deleted subnet.
 	putSubnets map[uint32]*kea.Subnet
-	// options are those of the subnets that were asked for. There are none if the settings have the policies of
-	// the subnets.
+	// options contains the options of the subnets that were read individually. It is empty if the
+	// settings contain the subnets' policies.
 	options      map[uint32]kea.SubnetOptions
 	stores       map[kea.Target]*store
 	leases       *leases
 	lastSnapshot time.Time
-	// maxSize is how many bytes the largest snapshot took.
+	// maxSize is the size of the largest snapshot in bytes.
 	maxSize int
 	// reservedOutside contains the subnets that have a reservation outside their ClassPools.
 	reservedOutside map[uint32]bool
 }
 
-// Settings say where a server keeps reservations and how it uses them. They change together with its content, in
-// Commit.
+// Settings describe where a server stores reservations and how it uses them. Commit changes them
+// together with the server's content.
 type Settings struct {
 	// Primary is where the server's reservations are written.
 	Primary kea.Target
-	// Database reports whether the server has a hosts-database, written to or not.
+	// Database reports whether the server has a hosts-database, even if the provider does not write
+	// to it.
 	Database bool
-	// Shared reports whether the database is the one that several servers share.
+	// Shared reports whether several servers share the database.
 	Shared bool
-	// MayServeDHCPv6 reports whether a host of the database may be one of kea-dhcp6, too.
+	// MayServeDHCPv6 reports whether kea-dhcp6 may use the rows of the database too.
 	MayServeDHCPv6 bool
-	// SubnetsKnown and LeasesKnown are false where the server lacks the hook library to list them.
+	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool
-	// Policies of the subnets, and Identifiers by which Kea looks for reservations; nil if not
-	// known.
+	// Policies contains the subnets' policies, and Identifiers the identifier types that Kea looks up
+	// reservations by. Both are nil if they are unknown.
 	Policies    map[uint32]kea.SubnetPolicy
 	Identifiers []string
 	// Configuration is nil if it could not be read. It must not be modified.
@@ -91,8 +92,7 @@ func New(cluster string) *Mirror {
 	return &Mirror{cluster: cluster, servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
 }
 
-// LastSnapshot returns when the last snapshot of a server began; the zero time if the server has no
-// snapshot.
+// LastSnapshot returns when the last snapshot of a server began, or the zero time if there is none.
 func (m *Mirror) LastSnapshot(name string) time.Time {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -112,8 +112,8 @@ func (m *Mirror) Settings(name string) Settings {
 	return Settings{}
 }
 
-// Missing returns the subnets that a server listed before and does not list now, and that are not
-// yet taken for removed.
+// Missing returns the subnets that a server has stopped listing and that do not count as deleted
+// yet.
 func (m *Mirror) Missing(name string) []kea.Subnet {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -133,7 +133,7 @@ func (m *Mirror) LostAllSubnets(name string) bool {
 	return ok && len(s.subnets) == 0 && len(s.missing) > 0
 }
 
-// AgeOfLeases returns how long ago a server was asked for a device's leases.
+// AgeOfLeases returns the time since a device's leases were last read from a server.
 func (m *Mirror) AgeOfLeases(name string, id kea.Identifier, now time.Time) time.Duration {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -157,7 +157,7 @@ func (m *Mirror) Reservations(name string) int {
 	return n
 }
 
-// Owned returns how many of a server's reservations are marked as this cluster's.
+// Owned returns the number of a server's reservations that carry this cluster's marker.
 func (m *Mirror) Owned(name string) int {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -170,8 +170,8 @@ func (m *Mirror) Owned(name string) int {
 	return n
 }
 
-// OwnedDevices returns the devices that any server has a reservation of which is marked as this
-// cluster's, in order. It walks over all hosts: it is for a server that is to be caught up.
+// OwnedDevices returns the sorted topics of the devices whose reservation on any server carries
+// this cluster's marker. It walks over all hosts, so it is used only when a server returns.
 func (m *Mirror) OwnedDevices() []Topic {
 	devices := map[Topic]struct{}{}
 	for _, e := range m.owned() {
@@ -189,7 +189,7 @@ func (m *Mirror) Drop(name string) {
 	m.dropShared()
 }
 
-// dropShared drops the shared database once no server has it. It needs the lock.
+// dropShared drops the shared database if no server uses it. The caller must hold the lock.
 func (m *Mirror) dropShared() {
 	for _, s := range m.servers {
 		if s.settings.Shared {
@@ -199,9 +199,8 @@ func (m *Mirror) dropShared() {
 	m.shared = nil
 }
 
-// Forget drops the tombstone, normalized form and refusal of a device for which an owner no longer
-// wants a reservation. A tombstone with another owner's mark stays: that owner may restore the
-// reservation.
+// Forget drops the tombstone, normalized form and refusal of a reservation that an owner no longer
+// wants. A tombstone with another owner's marker stays, because that owner may restore it.
 func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -219,7 +218,7 @@ func (m *Mirror) Forget(q Query, owner ownership.Owner) {
 	}
 }
 
-// store returns a store; nil if the server does not have it. It needs the lock.
+// store returns a store, or nil if the server does not have it. The caller must hold the lock.
 func (m *Mirror) store(at kea.Store) *store {
 	if at.Server == "" {
 		return m.shared

@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Orphan is a reservation that is marked as that of a resource of this cluster which does not exist.
+// Orphan is a reservation whose marker names a missing resource of this cluster.
 type Orphan struct {
-	// Resource is the "namespace/name" in the mark.
+	// Resource is the "namespace/name" in the marker.
 	Resource  string
 	Device    kea.Identifier
 	IPAddress netip.Addr // invalid if there is none
@@ -20,11 +20,11 @@ type Orphan struct {
 	Store     kea.Store
 }
 
-// Orphans returns the orphans in all stores, in no order. exists reports whether a resource exists for a device. It
-// may block, since the mirror is not locked meanwhile. Its first error is returned.
+// Orphans returns the orphans in all stores, unsorted. exists reports whether a resource exists for
+// a device. It is called without the lock and may block. Orphans returns its first error.
 //
-// Reservations that have gone from Kea are forgotten if their resource does not exist. Otherwise a resource that is
-// created again later would prefer their address to a newer lease of the device.
+// Orphans also drops the tombstones of missing resources. Otherwise a resource that is created
+// again later would prefer the old address to the device's newer lease.
 func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, error)) ([]Orphan, error) {
 	var out []Orphan
 	tombstone := m.marked(func(st *store) map[Key]*entry { return st.tombstones })
@@ -50,13 +50,13 @@ type storedEntry struct {
 	at kea.Store
 }
 
-// owned returns the hosts of all stores that are marked as this cluster's.
+// owned returns the hosts of all stores that carry this cluster's marker.
 func (m *Mirror) owned() []storedEntry {
 	return m.marked(func(st *store) map[Key]*entry { return st.byKey })
 }
 
-// marked returns the hosts of one list of every store that are marked as this cluster's. A shared database is named after
-// the first of its servers.
+// marked returns the hosts with this cluster's marker from one list of every store. A shared
+// database is named after the first of its servers.
 func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -78,7 +78,7 @@ func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
 	return out
 }
 
-// forgetTombstones drops a reservation that has gone from Kea, unless it has been replaced meanwhile.
+// forgetTombstones drops a tombstone unless it has been replaced in the meantime.
 func (m *Mirror) forgetTombstones(e storedEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// PutHost records a host as a single read returned it; nil if it is not there. The cause is the
-// resource whose own write the read confirms; empty for a read alone.
+// PutHost records the result of reading one host, which is nil if the host does not exist. cause
+// names the resource whose write the read confirms, and is empty if there was no write.
 func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -55,8 +55,8 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	return true
 }
 
-// changesOfMove returns the changes that follow from that of one host: its former address is free for others, and
-// its device is concerned if the owner has changed, or if the cause is not known.
+// changesOfMove returns the topics that a change of one host affects. Its previous address is now
+// free. Its device is affected if the owner has changed or the cause is unknown.
 func changesOfMove(old, now *entry, cause string) Changes {
 	var c Changes
 	if cause == "" && (old == nil) != (now == nil) || cause == "" && old != nil && !old.Same(&now.Host) {
@@ -83,8 +83,8 @@ func hwOf(old, now *entry) kea.Identifier {
 	return now.Identifier
 }
 
-// addTombstone remembers a reservation of this cluster that is in no store of a server any more: a new one starts
-// from it. It needs the lock.
+// addTombstone remembers a reservation of this cluster that has disappeared from all stores of a
+// server, as the basis for restoring it. The caller must hold the lock.
 func (m *Mirror) addTombstone(at kea.Store, e *entry) {
 	if e == nil || !e.ours() {
 		return
@@ -109,7 +109,7 @@ func (s *server) contains(k Key) bool {
 	return false
 }
 
-// PutHolders records which hosts have an address, as a single read returned it.
+// PutHolders records the result of reading the hosts that have an address.
 func (m *Mirror) PutHolders(at kea.Store, subnetID uint32, a netip.Addr, holders []kea.Reservation) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -130,8 +130,8 @@ func (m *Mirror) PutHolders(at kea.Store, subnetID uint32, a netip.Addr, holders
 	return st.putHolders(addressKey{subnetID, a}, entries)
 }
 
-// SetUnconfirmed records that the outcome of a write is not known until the host is read again. The former host, nil
-// if there was none, is where a new one starts from if it turns out to be gone.
+// SetUnconfirmed records that the outcome of a write is unknown until the host is read again. If
+// the host turns out to be missing, it is restored from the previous host, which may be nil.
 func (m *Mirror) SetUnconfirmed(at kea.Store, k Key, before *kea.Reservation) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -164,7 +164,7 @@ func (m *Mirror) Unconfirmed(name string, k Key) bool {
 	return false
 }
 
-// PutNormalizedForm records that Kea keeps a host in another form than it was written.
+// PutNormalizedForm records that Kea stores a host in a different form than it was written in.
 func (m *Mirror) PutNormalizedForm(at kea.Store, k Key, r NormalizedForm) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -182,8 +182,8 @@ func (m *Mirror) PutRefusal(at kea.Store, k Key, r Refusal) {
 	}
 }
 
-// AddRefusal records that Kea did not accept a lost reservation either, which was to be put back in place of one that
-// it had not accepted.
+// AddRefusal records that Kea also refused the previous reservation, which was being restored in
+// place of a refused change.
 func (m *Mirror) AddRefusal(at kea.Store, k Key, lost kea.Reservation) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -202,7 +202,7 @@ func (m *Mirror) PutLeases(name string, all *LeaseListing) Changes {
 	var c Changes
 	s, ok := m.servers[name]
 	if !ok || asked.Before(s.leases.asked) {
-		return c // They have been asked for since.
+		return c // The mirror has a more recent listing.
 	}
 	next.takeNewer(s.leases)
 	compareLeases(&c, s.leases, next)
@@ -210,19 +210,19 @@ func (m *Mirror) PutLeases(name string, all *LeaseListing) Changes {
 	return c
 }
 
-// PutLeasesOf records the leases of a device, as Kea returned them when it was asked.
+// PutLeasesOf records the leases of a device that Kea returned at the given time.
 func (m *Mirror) PutLeasesOf(name string, id kea.Identifier, all []kea.Lease, asked time.Time) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var c Changes
 	s, ok := m.servers[name]
-	if ok && !asked.Before(s.leases.asked) && !asked.Before(s.leases.askedOf[id]) { // Otherwise they have been asked for since.
+	if ok && !asked.Before(s.leases.asked) && !asked.Before(s.leases.askedOf[id]) { // Otherwise the mirror is more recent.
 		s.leases.putDevice(&c, id, all, asked)
 	}
 	return c
 }
 
-// KeepHost keeps the known state of a host, whatever the snapshot in progress has read. Unreadable
+// KeepHost preserves the known state of a host, whatever the running snapshot has read. unreadable
 // means that Kea itself cannot read the host.
 func (m *Mirror) KeepHost(at kea.Store, k Key, unreadable bool) Changes {
 	m.mu.Lock()
@@ -266,7 +266,7 @@ func (m *Mirror) ForgetRefusals(name string) Changes {
 	return c
 }
 
-// ForgetRefusal drops a change that a store did not accept, and that is no longer wanted.
+// ForgetRefusal drops a refused change that is no longer wanted.
 func (m *Mirror) ForgetRefusal(at kea.Store, k Key) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -21,7 +21,8 @@ func (m *Mirror) Subnets(name string) []kea.Subnet {
 	return nil
 }
 
-// PutSubnet records that a server has a subnet now, or with gone that it no longer has it, and who was the cause.
+// PutSubnet records that a subnet was written to a server, or deleted from it if gone is true.
+// cause names the resource that did so.
 func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -51,8 +52,8 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 	return c
 }
 
-// withPut returns the subnets that a snapshot has listed, merged with the subnets that were put
-// since the snapshot began.
+// withPut merges the subnets that a snapshot has listed with those written since the snapshot
+// began.
 func (s *server) withPut(listed []kea.Subnet) []kea.Subnet {
 	for id, put := range s.putSubnets {
 		listed = withSubnet(listed, id, put)
@@ -60,7 +61,8 @@ func (s *server) withPut(listed []kea.Subnet) []kea.Subnet {
 	return listed
 }
 
-// withSubnet returns a copy of a list, in order, with another subnet under an id; nil for none.
+// withSubnet returns a copy of a sorted list in which put replaces the subnet with an ID. A nil put
+// removes the subnet.
 func withSubnet(list []kea.Subnet, id uint32, put *kea.Subnet) []kea.Subnet {
 	next := slices.DeleteFunc(slices.Clone(list), func(s kea.Subnet) bool { return s.ID == id })
 	if put == nil {
@@ -70,13 +72,13 @@ func withSubnet(list []kea.Subnet, id uint32, put *kea.Subnet) []kea.Subnet {
 	return slices.Insert(next, i, *put)
 }
 
-// Content is what a server has under a subnet-id.
+// Content contains the reservations and leases under one subnet ID.
 type Content struct {
 	Hosts  []HostContent
 	Leases []kea.Lease
 }
 
-// HostContent is a host with its mark.
+// HostContent is a host with its ownership marker.
 type HostContent struct {
 	Device  kea.Identifier
 	Address netip.Addr
@@ -84,7 +86,8 @@ type HostContent struct {
 	Marked  bool
 }
 
-// Content returns the hosts and the active leases that a server has under a subnet-id, whether it has the subnet or not.
+// Content returns the hosts and active leases that a server stores under a subnet ID, even if the
+// subnet does not exist.
 func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

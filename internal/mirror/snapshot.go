@@ -19,7 +19,7 @@ type Snapshot struct {
 	began  time.Time
 
 	subnets []kea.Subnet
-	// ids are those of the subnets.
+	// ids contains the IDs of the subnets.
 	ids    map[uint32]struct{}
 	hosts  map[kea.Target]*hosts
 	leases *leases
@@ -30,7 +30,8 @@ type Snapshot struct {
 	// stores are the stores that remember single reads for the snapshot, each with its commit count
 	// from when the snapshot began.
 	stores map[*store]int
-	// elsewhere is how many hosts are known of a shared database that is read through another server.
+	// elsewhere is the number of known hosts in a shared database that is read through another
+	// server.
 	elsewhere int
 }
 
@@ -89,7 +90,8 @@ func (s *Snapshot) SetSubnets(subnets []kea.Subnet) {
 // Subnets returns the subnets that the server lists.
 func (s *Snapshot) Subnets() []kea.Subnet { return s.subnets }
 
-// AddHosts adds a page of hosts of a place. Those that are as they were are not kept twice.
+// AddHosts adds a page of hosts from one place. Unchanged hosts share their entries with the
+// mirror.
 func (s *Snapshot) AddHosts(place kea.Target, page []kea.Host) {
 	for i, e := range s.mirror.unchanged(kea.Store{Server: s.server, Place: place}, page) {
 		if e == nil {
@@ -100,8 +102,8 @@ func (s *Snapshot) AddHosts(place kea.Target, page []kea.Host) {
 	s.listed += len(page)
 }
 
-// unchanged returns the entries of the hosts of a page that are known as they are, byte by byte; nil for
-// the others.
+// unchanged returns the existing entry of each host in a page whose bytes are unchanged, and nil
+// for the other hosts.
 func (m *Mirror) unchanged(at kea.Store, page []kea.Host) []*entry {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -129,7 +131,8 @@ func (m *Mirror) SkipDatabase(snapshot *Snapshot) {
 	}
 }
 
-// Count returns how many hosts of a place have been added, or are known if they are not read.
+// Count returns the number of hosts that were added for a place, or the number of known hosts if
+// the place is not read.
 func (s *Snapshot) Count(place kea.Target) int {
 	if h, ok := s.hosts[place]; ok {
 		return len(h.byKey)
@@ -155,7 +158,7 @@ func (s *Snapshot) Total() int {
 	return n
 }
 
-// subnetMemory is about how many bytes a subnet takes.
+// subnetMemory is the approximate size of a subnet in bytes.
 const subnetMemory = 128
 
 // Memory returns approximately how many bytes the snapshot takes.
@@ -167,17 +170,17 @@ func (s *Snapshot) Memory() int {
 	return n
 }
 
-// BeginLeases begins the listing of the leases that the server is asked for now.
+// BeginLeases begins the snapshot's listing of leases.
 func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
 	l := NewLeaseListing(now)
 	s.leases = l.leases
 	return l
 }
 
-// Doubtful returns the previously known hosts of this cluster's resources that a snapshot lacks,
-// for each place. A listing can be incomplete, so each is to be read by itself before Commit. Hosts
-// of subnets that the snapshot lacks are not among them. With unreadable, rows of the database were
-// passed over, which can be any host's.
+// Doubtful returns, for each place, this cluster's known hosts that a snapshot lacks. A listing can
+// be incomplete, so the caller must read each of them before Commit. Hosts in subnets that the
+// snapshot lacks are excluded. unreadable means that database rows were skipped, which may belong
+// to any host, so hosts of other owners are included too.
 func (m *Mirror) Doubtful(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -240,7 +243,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	switch {
 	case !settings.LeasesKnown:
 	case last.leases.asked.After(next.leases.asked):
-		next.leases = last.leases // All of them have been asked for since.
+		next.leases = last.leases // A more recent listing exists.
 	default:
 		next.leases.takeNewer(last.leases)
 		compareLeases(&c, last.leases, next.leases)
@@ -287,8 +290,8 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	return s
 }
 
-// commitStore merges the hosts of a snapshot into the store that a server has at a place, and
-// returns that store. The last one is nil if the server had none. It needs the lock.
+// commitStore merges the hosts of a snapshot into a server's store at a place, and returns the
+// store. last is nil if the server had no such store. The caller must hold the lock.
 func (m *Mirror) commitStore(snapshot *Snapshot, place kea.Target, last *store, s *server) *store {
 	read, isRead := snapshot.hosts[place]
 	shared := place == kea.TargetDatabase && s.settings.Shared
@@ -328,14 +331,14 @@ func compareSettings(c *Changes, before, now *server) {
 	}
 }
 
-// sameSettings reports whether two settings differ in nothing that concerns every subnet.
+// sameSettings reports whether two settings agree in everything that affects all subnets.
 func sameSettings(a, b Settings) bool {
 	return a.Primary == b.Primary && a.Database == b.Database && a.MayServeDHCPv6 == b.MayServeDHCPv6 && a.SubnetsKnown == b.SubnetsKnown && a.LeasesKnown == b.LeasesKnown &&
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 
-// comparePolicies adds the subnets of which the policy has changed. That of a subnet that is
-// missing for a short time is not known.
+// comparePolicies adds the subnets whose policy has changed. It skips subnets that are missing for
+// a short time, whose policy is unknown.
 func comparePolicies(c *Changes, before, now *server) {
 	for id, p := range now.settings.Policies {
 		if last, ok := before.settings.Policies[id]; !ok || !reflect.DeepEqual(last, p) {

@@ -12,21 +12,20 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// SubnetGrace is how long a subnet that a server no longer lists is not taken for removed: a
-// sidecar may send Kea its configuration some time after Kea has started.
+// SubnetGrace is how long a subnet must be missing before it counts as deleted. A sidecar may send
+// Kea its configuration some time after Kea has started.
 const SubnetGrace = time.Minute
 
-// ErrSubnetMissing reports that a server does not list a subnet which it listed until a short while
-// ago.
+// ErrSubnetMissing reports that a server stopped listing a subnet less than SubnetGrace ago.
 var ErrSubnetMissing = errors.New("its configuration may not have arrived yet; the subnet is taken for removed if it does not come back within a minute")
 
-// subnetIndex finds the place of a subnet in a list. It is never modified.
+// subnetIndex looks up the position of a subnet in a list. It is never modified.
 type subnetIndex struct {
 	byPrefix map[netip.Prefix]int
 	byID     map[uint32]int
 }
 
-// indexOf returns the index of a list. Of several subnets with one prefix or id, the first one counts.
+// indexOf indexes a list. If several subnets have the same prefix or ID, the first one is used.
 func indexOf(subnets []kea.Subnet) subnetIndex {
 	x := subnetIndex{make(map[netip.Prefix]int, len(subnets)), make(map[uint32]int, len(subnets))}
 	for i, sub := range subnets {
@@ -49,8 +48,8 @@ func (x subnetIndex) find(ref kea.SubnetRef) (int, bool) {
 	return i, ok
 }
 
-// resolve returns the subnet that a reference names. A subnet-id is taken as it is where the server
-// cannot list its subnets.
+// resolve returns the subnet that a reference names. If the server cannot list its subnets, a
+// subnet ID is accepted unchecked.
 func (s *server) resolve(ref kea.SubnetRef) (kea.Subnet, bool) {
 	if !ref.Prefix.IsValid() && !s.settings.SubnetsKnown {
 		return kea.Subnet{ID: ref.ID}, true
@@ -58,7 +57,7 @@ func (s *server) resolve(ref kea.SubnetRef) (kea.Subnet, bool) {
 	if i, ok := s.index.find(ref); ok {
 		return s.subnets[i], true
 	}
-	// The network has become wider or narrower.
+	// The subnet has been widened or narrowed.
 	if i, ok := s.index.byID[ref.ID]; ok && s.subnets[i].Prefix.Contains(ref.Address) {
 		return s.subnets[i], true
 	}
@@ -112,7 +111,7 @@ func (s *server) updateMissing(c *Changes, next []kea.Subnet, now time.Time) {
 	s.subnets = next
 }
 
-// maxMissing bounds how many subnets can be missing for a short time: as many as a server can have.
+// maxMissing limits the number of missing subnets to the number that a server can have.
 const maxMissing = 100_000
 
 func set(subnets []kea.Subnet) map[kea.Subnet]struct{} {
@@ -132,8 +131,8 @@ func (s *server) missingIDs() map[uint32]bool {
 	return out
 }
 
-// SubnetOptions returns the options of a subnet, by the configuration of the server, or as
-// PutSubnetOptions has recorded it. False if neither says anything: then it is to be read.
+// SubnetOptions returns the options of a subnet from the server's configuration or from
+// PutSubnetOptions. It returns false if the options still have to be read.
 func (m *Mirror) SubnetOptions(name string, id uint32) (kea.SubnetOptions, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -148,9 +147,9 @@ func (m *Mirror) SubnetOptions(name string, id uint32) (kea.SubnetOptions, bool)
 	return o, asked
 }
 
-// PutSubnetOptions records the options of a subnet, for a server whose configuration is not
-// known. An option that the subnet had, and has no more, becomes an empty list: the old one is wrong, and
-// whether another is inherited is not known. The subnet is concerned if its options have changed.
+// PutSubnetOptions records the options of a subnet on a server whose configuration is unknown. A
+// removed option becomes an empty list, because the old value is wrong and an inherited value is
+// unknown. The result contains the subnet if its options have changed.
 func (m *Mirror) PutSubnetOptions(name string, id uint32, o kea.SubnetOptions) Changes {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -167,8 +166,8 @@ func (m *Mirror) PutSubnetOptions(name string, id uint32, o kea.SubnetOptions) C
 	return c
 }
 
-// SubnetsToReread returns the ids of up to limit subnets of which PutSubnetOptions has recorded something.
-// Which they are is left to chance, so that all have their turn.
+// SubnetsToReread returns the IDs of up to limit subnets that PutSubnetOptions has recorded. The
+// choice is random, so that every subnet is read again eventually.
 func (m *Mirror) SubnetsToReread(name string, limit int) []uint32 {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

@@ -14,17 +14,19 @@ import (
 
 var errNoSnapshot = errors.New("it has not been read yet")
 
-// A Query asks for what is known of a device in a subnet.
+// A Query selects a device in a subnet.
 type Query struct {
 	Device kea.Identifier
-	// Subnet returns how to find the subnet on a server. It is called with the mirror's lock.
+	// Subnet returns the reference to the subnet on a server. It is called with the mirror's lock
+	// held.
 	Subnet func(server string) kea.SubnetRef
-	// Addresses of which the holders matter, beside those that the device has or had.
+	// Addresses lists the addresses whose holders are needed, in addition to the device's current and
+	// previous addresses.
 	Addresses []netip.Addr
 }
 
-// A View is the last known content of one store, as far as it concerns a query, as one of its servers sees it. The fields
-// about the server are the same in each View of that server.
+// A View contains the part of one store that a query selects, as one server sees it. The fields
+// that describe the server are the same in all its views.
 type View struct {
 	Server string
 	Store  kea.Store
@@ -32,30 +34,31 @@ type View struct {
 	Primary  bool
 	Settings Settings
 	Subnets  []kea.Subnet
-	// Subnet of the query, if SubnetFound. Otherwise the rest is empty.
+	// Subnet is the query's subnet if SubnetFound is true. Otherwise the remaining fields are empty.
 	Subnet      kea.Subnet
 	SubnetFound bool
 
-	// Host is the device's reservation in the subnet; nil if there is none. Unreadable means that Kea has it
-	// and cannot read it any more: Host is as it was.
+	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no longer
+	// read the reservation, and Host is its last known form.
 	Host       *kea.Reservation
 	Unreadable bool
-	// Former is the device's reservation under the subnet-id that the query names, where the subnet has another one.
+	// Former is the device's reservation under the query's subnet ID, if the subnet now has a
+	// different ID.
 	Former *kea.Reservation
-	// Tombstone is the last known reservation, if it has gone without the provider's doing and there is no Host.
+	// Tombstone is the last known reservation if Host is nil and the provider did not delete it.
 	Tombstone      *kea.Reservation
 	NormalizedForm *NormalizedForm
 	Refusal        *Refusal
 	// Holders are the hosts, other than the device, that have one of the addresses.
 	Holders []kea.Reservation
 
-	// Leases are the device's active leases in the subnet, the newest first, and Occupants the active ones that other
-	// devices have of one of the addresses, and the declined ones of these.
+	// Leases contains the device's active leases in the subnet, newest first. Occupants contains
+	// other devices' active leases of the addresses, and the declined leases of the addresses.
 	Leases, Occupants []kea.Lease
 }
 
-// Views returns a view for each store of the named servers, in their order and the primary store first. A server of
-// which nothing can be said has an error instead.
+// Views returns a view of each store of the named servers, in server order with the primary store
+// first. A server whose content is unknown has an error instead.
 func (m *Mirror) Views(names []string, q Query, now time.Time) ([]View, map[string]error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -112,7 +115,8 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 	return out
 }
 
-// addresses returns the addresses that the device has or had by the views, and those of the query.
+// addresses returns the device's current and previous addresses in the views, and the query's
+// addresses.
 func (q Query) addresses(views []View) []netip.Addr {
 	out := slices.Clone(q.Addresses)
 	for _, v := range views {
@@ -129,7 +133,7 @@ func (q Query) addresses(views []View) []netip.Addr {
 	return slices.DeleteFunc(slices.Compact(out), func(a netip.Addr) bool { return !a.IsValid() })
 }
 
-// addHolders adds the other holders of the addresses. It needs the lock.
+// addHolders adds the other holders of the addresses. The caller must hold the lock.
 func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 	addresses := q.addresses(views)
 	for i := range views {
@@ -163,8 +167,8 @@ type Copy struct {
 	Host  kea.Reservation
 }
 
-// Copies returns the reservations of a device that a server has under any subnet-id. A database keeps the hosts of a
-// subnet that is gone from Kea, or that cannot be looked up now.
+// Copies returns a device's reservations on a server under any subnet ID. A database keeps the
+// hosts of a subnet that was deleted or cannot be looked up.
 func (m *Mirror) Copies(name string, id kea.Identifier) []Copy {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -194,7 +198,7 @@ func (m *Mirror) Resolve(name string, ref kea.SubnetRef) (kea.Subnet, bool) {
 	return s.resolve(ref)
 }
 
-// Stores returns the stores of a server, the primary one first; none if the server has no snapshot.
+// Stores returns the stores of a server, primary store first, or nil if the server has no snapshot.
 func (m *Mirror) Stores(name string) []kea.Store {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -219,8 +223,8 @@ func (m *Mirror) Holds(at kea.Store, k Key) bool {
 	return st != nil && st.byKey[k] != nil
 }
 
-// Canary returns a host, other than k, that is known to be in a store: while Kea still finds it,
-// the store is there. False if none is known.
+// Canary returns a known host of a store other than k, or false if there is none. As long as Kea
+// finds that host, the store is available.
 func (m *Mirror) Canary(at kea.Store, k Key) (Key, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package subnet decides what it takes for a subnet to be on all servers as a resource wants it. It is pure: it does no I/O, and
+// Package subnet plans the steps that make a subnet match its spec on all servers. It does no I/O and
 // has no clock.
 //
 //	Desired, a View of each server ──Decide──▶ Plan{State, Message, Steps}
-//	                                  │
-//	                                  └ checks (checks.go), then the desired configuration of each server (merge.go)
 //
-// The servers are decided on together: one obstacle on one of them, and nothing is written to any. Two servers that work as a
-// pair, and of which only one has the subnet, serve nobody in it, and after ten clients give up high availability for all
-// subnets.
+// Decide computes each server's configuration (merge.go) and then runs the checks (checks.go). An
+// obstacle on one server blocks the change on all of them, because an HA pair in which only one
+// server has the subnet serves none of its clients, and terminates high availability after ten of
+// them. While the spec is blocked, the plan only restores the last good subnet (last_good.go).
 package subnet

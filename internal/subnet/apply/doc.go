@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package apply brings subnets to the servers of a set: it makes the views that package subnet decides by, and carries its
-// plans out.
+// Package apply reads the views that package subnet decides on, and executes its plans.
 //
 //	Observe ──▶ mirror, subnet4-get ──▶ subnet.Decide
-//	Ensure  ──▶ subnet4-list, subnet4-get ──▶ subnet.Decide ──▶ steps, one server after the other; put back if one refuses
-//	Release ──▶ what is left in the subnet ──▶ subnet4-del, one server after the other
+//	Ensure  ──▶ subnet4-list, subnet4-get ──▶ subnet.Decide ──▶ steps in order, reverted after a refusal
+//	Release ──▶ check for reservations and leases ──▶ subnet4-del on each server in order
 //
-// What was written is remembered by the servers (servers.ManagedSubnet), which restore it after a restart of Kea.
+// Each server has a restorer (restore.go), which adds the managed subnets again after a restart of
+// Kea. keep.go decides which subnets it restores, and in which form.
 package apply

@@ -165,7 +165,7 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 		var leases []kea.Lease
 		if !confirmed { // A confirmed deletion does not depend on the leases.
 			if leases, err = o.server.Client().LeasesIn(ctx, o.subnet.ID); err != nil {
-				return fmt.Errorf("cannot tell which leases server %s has in %s: %w; to delete it whatever they are, %s", o.server.Name, o.subnet.Prefix, err, confirm)
+				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s", o.subnet.Prefix, o.server.Name, err, confirm)
 			}
 		}
 		left.add(contentOf(hosts, leases))

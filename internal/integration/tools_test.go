@@ -63,26 +63,6 @@ func (fx *fixture) awaitUsable() {
 	fx.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
 }
 
-// awaitMarked waits until Kea's reservation of a device carries the mark of the fixture's
-// KeaReservation.
-func (fx *fixture) awaitMarked(hw, name string) {
-	fx.t.Helper()
-	testenv.Eventually(fx.t, "the mark of "+name, func(ctx context.Context) error {
-		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(hw))
-		if err == nil && owner(&r) != fx.key(name).String() {
-			err = fmt.Errorf("it belongs to %q", owner(&r))
-		}
-		return err
-	})
-}
-
-// owner is the resource that a reservation is marked with.
-func owner(r *kea.Reservation) string {
-	m, _ := r.UserContext["crossplane"].(map[string]any)
-	name, _ := m["resource"].(string)
-	return name
-}
-
 // marked is a user-context that says a reservation is another cluster's.
 func marked(resource string) map[string]any {
 	return map[string]any{"crossplane": map[string]any{"cluster": "c0ffee00-0000-0000-0000-000000000000", "resource": resource}}

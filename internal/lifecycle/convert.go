@@ -7,7 +7,6 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -25,15 +24,6 @@ func Allows(r Resource, a xpv2.ManagementAction) bool {
 func ObserveOnly(r Resource) bool {
 	return !Allows(r, xpv2.ManagementActionCreate) && !Allows(r, xpv2.ManagementActionUpdate) && !Allows(r, xpv2.ManagementActionDelete)
 }
-
-// Conversions for package keareservation.
-var (
-	Replacement    = convert.Replacement
-	OptionOf       = convert.OptionOf
-	ObservedOption = convert.ObservedOption
-	Printable      = convert.Printable
-	AllPrintable   = convert.AllPrintable
-)
 
 // Unavailable returns a Ready=False condition. It sanitizes and truncates the message, which can
 // contain text from Kea.

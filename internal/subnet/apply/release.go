@@ -242,7 +242,7 @@ func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) e
 	if len(l.marked) == 0 {
 		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
 	} else {
-		text += "; delete the KeaReservations first"
+		text += "; delete the KeaReservations first, or, to rename the KeaSubnet, create its replacement in this namespace"
 	}
 	return &InUseError{text}
 }

@@ -33,8 +33,9 @@ const (
 	// that a reservation uses a router's address. Change the router, the pool or the
 	// reserved address.
 	ReasonRouterAddress xpv2.ConditionReason = "RouterAddress"
-	// ReasonOptionProblem means that clients do not receive a DHCP option as it is written.
-	// Correct the option that the message names.
+	// ReasonOptionProblem means that clients do not receive a DHCP option as it is written,
+	// or that an option was lost in a restart of Kea. Correct or set the option that the
+	// message names.
 	ReasonOptionProblem xpv2.ConditionReason = "OptionProblem"
 	// ReasonBootClassesOnPool means that a boot class is evaluated only for a pool, so
 	// clients with a reservation outside the pool get no boot file from it. List the class

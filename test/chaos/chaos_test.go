@@ -42,8 +42,8 @@ func TestChaos(t *testing.T) {
 		t.Skip("it takes minutes: run make chaos")
 	}
 	program := build(t, true)
-	w := newWorld(t, program)
-	playRecorded(t, w, cmp.Or(*historyFlag, "testdata/*.txt"))
+	fx := newFixture(t, program)
+	playRecorded(t, fx, cmp.Or(*historyFlag, "testdata/*.txt"))
 	if *historyFlag != "" {
 		return
 	}
@@ -57,7 +57,7 @@ func TestChaos(t *testing.T) {
 		h := plan(rand.New(rand.NewPCG(seed, n)), round(int(n)))
 		h.count(counts)
 		start := time.Now()
-		if wrong := w.play(h); wrong != "" {
+		if wrong := fx.play(h); wrong != "" {
 			t.Errorf("SEED=%d, round %d:\n%s\n\nIts history:\n%s", seed, n, wrong, h)
 			t.Fatal(retry(t, program, h))
 		}
@@ -67,7 +67,7 @@ func TestChaos(t *testing.T) {
 }
 
 // playRecorded plays the histories of files, one after the other.
-func playRecorded(t *testing.T, w *world, pattern string) {
+func playRecorded(t *testing.T, fx *fixture, pattern string) {
 	t.Helper()
 	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
@@ -78,7 +78,7 @@ func playRecorded(t *testing.T, w *world, pattern string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if wrong := w.play(h); wrong != "" {
+		if wrong := fx.play(h); wrong != "" {
 			t.Fatalf("%s: %s", file, wrong)
 		}
 	}
@@ -94,39 +94,75 @@ func summary(counts map[string]int) string {
 
 // play plays a round: its history, a time in which nothing happens, and the deletion of everything.
 // It returns what is wrong.
-func (w *world) play(h history) string {
-	if wrong := w.live(h); wrong != "" {
+func (fx *fixture) play(h history) string {
+	if wrong := fx.live(h); wrong != "" {
 		return wrong
 	}
-	for _, name := range slices.Concat(slices.Collect(maps.Keys(w.fleet.machines)), slices.Collect(maps.Keys(w.fleet.reservations))) {
-		if err := w.deleteObject([]string{name}); err != nil {
+	if wrong := fx.correctRefused(); wrong != "" {
+		return "after the correction of the refused KeaSubnets: " + wrong
+	}
+	for _, s := range fx.fleet.liveSubnets() {
+		if err := fx.deleteSubnet(s, nil); err != nil {
 			return err.Error()
 		}
 	}
-	if wrong := w.await(); wrong != "" {
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(fx.fleet.machines)), slices.Collect(maps.Keys(fx.fleet.reservations))) {
+		if err := fx.deleteObject([]string{name}); err != nil {
+			return err.Error()
+		}
+	}
+	if wrong := fx.await(); wrong != "" {
 		return "after the deletion of everything: " + wrong
 	}
-	if err := w.clear(); err != nil {
+	if err := fx.clear(); err != nil {
 		return err.Error()
 	}
-	return w.broken()
+	return fx.broken()
+}
+
+// correctRefused removes the option that Kea refuses from all KeaSubnets, and waits for the result.
+// It returns the violated checks.
+func (fx *fixture) correctRefused() string {
+	refused := slices.DeleteFunc(fx.fleet.liveSubnets(), func(s *managedSubnet) bool { return !s.refused })
+	if len(refused) == 0 {
+		return ""
+	}
+	for _, s := range refused {
+		if err := fx.correctSubnet(s); err != nil {
+			return err.Error()
+		}
+	}
+	return fx.await()
 }
 
 // live has a history happen, and waits until all is right. It returns what is wrong.
-func (w *world) live(h history) string {
-	if err := w.run(h); err != nil {
+func (fx *fixture) live(h history) (wrong string) {
+	ctx, cancel := context.WithCancel(fx.t.Context())
+	watched := make(chan error, len(fx.keas))
+	for _, s := range fx.keas {
+		go func() { watched <- s.watchSubnetIDs(ctx) }()
+	}
+	defer func() {
+		cancel()
+		for range fx.keas {
+			if err := <-watched; err != nil {
+				wrong = strings.TrimSpace(err.Error() + "\n" + wrong)
+			}
+		}
+	}()
+	if err := fx.run(h); err != nil {
 		return err.Error()
 	}
-	if err := w.try(w.settleLeases); err != nil {
+	if err := fx.try(fx.settleLeases); err != nil {
 		return err.Error()
 	}
-	return cmp.Or(w.await(), w.broken())
+	return cmp.Or(fx.await(), fx.broken())
 }
 
 // broken returns what a replica has logged that it must not.
-func (w *world) broken() string {
+func (fx *fixture) broken() string {
 	for _, name := range replicas {
-		if p, ok := w.targets[name].(*program); ok {
+		if p, ok := fx.targets[name].(*program); ok {
 			if broken := p.broken(); broken != "" {
 				return name + ": " + broken
 			}
@@ -137,21 +173,21 @@ func (w *world) broken() string {
 
 // run does each step at its time, and then ends all faults. A step of a user, who may have to wait,
 // can be later.
-func (w *world) run(h history) error {
+func (fx *fixture) run(h history) error {
 	began, users := time.Now(), make(chan error, 1)
-	go func() { users <- w.steps(began, h.others()) }()
-	err := w.steps(began, h.faults())
-	return errors.Join(err, w.restore(), w.try(w.webhook.remove), <-users)
+	go func() { users <- fx.steps(began, h.others()) }()
+	err := fx.steps(began, h.faults())
+	return errors.Join(err, fx.restore(), fx.try(fx.webhook.remove), <-users)
 }
 
-func (w *world) steps(began time.Time, h history) error {
+func (fx *fixture) steps(began time.Time, h history) error {
 	for _, s := range h {
 		select {
-		case <-w.t.Context().Done():
-			return w.t.Context().Err()
+		case <-fx.t.Context().Done():
+			return fx.t.Context().Err()
 		case <-time.After(s.at - time.Since(began)):
 		}
-		if err := w.do(s); err != nil {
+		if err := fx.do(s); err != nil {
 			return err
 		}
 	}
@@ -159,16 +195,16 @@ func (w *world) steps(began time.Time, h history) error {
 }
 
 // restore ends all faults.
-func (w *world) restore() error {
-	for _, l := range w.links {
+func (fx *fixture) restore() error {
+	for _, l := range fx.links {
 		l.mend()
 	}
 	// The databases first: Kea needs its own to start.
 	for _, name := range []string{"postgres", "mysql", "apiserver", "kea1", "kea2", "kea3", "kea4", "webhook", "provider1", "provider2"} {
-		if f, ok := w.targets[name].(freezer); ok {
+		if f, ok := fx.targets[name].(freezer); ok {
 			f.thaw()
 		}
-		if err := w.targets[name].start(); err != nil {
+		if err := fx.targets[name].start(); err != nil {
 			return err
 		}
 	}
@@ -177,20 +213,21 @@ func (w *world) restore() error {
 
 // clear takes all leases away, and moves the namespaces back. Leases go one by one: those that
 // lease4-wipe takes from memory come back from the file after a kill.
-func (w *world) clear() error {
-	err := w.try(func(ctx context.Context) error {
-		for device := range w.fleet.leased {
-			for _, s := range w.keas {
-				if err := s.release(ctx, device); err != nil {
+func (fx *fixture) clear() error {
+	err := fx.try(func(ctx context.Context) error {
+		for device := range fx.fleet.leased {
+			for _, s := range fx.keas {
+				if err := s.release(ctx, addressOf(device)); err != nil {
 					return err
 				}
 			}
 		}
 		return nil
 	})
-	clear(w.fleet.leased)
+	clear(fx.fleet.leased)
+	err = errors.Join(err, fx.deleteNetworkNamespaces())
 	for namespace, config := range firstConfigs() {
-		err = errors.Join(err, w.move([]string{namespace, config}))
+		err = errors.Join(err, fx.move([]string{namespace, config}))
 	}
 	return err
 }
@@ -203,7 +240,7 @@ func retry(t *testing.T, program string, h history) string {
 			return false // That is a failure of another kind.
 		}
 		var wrong string
-		t.Run("retry", func(t *testing.T) { wrong = newWorld(t, program).play(h) })
+		t.Run("retry", func(t *testing.T) { wrong = newFixture(t, program).play(h) })
 		return wrong != ""
 	}
 	if *shrinkFlag == 0 {

@@ -8,10 +8,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -25,7 +27,8 @@ import (
 type pinned struct {
 	config, name string // of the provider configuration, and of the resource or the machine
 	device       int
-	address      int // 0 for none
+	subnetID     uint32
+	address      netip.Addr // the zero value for none
 	hostname     string
 }
 
@@ -35,15 +38,20 @@ func (f fleet) pinned() []pinned {
 	for name, m := range f.machines {
 		namespace, _, _ := strings.Cut(name, "/")
 		for _, d := range m.devices {
-			p := pinned{config: f.configs[namespace], name: name, device: d}
+			p := pinned{config: f.configs[namespace], name: name, device: d, subnetID: 1}
 			if f.leased[d] {
-				p.address = d
+				p.address = addressOf(d)
 			}
 			out = append(out, p)
 		}
 	}
 	for name, r := range f.reservations {
-		out = append(out, pinned{config: r.config, name: name, device: r.device, address: r.address, hostname: r.hostname})
+		out = append(out, pinned{config: r.config, name: name, device: r.device, subnetID: 1, address: addressOf(r.address), hostname: r.hostname})
+	}
+	for _, s := range f.liveSubnets() {
+		for _, d := range slices.Concat(s.machines, s.reservations) {
+			out = append(out, pinned{config: s.config, name: memberName(d), device: d, subnetID: s.network.id(), address: s.network.addressOf(d)})
+		}
 	}
 	return out
 }
@@ -52,7 +60,7 @@ func (f fleet) pinned() []pinned {
 // reservation for each device that has an address, once, marked as the provider's, and all those
 // that are not the provider's are as they were. Each KeaReservation and NetworkConfiguration is
 // there and says so, and nothing else is.
-func (w *world) wrong(ctx context.Context) string {
+func (fx *fixture) wrong(ctx context.Context) string {
 	var out []string
 	say := func(what string, want, got []string, err error) {
 		if err != nil {
@@ -61,16 +69,20 @@ func (w *world) wrong(ctx context.Context) string {
 			out = append(out, fmt.Sprintf("%s, -want +got:%s", what, diff))
 		}
 	}
-	all := w.fleet.pinned()
-	for _, s := range w.keas {
+	all := fx.fleet.pinned()
+	for _, s := range fx.keas {
 		got, err := s.hosts(ctx, all)
 		say("the reservations of "+s.name, s.wanted(all), got, err)
+		got, err = s.subnets(ctx, fx.fleet)
+		say("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
 	}
-	got, err := w.resources(ctx)
+	got, err := fx.resources(ctx)
 	say("KeaReservations", wantedResources(all), got, err)
-	got, err = w.networkConfigurations(ctx)
-	say("NetworkConfigurations", w.fleet.wantedMachines(), got, err)
-	got, err = w.configurations(ctx)
+	got, err = fx.keaSubnets(ctx)
+	say("KeaSubnets", fx.fleet.wantedKeaSubnets(), got, err)
+	got, err = fx.networkConfigurations(ctx)
+	say("NetworkConfigurations", fx.fleet.wantedMachines(), got, err)
+	got, err = fx.configurations(ctx)
 	say("ClusterProviderConfigs", []string{mysqlConfig + " Healthy True", pairConfig + " Healthy True", postgresConfig + " Healthy True"}, got, err)
 	return strings.Join(out, "\n")
 }
@@ -96,10 +108,10 @@ func difference(want, got []string) string {
 
 // wanted are the reservations that a Kea is to have, a line each.
 func (s *server) wanted(all []pinned) []string {
-	out := slices.Clone(s.strange)
+	out := slices.Clone(s.foreign)
 	for _, p := range all {
-		if p.config == s.config && p.address != 0 {
-			out = append(out, fmt.Sprintf("%s %s %s ours", macOf(p.device), addressOf(p.address), p.hostname))
+		if p.config == s.config && p.address.IsValid() {
+			out = append(out, fmt.Sprintf("%s %d %s %s ours", macOf(p.device), p.subnetID, p.address, p.hostname))
 		}
 	}
 	return out
@@ -112,10 +124,10 @@ func (s *server) hosts(ctx context.Context, all []pinned) ([]string, error) {
 	for _, p := range all {
 		managed[kea.HWAddress(macOf(p.device))] = p.hostname != ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	var out []string
-	for page, err := range s.at.ReservationPages(ctx, 1000) {
+	for page, err := range s.client.ReservationPages(ctx, 1000) {
 		if err != nil {
 			return nil, err
 		}
@@ -138,7 +150,7 @@ func describe(r kea.Reservation, managesHostname bool) string {
 	if !managesHostname {
 		r.Hostname = ""
 	}
-	return fmt.Sprintf("%s %s %s ours", r.Identifier, r.IPAddress, r.Hostname)
+	return fmt.Sprintf("%s %d %s %s ours", r.Identifier, r.SubnetID, r.IPAddress, r.Hostname)
 }
 
 func wantedResources(all []pinned) []string {
@@ -146,19 +158,19 @@ func wantedResources(all []pinned) []string {
 	for _, p := range all {
 		namespace, _, _ := strings.Cut(p.name, "/")
 		state, address := "Ready", ""
-		if p.address == 0 {
+		if !p.address.IsValid() {
 			state = string(v1alpha1.ReasonAwaitingLease)
 		} else {
-			address = addressOf(p.address).String()
+			address = p.address.String()
 		}
 		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, macOf(p.device), p.config, address, state))
 	}
 	return out
 }
 
-func (w *world) resources(ctx context.Context) ([]string, error) {
+func (fx *fixture) resources(ctx context.Context) ([]string, error) {
 	all := &v1alpha1.KeaReservationList{}
-	if err := w.client.List(ctx, all); err != nil {
+	if err := fx.client.List(ctx, all); err != nil {
 		return nil, err
 	}
 	var out []string
@@ -176,6 +188,11 @@ func state(r *v1alpha1.KeaReservation) string {
 	if r.Spec.ProviderConfigReference.Name == pairConfig && r.Spec.ForProvider.IPAddress != "" {
 		wanted = append(wanted, v1alpha1.TypeReplicated)
 	}
+	return readiness(r, wanted...)
+}
+
+// readiness returns "Ready" if the wanted conditions are true, or else the first one that is not.
+func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	for _, t := range wanted {
 		if c := r.GetCondition(t); c.Status != corev1.ConditionTrue {
 			if t == xpv2.TypeReady && c.Reason == v1alpha1.ReasonAwaitingLease {
@@ -203,12 +220,17 @@ func (f fleet) wantedMachines() []string {
 		}
 		out = append(out, fmt.Sprintf("%s %s %s", name, phase, sortedList(addresses)))
 	}
+	for _, s := range f.liveSubnets() {
+		for _, d := range s.machines {
+			out = append(out, fmt.Sprintf("%s %s %s=%s", memberName(d), vitistack.PhaseReady, macOf(d), s.network.addressOf(d)))
+		}
+	}
 	return out
 }
 
-func (w *world) networkConfigurations(ctx context.Context) ([]string, error) {
+func (fx *fixture) networkConfigurations(ctx context.Context) ([]string, error) {
 	all := &vitistack.NetworkConfigurationList{}
-	if err := w.client.List(ctx, all); err != nil {
+	if err := fx.client.List(ctx, all); err != nil {
 		return nil, err
 	}
 	var out []string
@@ -227,11 +249,11 @@ func (w *world) networkConfigurations(ctx context.Context) ([]string, error) {
 	return out, nil
 }
 
-func (w *world) configurations(ctx context.Context) ([]string, error) {
+func (fx *fixture) configurations(ctx context.Context) ([]string, error) {
 	var out []string
 	for _, name := range configs {
 		c := &v1alpha1.ClusterProviderConfig{}
-		if err := w.client.Get(ctx, types.NamespacedName{Name: name}, c); err != nil {
+		if err := fx.client.Get(ctx, types.NamespacedName{Name: name}, c); err != nil {
 			return nil, err
 		}
 		healthy := c.GetCondition(v1alpha1.TypeHealthy)
@@ -249,6 +271,9 @@ func sortedList(s []string) string {
 	return strings.Join(s, " ")
 }
 
+// checkTimeout limits each read of a Kea server for a check.
+const checkTimeout = 5 * time.Second
+
 // recovery is how long the provider may take, after all faults are over, until all is as it should.
 // A replica that takes over takes 17 s, and Kea's pair about 10.
 const recovery = 4 * time.Minute
@@ -257,15 +282,18 @@ const recovery = 4 * time.Minute
 const settled = 4 * time.Second
 
 // await waits until nothing is wrong, and remains so. It returns what is wrong otherwise.
-func (w *world) await() string {
+func (fx *fixture) await() string {
 	var since time.Time
 	deadline := time.Now().Add(recovery)
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for ; ; <-tick.C {
 		// It may have been created after its removal, by a request that was on its way that long.
-		_ = w.webhook.start()
-		wrong := w.wrong(w.t.Context())
+		_ = fx.webhook.start()
+		for _, s := range fx.fleet.subnets {
+			fx.syncLeases(s)
+		}
+		wrong := fx.wrong(fx.t.Context())
 		switch {
 		case wrong != "":
 			since = time.Time{}

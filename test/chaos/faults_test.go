@@ -71,7 +71,7 @@ func (m *mysql) thaw()   { m.server.Resume() }
 type webhook struct{ client client.Client }
 
 func (h *webhook) kill() {
-	ctx, cancel := context.WithTimeout(context.Background(), aMoment)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	fail, none, url := admissionv1.Fail, admissionv1.SideEffectClassNone, "https://127.0.0.1:1"
 	_ = h.client.Create(ctx, &admissionv1.ValidatingWebhookConfiguration{
@@ -81,14 +81,14 @@ func (h *webhook) kill() {
 			FailurePolicy: &fail, SideEffects: &none, AdmissionReviewVersions: []string{"v1"},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.OperationAll},
-				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status"}},
+				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keasubnets", "keasubnets/status"}},
 			}},
 		}},
 	}) // The API server may be away.
 }
 
 func (h *webhook) start() error {
-	ctx, cancel := context.WithTimeout(context.Background(), aMoment)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	_ = h.remove(ctx) // As above. It is tried again in the end.
 	return nil

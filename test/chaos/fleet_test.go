@@ -29,6 +29,7 @@ type fleet struct {
 	machines     map[string]*machine  // NetworkConfigurations, by namespace/name
 	reservations map[string]*reserved // KeaReservations that users make, by namespace/name
 	leased       map[int]bool         // devices that have a lease
+	subnets      map[network]*managedSubnet
 }
 
 // machine is a NetworkConfiguration. Each of its devices is pinned to the address of its number.
@@ -44,7 +45,10 @@ type reserved struct {
 }
 
 func newFleet() fleet {
-	return fleet{configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{}, leased: map[int]bool{}}
+	return fleet{
+		configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{}, leased: map[int]bool{},
+		subnets: map[network]*managedSubnet{},
+	}
 }
 
 // Device n has a hardware address, and address n is one of the subnet. A device that has a lease
@@ -58,8 +62,8 @@ func addressOf(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, byte(
 const patience = 2 * time.Minute
 
 // try does something that a fault may be in the way of, until it is done.
-func (w *world) try(do func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(w.t.Context(), patience)
+func (fx *fixture) try(do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(fx.t.Context(), patience)
 	defer cancel()
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
@@ -77,22 +81,44 @@ func (w *world) try(do func(context.Context) error) error {
 }
 
 // createMachine NAME DEVICES: a user creates a NetworkConfiguration.
-func (w *world) createMachine(args []string) error {
+func (fx *fixture) createMachine(args []string) error {
 	devices, err := numbers(args[1])
 	if err != nil {
 		return err
 	}
-	nc := &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}
+	fx.fleet.machines[args[0]] = &machine{devices: devices}
+	return fx.createObject(newMachine(args[0], devices))
+}
+
+func newMachine(name string, devices []int) *vitistack.NetworkConfiguration {
+	nc := &vitistack.NetworkConfiguration{ObjectMeta: meta(name)}
 	nc.Spec.Name, nc.Spec.Provider = nc.Name, vitistack.ProviderKea
 	nc.Spec.DatacenterIdentifier, nc.Spec.SupervisorIdentifier, nc.Spec.ClusterIdentifier = "dc1", "sv1", "cluster1"
 	nc.Spec.NetworkInterfaces = interfaces(devices)
-	w.fleet.machines[args[0]] = &machine{devices: devices}
-	return w.createObject(nc)
+	return nc
+}
+
+// createNetworkNamespace creates a NetworkNamespace whose machines use a provider configuration.
+func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
+	nn := &crds.NetworkNamespace{ObjectMeta: meta(name)}
+	nn.Annotations = placedBy(config)
+	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
+	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
+	if err := fx.createObject(nn); err != nil {
+		return err
+	}
+	return fx.try(func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(nn), nn); err != nil {
+			return err
+		}
+		nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
+		return fx.client.Status().Update(ctx, nn)
+	})
 }
 
 // setDevices NAME DEVICES: a user changes the interfaces of a machine.
-func (w *world) setDevices(args []string) error {
-	m, found := w.fleet.machines[args[0]]
+func (fx *fixture) setDevices(args []string) error {
+	m, found := fx.fleet.machines[args[0]]
 	if !found {
 		return nil // Its creation was dropped from the history.
 	}
@@ -100,20 +126,20 @@ func (w *world) setDevices(args []string) error {
 	if m.devices, err = numbers(args[1]); err != nil {
 		return err
 	}
-	return edit(w, &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}, func(nc *vitistack.NetworkConfiguration) {
+	return edit(fx, &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}, func(nc *vitistack.NetworkConfiguration) {
 		nc.Spec.NetworkInterfaces = interfaces(m.devices)
 	})
 }
 
 // move NAMESPACE CONFIG: a user has the machines of a namespace served by other servers.
-func (w *world) move(args []string) error {
-	w.fleet.configs[args[0]] = args[1]
+func (fx *fixture) move(args []string) error {
+	fx.fleet.configs[args[0]] = args[1]
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(args[0] + "/net")}
-	return edit(w, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = placedBy(args[1]) })
+	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = placedBy(args[1]) })
 }
 
 // createReservation NAME CONFIG DEVICE ADDRESS: a user creates a KeaReservation.
-func (w *world) createReservation(args []string) error {
+func (fx *fixture) createReservation(args []string) error {
 	device, err := strconv.Atoi(args[2])
 	if err != nil {
 		return err
@@ -122,16 +148,24 @@ func (w *world) createReservation(args []string) error {
 	if err != nil {
 		return err
 	}
-	w.fleet.reservations[args[0]] = &reserved{config: args[1], device: device, address: address}
-	r := &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}
-	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: subnet, HWAddress: macOf(device), IPAddress: addressOf(address).String()}
-	r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: args[1]}
-	return w.createObject(r)
+	fx.fleet.reservations[args[0]] = &reserved{config: args[1], device: device, address: address}
+	return fx.createObject(newReservation(args[0], args[1], subnet, device, addressOf(address)))
+}
+
+func newReservation(name, config, prefix string, device int, address netip.Addr) *v1alpha1.KeaReservation {
+	r := &v1alpha1.KeaReservation{ObjectMeta: meta(name)}
+	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: prefix, HWAddress: macOf(device), IPAddress: address.String()}
+	r.Spec.ProviderConfigReference = referenceTo(config)
+	return r
+}
+
+func referenceTo(config string) *xpv2.ProviderConfigReference {
+	return &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
 }
 
 // setAddress NAME ADDRESS: a user changes the address of a KeaReservation.
-func (w *world) setAddress(args []string) error {
-	r, found := w.fleet.reservations[args[0]]
+func (fx *fixture) setAddress(args []string) error {
+	r, found := fx.fleet.reservations[args[0]]
 	if !found {
 		return nil
 	}
@@ -139,38 +173,42 @@ func (w *world) setAddress(args []string) error {
 	if r.address, err = strconv.Atoi(args[1]); err != nil {
 		return err
 	}
-	return edit(w, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
+	return edit(fx, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
 		kr.Spec.ForProvider.IPAddress = addressOf(r.address).String()
 	})
 }
 
 // setHostname NAME HOSTNAME: a user changes the hostname of a KeaReservation.
-func (w *world) setHostname(args []string) error {
-	r, found := w.fleet.reservations[args[0]]
+func (fx *fixture) setHostname(args []string) error {
+	r, found := fx.fleet.reservations[args[0]]
 	if !found {
 		return nil
 	}
 	r.hostname = args[1]
-	return edit(w, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
+	return edit(fx, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
 		kr.Spec.ForProvider.Hostname = &r.hostname
 	})
 }
 
 // deleteObject NAME: a user deletes a NetworkConfiguration or a KeaReservation.
-func (w *world) deleteObject(args []string) error {
+func (fx *fixture) deleteObject(args []string) error {
 	var o client.Object = &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}
-	if _, found := w.fleet.machines[args[0]]; found {
+	if _, found := fx.fleet.machines[args[0]]; found {
 		o = &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}
 	}
-	delete(w.fleet.machines, args[0])
-	delete(w.fleet.reservations, args[0])
-	return w.try(func(ctx context.Context) error { return client.IgnoreNotFound(w.client.Delete(ctx, o)) })
+	delete(fx.fleet.machines, args[0])
+	delete(fx.fleet.reservations, args[0])
+	return fx.delete(o)
+}
+
+func (fx *fixture) delete(o client.Object) error {
+	return fx.try(func(ctx context.Context) error { return client.IgnoreNotFound(fx.client.Delete(ctx, o)) })
 }
 
 // createObject creates an object. An error may come although it is created.
-func (w *world) createObject(o client.Object) error {
-	return w.try(func(ctx context.Context) error {
-		err := w.client.Create(ctx, o)
+func (fx *fixture) createObject(o client.Object) error {
+	return fx.try(func(ctx context.Context) error {
+		err := fx.client.Create(ctx, o)
 		if apierrors.IsAlreadyExists(err) {
 			return nil
 		}
@@ -179,13 +217,13 @@ func (w *world) createObject(o client.Object) error {
 }
 
 // edit changes an object as a user does who tries again on a conflict.
-func edit[T client.Object](w *world, o T, change func(T)) error {
-	return w.try(func(ctx context.Context) error {
-		if err := w.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+func edit[T client.Object](fx *fixture, o T, change func(T)) error {
+	return fx.try(func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 			return err
 		}
 		change(o)
-		return w.client.Update(ctx, o)
+		return fx.client.Update(ctx, o)
 	})
 }
 

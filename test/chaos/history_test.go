@@ -72,12 +72,12 @@ func readHistory(file string) (history, error) {
 
 // faults returns the steps that are fate's.
 func (h history) faults() history {
-	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return !verbs[s.verb].fate })
+	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return !verbs[s.verb].fault })
 }
 
 // others returns all other steps.
 func (h history) others() history {
-	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return verbs[s.verb].fate })
+	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return verbs[s.verb].fault })
 }
 
 // sharesDevices reports whether two machines have a device at the same time, as in a history

@@ -25,22 +25,24 @@ type planner struct {
 
 // A shape is how much happens in a history.
 type shape struct {
-	first  int           // the number of the first device
-	fleet  int           // machines and reservations at the beginning
-	start  time.Duration // in which users create these
-	length time.Duration // of the history
-	change time.Duration // between two steps of users or others after that, on average
-	fault  time.Duration // between two faults, on average
-	faults []fault       // of which each is one
-	moves  bool          // whether machines move
+	first        int           // the number of the first device
+	fleet        int           // machines and reservations at the beginning
+	start        time.Duration // in which users create these
+	length       time.Duration // of the history
+	change       time.Duration // between two steps of users or others after that, on average
+	fault        time.Duration // between two faults, on average
+	faults       []fault       // of which each is one
+	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
+	moves        bool          // whether machines move
 }
 
 // round is the shape of the nth round: there is a step of users or others about twice a second, and
 // a fault every two seconds or so. Rounds that follow each other have other devices.
 func round(n int) shape {
 	return shape{
-		first: firstDevice + n%rounds*ownDevices, fleet: 20, start: time.Second, length: roundLength,
+		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
 		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true,
+		subnetChange: time.Second,
 	}
 }
 
@@ -54,21 +56,30 @@ func plan(random *rand.Rand, of shape) history {
 		p.change(at, of)
 	}
 	p.faults(of)
+	if of.subnetChange > 0 {
+		p.subnets(of)
+	}
 	slices.SortStableFunc(p.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return p.steps
 }
 
 const (
 	firstDevice = 256
-	// ownDevices is how many numbers a round has to itself, and rounds how many rounds have.
-	ownDevices, rounds = 250, 100
-	// ownAddresses is how far the addresses of KeaReservations are from the numbers of their
+	// numbersPerRound is how many numbers a round has to itself, and rounds how many rounds have.
+	numbersPerRound, rounds = 250, 100
+	// addressOffset is how far the addresses of KeaReservations are from the numbers of their
 	// devices, the addresses of leases.
-	ownAddresses = 100 * 256
+	addressOffset = 100 * 256
 )
 
 func (p *planner) add(at time.Duration, verb string, args ...string) {
 	p.steps = append(p.steps, step{at: at.Round(10 * time.Millisecond), verb: verb, args: args})
+}
+
+// next returns an unused number.
+func (p *planner) next() int {
+	p.number++
+	return p.number
 }
 
 // about returns a random time of this average.
@@ -108,7 +119,7 @@ func (p *planner) create(at time.Duration) {
 	p.number++
 	name := fmt.Sprintf("%s/vm%d", pick(p, namespaces), p.number)
 	if p.rand.IntN(3) == 0 {
-		r := &reserved{config: pick(p, configs), device: p.number, address: p.number + ownAddresses}
+		r := &reserved{config: pick(p, configs), device: p.number, address: p.number + addressOffset}
 		p.add(at, "reserve", name, r.config, strconv.Itoa(r.device), strconv.Itoa(r.address))
 		p.fleet.reservations[name] = r
 	} else {
@@ -157,8 +168,7 @@ func (p *planner) disturb(at time.Duration, name string) {
 	} else {
 		config, device = p.fleet.reservations[name].config, p.fleet.reservations[name].device
 	}
-	servers := map[string][]string{pairConfig: {"kea1", "kea2"}, postgresConfig: {"kea3"}, mysqlConfig: {"kea4"}}
-	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, servers[config]), strconv.Itoa(device))
+	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, serversOf[config]), strconv.Itoa(device))
 }
 
 // move has a user move the machines of a namespace to other servers.
@@ -175,7 +185,7 @@ func (p *planner) edit(at time.Duration, name string) {
 	switch n := p.rand.IntN(2); {
 	case !isMachine && n == 0:
 		p.number++
-		p.add(at, "readdress", name, strconv.Itoa(p.number+ownAddresses))
+		p.add(at, "readdress", name, strconv.Itoa(p.number+addressOffset))
 	case !isMachine:
 		p.add(at, "hostname", name, fmt.Sprintf("host%d", p.rand.IntN(100)))
 	case len(m.devices) > 1:

@@ -52,12 +52,12 @@ func BenchmarkSoak(b *testing.B) {
 	counts := map[string]int{}
 	h.count(counts)
 	fmt.Printf("soak: SEED=%d:%s\n", seed, summary(counts))
-	w := newWorld(b, build(b, false))
+	fx := newFixture(b, build(b, false))
 	ctx, cancel := context.WithCancel(b.Context())
 	defer cancel()
 	sampled := make(chan []sample, 1)
-	go func() { sampled <- w.sample(ctx, of.start) }()
-	if wrong := w.live(h); wrong != "" {
+	go func() { sampled <- fx.sample(ctx, of.start) }()
+	if wrong := fx.live(h); wrong != "" {
 		b.Fatalf("SEED=%d: %s", seed, wrong)
 	}
 	cancel()
@@ -80,7 +80,7 @@ type sample struct {
 const sampleEvery = time.Minute
 
 // sample takes samples from a time on, until ctx ends.
-func (w *world) sample(ctx context.Context, from time.Duration) []sample {
+func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 	began := time.Now()
 	var out []sample
 	next := time.NewTimer(from)
@@ -92,7 +92,7 @@ func (w *world) sample(ctx context.Context, from time.Duration) []sample {
 		case <-next.C:
 			next.Reset(sampleEvery)
 		}
-		s, err := w.leader(ctx)
+		s, err := fx.leader(ctx)
 		if err != nil {
 			fmt.Printf("soak: no sample: %v\n", err)
 			continue
@@ -105,10 +105,10 @@ func (w *world) sample(ctx context.Context, from time.Duration) []sample {
 
 // leader returns a sample of the replica with the most goroutines: the other one has no
 // controllers.
-func (w *world) leader(ctx context.Context) (sample, error) {
+func (fx *fixture) leader(ctx context.Context) (sample, error) {
 	var most sample
 	for _, name := range replicas {
-		p, ok := w.targets[name].(*program)
+		p, ok := fx.targets[name].(*program)
 		if !ok {
 			return sample{}, fmt.Errorf("%s is no program", name)
 		}

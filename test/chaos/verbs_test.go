@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"strconv"
 	"time"
 
@@ -17,50 +18,61 @@ import (
 
 // A verb is what a step does.
 type verb struct {
-	args int
-	fate bool // it is fate's, and does not wait for what users do
-	do   func(w *world, args []string) error
+	args  int
+	fault bool // it is fate's, and does not wait for what users do
+	do    func(fx *fixture, args []string) error
 }
 
 var verbs map[string]verb
 
 func init() { // A step is parsed by its verb, and verbs do steps.
 	verbs = map[string]verb{
-		"machine":   {2, false, (*world).createMachine},
-		"devices":   {2, false, (*world).setDevices},
-		"move":      {2, false, (*world).move},
-		"reserve":   {4, false, (*world).createReservation},
-		"readdress": {2, false, (*world).setAddress},
-		"hostname":  {2, false, (*world).setHostname},
-		"delete":    {1, false, (*world).deleteObject},
-		"lease":     {1, false, (*world).lease},
-		"remove":    {2, false, onHeld(remove)},
-		"rename":    {2, false, onHeld(rename)},
-		"kill":      {1, true, onTarget(kill)},
-		"start":     {1, true, onTarget(target.start)},
-		"freeze":    {1, true, onFreezer(freezer.freeze)},
-		"thaw":      {1, true, onFreezer(freezer.thaw)},
-		"cut":       {1, true, onLink((*link).cut)},
-		"sever":     {1, true, onLink((*link).sever)},
-		"mend":      {1, true, onLink((*link).mend)},
+		"machine":   {2, false, (*fixture).createMachine},
+		"devices":   {2, false, (*fixture).setDevices},
+		"move":      {2, false, (*fixture).move},
+		"reserve":   {4, false, (*fixture).createReservation},
+		"readdress": {2, false, (*fixture).setAddress},
+		"hostname":  {2, false, (*fixture).setHostname},
+		"delete":    {1, false, (*fixture).deleteObject},
+		"lease":     {1, false, (*fixture).lease},
+		"remove":    {2, false, onReservation(remove)},
+		"rename":    {2, false, onReservation(rename)},
+
+		"subnet":         {2, false, (*fixture).createSubnet},
+		"subnet-machine": {2, false, onSubnet((*fixture).addMachine)},
+		"subnet-reserve": {2, false, onSubnet((*fixture).addReservation)},
+		"subnet-edit":    {2, false, onSubnet((*fixture).editSubnet)},
+		"subnet-refuse":  {1, false, onSubnet((*fixture).breakSubnet)},
+		"subnet-rename":  {2, false, onSubnet((*fixture).renameSubnet)},
+		"subnet-delete":  {1, false, onSubnet((*fixture).deleteSubnet)},
+		"subnet-drift":   {2, false, inKea(driftSubnet)},
+		"subnet-remove":  {2, false, inKea(removeSubnet)},
+
+		"kill":   {1, true, onTarget(kill)},
+		"start":  {1, true, onTarget(target.start)},
+		"freeze": {1, true, onFreezer(freezer.freeze)},
+		"thaw":   {1, true, onFreezer(freezer.thaw)},
+		"cut":    {1, true, onLink((*link).cut)},
+		"sever":  {1, true, onLink((*link).sever)},
+		"mend":   {1, true, onLink((*link).mend)},
 	}
 }
 
 // do does a step.
-func (w *world) do(s step) error {
+func (fx *fixture) do(s step) error {
 	v := verbs[s.verb]
 	if len(s.args) != v.args {
 		return fmt.Errorf("%s: it has %d arguments and not %d", s, len(s.args), v.args)
 	}
-	if err := v.do(w, s.args); err != nil {
+	if err := v.do(fx, s.args); err != nil {
 		return fmt.Errorf("%s: %w", s, err)
 	}
 	return nil
 }
 
-func onTarget(do func(target) error) func(*world, []string) error {
-	return func(w *world, args []string) error {
-		t, found := w.targets[args[0]]
+func onTarget(do func(target) error) func(*fixture, []string) error {
+	return func(fx *fixture, args []string) error {
+		t, found := fx.targets[args[0]]
 		if !found {
 			return fmt.Errorf("cannot find %s", args[0])
 		}
@@ -70,7 +82,7 @@ func onTarget(do func(target) error) func(*world, []string) error {
 
 func kill(t target) error { t.kill(); return nil }
 
-func onFreezer(do func(freezer)) func(*world, []string) error {
+func onFreezer(do func(freezer)) func(*fixture, []string) error {
 	return onTarget(func(t target) error {
 		f, ok := t.(freezer)
 		if !ok {
@@ -81,9 +93,9 @@ func onFreezer(do func(freezer)) func(*world, []string) error {
 	})
 }
 
-func onLink(do func(*link)) func(*world, []string) error {
-	return func(w *world, args []string) error {
-		l, found := w.links[args[0]]
+func onLink(do func(*link)) func(*fixture, []string) error {
+	return func(fx *fixture, args []string) error {
+		l, found := fx.links[args[0]]
 		if !found {
 			return fmt.Errorf("cannot find a connection %s", args[0])
 		}
@@ -92,10 +104,10 @@ func onLink(do func(*link)) func(*world, []string) error {
 	}
 }
 
-// onHeld is for KEA DEVICE: another administrator does something to what a Kea has of a device.
-func onHeld(do func(ctx context.Context, s *server, hw kea.Identifier)) func(*world, []string) error {
-	return func(w *world, args []string) error {
-		s, err := w.find(args[0])
+// onReservation is for KEA DEVICE: another administrator does something to what a Kea has of a device.
+func onReservation(do func(ctx context.Context, s *server, hw kea.Identifier)) func(*fixture, []string) error {
+	return func(fx *fixture, args []string) error {
+		s, err := fx.find(args[0])
 		if err != nil {
 			return err
 		}
@@ -103,53 +115,53 @@ func onHeld(do func(ctx context.Context, s *server, hw kea.Identifier)) func(*wo
 		if err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(w.t.Context(), aMoment)
+		ctx, cancel := context.WithTimeout(fx.t.Context(), requestTimeout)
 		defer cancel()
 		do(ctx, s, kea.HWAddress(macOf(device)))
 		return nil
 	}
 }
 
-// aMoment is how long others wait for an answer of Kea, which may be away.
-const aMoment = time.Second
+// requestTimeout is how long others wait for an answer of Kea, which may be away.
+const requestTimeout = time.Second
 
 // lease DEVICE: a device obtains a lease, by every Kea that is there. It asks the others until they
 // are there: see settleLeases.
-func (w *world) lease(args []string) error {
+func (fx *fixture) lease(args []string) error {
 	device, err := strconv.Atoi(args[0])
 	if err != nil {
 		return err
 	}
-	w.fleet.leased[device] = true
-	for _, s := range w.keas {
-		_ = s.lease(w.t.Context(), device)
+	fx.fleet.leased[device] = true
+	for _, s := range fx.keas {
+		_ = s.lease(fx.t.Context(), 1, device, addressOf(device))
 	}
 	return nil
 }
 
 // remove removes what a Kea has of a device, if it is there.
 func remove(ctx context.Context, s *server, hw kea.Identifier) {
-	_ = s.at.DeleteReservation(ctx, s.store, 1, hw)
+	_ = s.client.DeleteReservation(ctx, s.store, 1, hw)
 }
 
 // rename changes the hostname of what a Kea has of a device, if it is there.
 func rename(ctx context.Context, s *server, hw kea.Identifier) {
-	r, err := s.at.Reservation(ctx, s.store, 1, hw)
+	r, err := s.client.Reservation(ctx, s.store, 1, hw)
 	if err != nil {
 		return
 	}
 	r.Hostname = "renamed"
-	_ = s.at.UpdateReservation(ctx, s.store, r)
+	_ = s.client.UpdateReservation(ctx, s.store, r)
 }
 
 // lease adds a device's lease, unless there is one.
-func (s *server) lease(ctx context.Context, device int) error {
-	ip := addressOf(device).String()
+func (s *server) lease(ctx context.Context, subnetID uint32, device int, address netip.Addr) error {
+	ip := address.String()
 	result, err := s.command(ctx, "lease4-get", map[string]any{"ip-address": ip})
 	if err != nil || result == 0 {
 		return err
 	}
-	result, err = s.command(ctx, "lease4-add", map[string]any{"ip-address": ip, "hw-address": macOf(device), "subnet-id": 1, "valid-lft": 86400})
+	result, err = s.command(ctx, "lease4-add", map[string]any{"ip-address": ip, "hw-address": macOf(device), "subnet-id": subnetID, "valid-lft": 86400})
 	if err == nil && result != 0 {
 		err = fmt.Errorf("cannot add a lease: lease4-add: result %d", result)
 	}
@@ -157,8 +169,8 @@ func (s *server) lease(ctx context.Context, device int) error {
 }
 
 // release takes a device's lease away.
-func (s *server) release(ctx context.Context, device int) error {
-	result, err := s.command(ctx, "lease4-del", map[string]any{"ip-address": addressOf(device).String()})
+func (s *server) release(ctx context.Context, address netip.Addr) error {
+	result, err := s.command(ctx, "lease4-del", map[string]any{"ip-address": address.String()})
 	if err == nil && result != 0 && result != 3 { // 3 is that there is none.
 		err = fmt.Errorf("cannot delete a lease: lease4-del: result %d", result)
 	}
@@ -166,10 +178,10 @@ func (s *server) release(ctx context.Context, device int) error {
 }
 
 // settleLeases has every Kea know the lease of each device that has one.
-func (w *world) settleLeases(ctx context.Context) error {
-	for device := range w.fleet.leased {
-		for _, s := range w.keas {
-			if err := s.lease(ctx, device); err != nil {
+func (fx *fixture) settleLeases(ctx context.Context) error {
+	for device := range fx.fleet.leased {
+		for _, s := range fx.keas {
+			if err := s.lease(ctx, 1, device, addressOf(device)); err != nil {
 				return fmt.Errorf("cannot lease %s on %s: %w", addressOf(device), s.name, err)
 			}
 		}
@@ -179,7 +191,7 @@ func (w *world) settleLeases(ctx context.Context) error {
 
 // command sends Kea a command that the client does not have.
 func (s *server) command(ctx context.Context, name string, arguments map[string]any) (result int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, aMoment)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	body, err := json.Marshal(map[string]any{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
 	if err != nil {

@@ -37,6 +37,9 @@ const (
 
 var configs = []string{pairConfig, postgresConfig, mysqlConfig}
 
+// serversOf lists the servers of each provider configuration.
+var serversOf = map[string][]string{pairConfig: {"kea1", "kea2"}, postgresConfig: {"kea3"}, mysqlConfig: {"kea4"}}
+
 // replicas are the two of the provider.
 var replicas = []string{"provider1", "provider2"}
 
@@ -48,8 +51,8 @@ func firstConfigs() map[string]string {
 	return map[string]string{"red": pairConfig, "blue": postgresConfig, "green": mysqlConfig}
 }
 
-// world is all that a round happens to.
-type world struct {
+// fixture is all that a round happens to.
+type fixture struct {
 	t       testing.TB
 	plane   *testenv.ControlPlane
 	client  client.Client
@@ -80,44 +83,45 @@ type server struct {
 	name   string
 	config string
 	store  kea.Target
-	at     *kea.Client
-	// strange are its reservations that are not the provider's, as describe writes them.
-	strange []string
+	client *kea.Client
+	// foreign describes the reservations that the provider does not own, and subnetsInFile the
+	// subnets in the server's configuration file.
+	foreign, subnetsInFile []string
 }
 
-func newWorld(t testing.TB, program string) *world {
+func newFixture(t testing.TB, program string) *fixture {
 	t.Helper()
 	theirs, err := testenv.VitiStackCRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{t: t, targets: map[string]target{}, links: map[string]*link{}, fleet: newFleet()}
-	w.plane = testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"), theirs)
-	w.targets["apiserver"] = newAPIServer(t, w.plane)
-	if w.client, err = newClient(w.plane.Config); err != nil {
+	fx := &fixture{t: t, targets: map[string]target{}, links: map[string]*link{}, fleet: newFleet()}
+	fx.plane = testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"), theirs)
+	fx.targets["apiserver"] = newAPIServer(t, fx.plane)
+	if fx.client, err = newClient(fx.plane.Config); err != nil {
 		t.Fatal(err)
 	}
-	w.webhook = &webhook{client: w.client}
-	w.targets["webhook"] = w.webhook
-	w.startKeas()
-	w.strangers()
-	w.network()
-	api, err := url.Parse(w.plane.Config.Host)
+	fx.webhook = &webhook{client: fx.client}
+	fx.targets["webhook"] = fx.webhook
+	fx.startKeas()
+	fx.recordUnmanaged()
+	fx.createConfigs()
+	api, err := url.Parse(fx.plane.Config.Host)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range replicas {
-		l := w.link(name+"-apiserver", api.Host)
-		w.targets[name] = newReplica(t, name, program, l.address(), w.plane.Kubeconfig)
+		l := fx.link(name+"-apiserver", api.Host)
+		fx.targets[name] = newReplica(t, name, program, l.address(), fx.plane.Kubeconfig)
 	}
-	return w
+	return fx
 }
 
 // link makes a link of a name.
-func (w *world) link(name, to string) *link {
-	w.t.Helper()
-	l := newLink(w.t, to)
-	w.links[name] = l
+func (fx *fixture) link(name, to string) *link {
+	fx.t.Helper()
+	l := newLink(fx.t, to)
+	fx.links[name] = l
 	return l
 }
 
@@ -127,47 +131,50 @@ var static = []map[string]any{
 	{"hw-address": "00:ff:00:00:00:02", "ip-address": "10.123.200.2", "option-data": []any{map[string]any{"name": "domain-name-servers", "data": "10.0.0.1"}}},
 }
 
-func (w *world) startKeas() {
-	w.t.Helper()
+func (fx *fixture) startKeas() {
+	fx.t.Helper()
 	options := testenv.KeaOptions{
 		Subnets:       []testenv.Subnet{{ID: 1, Prefix: subnet, Reservations: static}},
 		PersistLeases: true,
 	}
-	pair := testenv.StartKeaPairBy(w.t, testenv.HotStandby, options, options, func(from, to, address string) string {
-		return w.link(from+"-"+to, address).address()
+	for _, n := range handMade {
+		options.Subnets = append(options.Subnets, n.inFile())
+	}
+	pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, options, options, func(from, to, address string) string {
+		return fx.link(from+"-"+to, address).address()
 	})
 	for _, s := range []*server{
 		{Kea: pair[0], name: "kea1", config: pairConfig, store: kea.TargetMemory},
 		{Kea: pair[1], name: "kea2", config: pairConfig, store: kea.TargetMemory},
-		{Kea: w.startWithPostgres(options), name: "kea3", config: postgresConfig, store: kea.TargetDatabase},
-		{Kea: w.startWithMariaDB(options), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase},
+		{Kea: fx.startWithPostgres(options), name: "kea3", config: postgresConfig, store: kea.TargetDatabase},
+		{Kea: fx.startWithMariaDB(options), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase},
 	} {
 		at, err := kea.NewClient(kea.Config{URL: s.URL})
 		if err != nil {
-			w.t.Fatal(err)
+			fx.t.Fatal(err)
 		}
-		w.t.Cleanup(at.Close)
-		s.t, s.at = w.t, at
-		w.keas = append(w.keas, s)
-		w.targets[s.name] = s
-		w.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
+		fx.t.Cleanup(at.Close)
+		s.t, s.client = fx.t, at
+		fx.keas = append(fx.keas, s)
+		fx.targets[s.name] = s
+		fx.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
 	}
 }
 
-func (w *world) startWithPostgres(options testenv.KeaOptions) *testenv.Kea {
-	w.t.Helper()
-	db := testenv.StartPostgres(w.t)
-	w.targets["postgres"] = &database{t: w.t, begin: db.Start, end: db.Stop}
+func (fx *fixture) startWithPostgres(options testenv.KeaOptions) *testenv.Kea {
+	fx.t.Helper()
+	db := testenv.StartPostgres(fx.t)
+	fx.targets["postgres"] = &database{t: fx.t, begin: db.Start, end: db.Stop}
 	options.Postgres, options.Extra = db, map[string]any{"hosts-database": db.HostsDatabase(survives)}
-	return testenv.StartKea(w.t, options)
+	return testenv.StartKea(fx.t, options)
 }
 
-func (w *world) startWithMariaDB(options testenv.KeaOptions) *testenv.Kea {
-	w.t.Helper()
-	db := testenv.StartMariaDB(w.t)
-	w.targets["mysql"] = &mysql{database{t: w.t, begin: db.Start, end: db.Kill}, db}
+func (fx *fixture) startWithMariaDB(options testenv.KeaOptions) *testenv.Kea {
+	fx.t.Helper()
+	db := testenv.StartMariaDB(fx.t)
+	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: db.Start, end: db.Kill}, db}
 	options.MariaDB, options.Extra = db, map[string]any{"hosts-database": db.HostsDatabase(survives)}
-	return testenv.StartKea(w.t, options)
+	return testenv.StartKea(fx.t, options)
 }
 
 // survives is how a Kea goes on when its database is away. By default it ends.
@@ -175,30 +182,33 @@ var survives = map[string]any{
 	"on-fail": "serve-retry-continue", "max-reconnect-tries": 1000, "reconnect-wait-time": 500, "retry-on-startup": true,
 }
 
-// strangers puts a reservation that is not the provider's into each database. In memory it would
+// recordUnmanaged puts a reservation that is not the provider's into each database. In memory it would
 // not outlive a kill.
-func (w *world) strangers() {
-	w.t.Helper()
-	for _, s := range w.keas {
+func (fx *fixture) recordUnmanaged() {
+	fx.t.Helper()
+	for _, s := range fx.keas {
 		if s.store == kea.TargetDatabase {
-			err := s.at.AddReservation(w.t.Context(), kea.TargetDatabase, kea.Reservation{
+			err := s.client.AddReservation(fx.t.Context(), kea.TargetDatabase, kea.Reservation{
 				SubnetID: 1, Identifier: kea.HWAddress("00:ff:00:00:00:03"), IPAddress: addressOf(51203), Hostname: "printer",
 				UserContext: map[string]any{"owner": "office"},
 			})
 			if err != nil {
-				w.t.Fatal(err)
+				fx.t.Fatal(err)
 			}
 		}
 		var err error
-		if s.strange, err = s.hosts(w.t.Context(), nil); err != nil {
-			w.t.Fatal(err)
+		if s.foreign, err = s.hosts(fx.t.Context(), nil); err != nil {
+			fx.t.Fatal(err)
+		}
+		if s.subnetsInFile, err = s.subnets(fx.t.Context(), fx.fleet); err != nil {
+			fx.t.Fatal(err)
 		}
 	}
 }
 
 // find returns the Kea of a name.
-func (w *world) find(name string) (*server, error) {
-	for _, s := range w.keas {
+func (fx *fixture) find(name string) (*server, error) {
+	for _, s := range fx.keas {
 		if s.name == name {
 			return s, nil
 		}
@@ -207,37 +217,33 @@ func (w *world) find(name string) (*server, error) {
 }
 
 // network makes what machines and reservations need beside themselves.
-func (w *world) network() {
-	w.t.Helper()
+func (fx *fixture) createConfigs() {
+	fx.t.Helper()
 	for _, config := range configs {
 		c := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: config}}
 		c.Spec.SnapshotInterval, c.Spec.Timeout = metav1.Duration{Duration: time.Second}, metav1.Duration{Duration: 2 * time.Second}
 		c.Spec.Credentials.Source = xpv2.CredentialsSourceNone
 		c.Spec.Hosts = v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Persist: v1alpha1.HostPersistenceNever}
-		for _, s := range w.keas {
+		for _, s := range fx.keas {
 			if s.config == config {
-				c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: s.name, URL: "http://" + w.links["provider-"+s.name].address()})
+				c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: s.name, URL: "http://" + fx.links["provider-"+s.name].address()})
 			}
 		}
-		w.create(c)
+		fx.create(c)
 	}
 	for _, ns := range namespaces {
-		w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}})
-		nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "net", Annotations: placedBy(w.fleet.configs[ns])}}
-		nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
-		nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
-		w.create(nn)
-		nn.Status.IPv4Prefix, nn.Status.Created = subnet, metav1.Now()
-		if err := w.client.Status().Update(w.t.Context(), nn); err != nil {
-			w.t.Fatal(err)
+		fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}})
+		if err := fx.createNetworkNamespace(ns+"/net", fx.fleet.configs[ns], subnet); err != nil {
+			fx.t.Fatal(err)
 		}
 	}
+	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: subnetNamespace}})
 }
 
-func (w *world) create(o client.Object) {
-	w.t.Helper()
-	if err := w.client.Create(w.t.Context(), o); err != nil {
-		w.t.Fatalf("cannot create %T %s: %v", o, o.GetName(), err)
+func (fx *fixture) create(o client.Object) {
+	fx.t.Helper()
+	if err := fx.client.Create(fx.t.Context(), o); err != nil {
+		fx.t.Fatalf("cannot create %T %s: %v", o, o.GetName(), err)
 	}
 }
 

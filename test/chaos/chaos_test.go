@@ -22,13 +22,13 @@ import (
 )
 
 var (
-	timeFlag    = flag.Duration("time", 0, "how long rounds with random histories are begun, and how long a soak takes")
-	seedFlag    = flag.Uint64("seed", 0, "seed of the random histories; 0 takes the clock's")
-	historyFlag = flag.String("history", "", "file of a recorded history, which is played in place of all others")
-	shrinkFlag  = flag.Duration("shrink", 0, "how long the shortest history that fails is looked for")
+	timeFlag    = flag.Duration("time", 0, "how long to keep starting random rounds, or the duration of the soak test")
+	seedFlag    = flag.Uint64("seed", 0, "seed of the random histories; 0 uses the current time")
+	historyFlag = flag.String("history", "", "file with a recorded history to play instead of all others")
+	shrinkFlag  = flag.Duration("shrink", 0, "how long to search for the shortest failing history")
 )
 
-// roundLength is how long a round's history is.
+// roundLength is the duration of a round's history.
 const roundLength = 45 * time.Second
 
 func TestMain(m *testing.M) {
@@ -36,10 +36,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestChaos plays the recorded histories, and then random ones until the time is over.
+// TestChaos plays the recorded histories, and then random histories until the time is up.
 func TestChaos(t *testing.T) {
 	if *timeFlag == 0 && *historyFlag == "" {
-		t.Skip("it takes minutes: run make chaos")
+		t.Skip("this test takes minutes: run make chaos")
 	}
 	program := build(t, true)
 	fx := newFixture(t, program)
@@ -58,15 +58,15 @@ func TestChaos(t *testing.T) {
 		h.count(counts)
 		start := time.Now()
 		if wrong := fx.play(h); wrong != "" {
-			t.Errorf("SEED=%d, round %d:\n%s\n\nIts history:\n%s", seed, n, wrong, h)
+			t.Errorf("SEED=%d, round %d:\n%s\n\nHistory:\n%s", seed, n, wrong, h)
 			t.Fatal(retry(t, program, h))
 		}
-		fmt.Printf("chaos: round %d: %d steps, all right after %.0f s\n", n, len(h), time.Since(start).Seconds())
+		fmt.Printf("chaos: round %d: %d steps, passed after %.0f s\n", n, len(h), time.Since(start).Seconds())
 	}
 	fmt.Printf("chaos: SEED=%d, %.0f s:%s\n", seed, time.Since(began).Seconds(), summary(counts))
 }
 
-// playRecorded plays the histories of files, one after the other.
+// playRecorded plays the histories in the files that match a pattern.
 func playRecorded(t *testing.T, fx *fixture, pattern string) {
 	t.Helper()
 	files, err := filepath.Glob(pattern)
@@ -92,8 +92,8 @@ func summary(counts map[string]int) string {
 	return b.String()
 }
 
-// play plays a round: its history, a time in which nothing happens, and the deletion of everything.
-// It returns what is wrong.
+// play plays one round: the history, the recovery, and the deletion of all resources. It returns
+// the violated checks, or "" if the round passed.
 func (fx *fixture) play(h history) string {
 	if wrong := fx.live(h); wrong != "" {
 		return wrong
@@ -135,7 +135,7 @@ func (fx *fixture) correctRefused() string {
 	return fx.await()
 }
 
-// live has a history happen, and waits until all is right. It returns what is wrong.
+// live runs a history and waits for the recovery. It returns the violated checks.
 func (fx *fixture) live(h history) (wrong string) {
 	ctx, cancel := context.WithCancel(fx.t.Context())
 	watched := make(chan error, len(fx.keas))
@@ -159,7 +159,7 @@ func (fx *fixture) live(h history) (wrong string) {
 	return cmp.Or(fx.await(), fx.broken())
 }
 
-// broken returns what a replica has logged that it must not.
+// broken returns the first data race or panic in the logs of the replicas.
 func (fx *fixture) broken() string {
 	for _, name := range replicas {
 		if p, ok := fx.targets[name].(*program); ok {
@@ -171,8 +171,8 @@ func (fx *fixture) broken() string {
 	return ""
 }
 
-// run does each step at its time, and then ends all faults. A step of a user, who may have to wait,
-// can be later.
+// run executes each step at its time, and then ends all faults. A user's step can be late, because
+// it is retried while a fault blocks it.
 func (fx *fixture) run(h history) error {
 	began, users := time.Now(), make(chan error, 1)
 	go func() { users <- fx.steps(began, h.others()) }()
@@ -199,7 +199,7 @@ func (fx *fixture) restore() error {
 	for _, l := range fx.links {
 		l.mend()
 	}
-	// The databases first: Kea needs its own to start.
+	// Start the databases first, because Kea needs them to start.
 	for _, name := range []string{"postgres", "mysql", "apiserver", "kea1", "kea2", "kea3", "kea4", "webhook", "provider1", "provider2"} {
 		if f, ok := fx.targets[name].(freezer); ok {
 			f.thaw()
@@ -211,8 +211,8 @@ func (fx *fixture) restore() error {
 	return nil
 }
 
-// clear takes all leases away, and moves the namespaces back. Leases go one by one: those that
-// lease4-wipe takes from memory come back from the file after a kill.
+// clear deletes all leases and resets the NetworkNamespaces. It deletes leases one by one, because
+// leases that lease4-wipe removes from memory return from the lease file after a kill.
 func (fx *fixture) clear() error {
 	err := fx.try(func(ctx context.Context) error {
 		for device := range fx.fleet.leased {
@@ -232,23 +232,23 @@ func (fx *fixture) clear() error {
 	return err
 }
 
-// retry looks for the shortest part of a history that fails on new servers.
+// retry searches for the shortest part of a history that fails on new servers.
 func retry(t *testing.T, program string, h history) string {
 	t.Helper()
 	fails := func(h history) bool {
 		if h.sharesDevices() {
-			return false // That is a failure of another kind.
+			return false // This history would fail for a different reason.
 		}
 		var wrong string
 		t.Run("retry", func(t *testing.T) { wrong = newFixture(t, program).play(h) })
 		return wrong != ""
 	}
 	if *shrinkFlag == 0 {
-		return "make chaos looks for a shorter history."
+		return "To search for a shorter history, run make chaos."
 	}
 	deadline := time.Now().Add(*shrinkFlag)
 	if !fails(h) {
-		return "On new servers the same history did not fail."
+		return "The same history did not fail on new servers."
 	}
-	return fmt.Sprintf("The shortest that failed on new servers:\n%s", shortest(h, deadline, fails))
+	return fmt.Sprintf("The shortest history that failed on new servers:\n%s", shortest(h, deadline, fails))
 }

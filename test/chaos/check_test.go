@@ -23,7 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// pinned is what a device is to have in Kea.
+// pinned is the reservation that a device must have in Kea.
 type pinned struct {
 	config, name string // of the provider configuration, and of the resource or the machine
 	device       int
@@ -32,7 +32,7 @@ type pinned struct {
 	hostname     string
 }
 
-// pinned returns what every device is to have.
+// pinned returns the expected reservations of all devices.
 func (f fleet) pinned() []pinned {
 	var out []pinned
 	for name, m := range f.machines {
@@ -56,13 +56,13 @@ func (f fleet) pinned() []pinned {
 	return out
 }
 
-// wrong says how the servers differ from what users want: "" if they do not. In each Kea there is a
-// reservation for each device that has an address, once, marked as the provider's, and all those
-// that are not the provider's are as they were. Each KeaReservation and NetworkConfiguration is
-// there and says so, and nothing else is.
-func (fx *fixture) wrong(ctx context.Context) string {
+// violations describes how the servers differ from the fleet, or returns "" if they match. Each Kea
+// server must have exactly the expected reservations and subnets, with the provider's marker, and
+// everything that the provider does not manage must be unchanged. Exactly the expected resources
+// must exist, and their status must report this state.
+func (fx *fixture) violations(ctx context.Context) string {
 	var out []string
-	say := func(what string, want, got []string, err error) {
+	compare := func(what string, want, got []string, err error) {
 		if err != nil {
 			out = append(out, fmt.Sprintf("cannot read %s: %v", what, err))
 		} else if diff := difference(want, got); diff != "" {
@@ -72,33 +72,33 @@ func (fx *fixture) wrong(ctx context.Context) string {
 	all := fx.fleet.pinned()
 	for _, s := range fx.keas {
 		got, err := s.hosts(ctx, all)
-		say("the reservations of "+s.name, s.wanted(all), got, err)
+		compare("the reservations of "+s.name, s.wanted(all), got, err)
 		got, err = s.subnets(ctx, fx.fleet)
-		say("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
+		compare("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
 	}
 	got, err := fx.resources(ctx)
-	say("KeaReservations", wantedResources(all), got, err)
+	compare("KeaReservations", wantedResources(all), got, err)
 	got, err = fx.keaSubnets(ctx)
-	say("KeaSubnets", fx.fleet.wantedKeaSubnets(), got, err)
+	compare("KeaSubnets", fx.fleet.wantedKeaSubnets(), got, err)
 	got, err = fx.networkConfigurations(ctx)
-	say("NetworkConfigurations", fx.fleet.wantedMachines(), got, err)
+	compare("NetworkConfigurations", fx.fleet.wantedMachines(), got, err)
 	got, err = fx.configurations(ctx)
-	say("ClusterProviderConfigs", []string{mysqlConfig + " Healthy True", pairConfig + " Healthy True", postgresConfig + " Healthy True"}, got, err)
+	compare("ClusterProviderConfigs", []string{mysqlConfig + " Healthy True", pairConfig + " Healthy True", postgresConfig + " Healthy True"}, got, err)
 	return strings.Join(out, "\n")
 }
 
-// difference returns the lines that are in one list only, or more often than in the other.
+// difference returns the lines that occur more often in one list than in the other.
 func difference(want, got []string) string {
-	often := map[string]int{}
+	counts := map[string]int{}
 	for _, line := range got {
-		often[line]++
+		counts[line]++
 	}
 	for _, line := range want {
-		often[line]--
+		counts[line]--
 	}
 	var b strings.Builder
-	for _, line := range slices.Sorted(maps.Keys(often)) {
-		if n := often[line]; n != 0 {
+	for _, line := range slices.Sorted(maps.Keys(counts)) {
+		if n := counts[line]; n != 0 {
 			sign := map[bool]string{true: "+", false: "-"}[n > 0]
 			fmt.Fprintf(&b, "\n  %s %s", sign, line)
 		}
@@ -106,7 +106,7 @@ func difference(want, got []string) string {
 	return b.String()
 }
 
-// wanted are the reservations that a Kea is to have, a line each.
+// wanted returns the lines that server.hosts must return.
 func (s *server) wanted(all []pinned) []string {
 	out := slices.Clone(s.foreign)
 	for _, p := range all {
@@ -117,8 +117,7 @@ func (s *server) wanted(all []pinned) []string {
 	return out
 }
 
-// hosts are the reservations that a Kea has, a line each. Hostnames that are not managed
-// are left out.
+// hosts describes each reservation of a server in one line. It omits unmanaged hostnames.
 func (s *server) hosts(ctx context.Context, all []pinned) ([]string, error) {
 	managed := map[kea.Identifier]bool{}
 	for _, p := range all {
@@ -138,7 +137,8 @@ func (s *server) hosts(ctx context.Context, all []pinned) ([]string, error) {
 	return out, nil
 }
 
-// describe writes a reservation in a line, with all that one has which is not the provider's.
+// describe formats a reservation as one line. It includes every field of a reservation that the
+// provider does not own.
 func describe(r kea.Reservation, managesHostname bool) string {
 	if _, ours := r.UserContext["crossplane"]; !ours {
 		all, err := json.Marshal(r)
@@ -182,7 +182,7 @@ func (fx *fixture) resources(ctx context.Context) ([]string, error) {
 	return out, nil
 }
 
-// state is Ready, or why a KeaReservation is not.
+// state returns "Ready", or the reason why a KeaReservation is not ready.
 func state(r *v1alpha1.KeaReservation) string {
 	wanted := []xpv2.ConditionType{xpv2.TypeSynced, xpv2.TypeReady}
 	if r.Spec.ProviderConfigReference.Name == pairConfig && r.Spec.ForProvider.IPAddress != "" {
@@ -274,26 +274,27 @@ func sortedList(s []string) string {
 // checkTimeout limits each read of a Kea server for a check.
 const checkTimeout = 5 * time.Second
 
-// recovery is how long the provider may take, after all faults are over, until all is as it should.
-// A replica that takes over takes 17 s, and Kea's pair about 10.
+// recovery is how long the provider may take to converge after all faults have ended. A leader
+// failover takes 17 s, and the HA pair needs about 10 s.
 const recovery = 4 * time.Minute
 
-// settled is how long nothing may be wrong until it is over: several snapshots.
+// settled is how long all checks must keep passing. It covers several snapshots.
 const settled = 4 * time.Second
 
-// await waits until nothing is wrong, and remains so. It returns what is wrong otherwise.
+// await waits until all checks pass and keep passing. It returns the violated checks if that does
+// not happen in time.
 func (fx *fixture) await() string {
 	var since time.Time
 	deadline := time.Now().Add(recovery)
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for ; ; <-tick.C {
-		// It may have been created after its removal, by a request that was on its way that long.
+		// A delayed request may have created the webhook after its removal.
 		_ = fx.webhook.start()
 		for _, s := range fx.fleet.subnets {
 			fx.syncLeases(s)
 		}
-		wrong := fx.wrong(fx.t.Context())
+		wrong := fx.violations(fx.t.Context())
 		switch {
 		case wrong != "":
 			since = time.Time{}
@@ -303,7 +304,7 @@ func (fx *fixture) await() string {
 			return ""
 		}
 		if time.Now().After(deadline) {
-			return cmp.Or(wrong, "It has not been right for long enough.")
+			return cmp.Or(wrong, "The checks did not pass for long enough.")
 		}
 	}
 }

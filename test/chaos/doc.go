@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package chaos shows that no sequence of faults makes the provider lose, steal or leak a
-// reservation: `make chaos TIME=10m SEED=7` runs it. Everything is real: an API server, two
-// replicas of the provider with leader election, a pair of Kea servers in hot standby with their
-// reservations in memory, and two with a PostgreSQL and a MariaDB.
+// Package chaos checks that random, overlapping faults do not make the provider lose, steal or leak
+// a reservation or a subnet. Run it with `make chaos TIME=10m SEED=7`. All servers are real: an API
+// server, two provider replicas with leader election, a hot-standby pair of Kea servers with
+// reservations in memory, and two Kea servers with PostgreSQL and MariaDB.
 //
-// A round begins and ends with nothing. Its history, which the seed decides, is what users, other
-// administrators of Kea, and fate do to them in its time:
+// A round begins and ends without resources. A seed determines its history, which contains three
+// types of steps:
 //
-//	users     create, edit, move and delete NetworkConfigurations and KeaReservations
-//	others    remove and change reservations in Kea, which is not theirs to do
-//	fate      kills and freezes a server or a replica, cuts or breaks a connection
+//   - Users create, edit, move and delete NetworkConfigurations, KeaReservations and KeaSubnets.
+//   - Administrators change and delete reservations and subnets directly in Kea.
+//   - Faults kill or freeze a process, or interrupt a connection.
 //
-// Then everything is up again, and within a few minutes all must be right: see wrong. If it is not,
-// the round is tried again on new servers with less and less of its history, and the shortest one
-// that fails is printed. `make chaos HISTORY=file` runs one again.
+// Then all faults end, and the checks in fixture.violations must pass within a few minutes. If they
+// do not, the test replays parts of the history on new servers, and prints the shortest part that
+// still fails. `make chaos HISTORY=file` replays a history.
 //
-// A soak (`make soak TIME=1h FLEET=5000`) is a single history, with few changes and faults. It
-// fails if what the provider uses grows.
+// The soak test (`make soak TIME=1h FLEET=5000`) plays one long history with few changes and
+// faults. It fails if the provider's resource usage grows.
 package chaos

@@ -24,7 +24,7 @@ func (s *server) start() error {
 }
 
 func (s *server) freeze() {
-	if !s.Ended() { // A part of a history may lack the start.
+	if !s.Ended() { // A shortened history may lack the start step.
 		s.Hang(s.t)
 	}
 }
@@ -35,7 +35,8 @@ func (s *server) thaw() {
 	}
 }
 
-// database is a database server. The PostgreSQL is no freezer, as it has a process for each client.
+// database is a database server. PostgreSQL cannot be frozen, because it runs one process per
+// client.
 type database struct {
 	t     testing.TB
 	begin func(testing.TB)
@@ -56,7 +57,7 @@ func (d *database) start() error {
 	return nil
 }
 
-// mysql is the MariaDB.
+// mysql is the MariaDB server.
 type mysql struct {
 	database
 
@@ -66,8 +67,8 @@ type mysql struct {
 func (m *mysql) freeze() { m.server.Hang() }
 func (m *mysql) thaw()   { m.server.Resume() }
 
-// webhook is one that the API server asks about each write of a KeaReservation, also a user's. When
-// it is "killed" it is configured and does not answer, so that each is refused.
+// webhook is an admission webhook for all writes to KeaReservations and KeaSubnets, including those
+// of users. "Killing" it registers it with an unreachable address, so that every write is rejected.
 type webhook struct{ client client.Client }
 
 func (h *webhook) kill() {
@@ -84,13 +85,13 @@ func (h *webhook) kill() {
 				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keasubnets", "keasubnets/status"}},
 			}},
 		}},
-	}) // The API server may be away.
+	}) // The API server may be unavailable.
 }
 
 func (h *webhook) start() error {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	_ = h.remove(ctx) // As above. It is tried again in the end.
+	_ = h.remove(ctx) // The API server may be unavailable. The end of the round retries.
 	return nil
 }
 

@@ -25,10 +25,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// subnet is the one that every Kea has, with subnet-id 1. It has no pool: leases are put into Kea.
+// subnet is the fixed subnet in every server's file, with ID 1. It needs no pool, because the test
+// adds leases through Kea's API.
 const subnet = "10.123.0.0/16"
 
-// The provider configurations: that of the pair, and those of the Keas with a database.
+// The provider configurations of the HA pair and of the two servers with a database.
 const (
 	pairConfig     = "pair"
 	postgresConfig = "postgres"
@@ -40,18 +41,18 @@ var configs = []string{pairConfig, postgresConfig, mysqlConfig}
 // serversOf lists the servers of each provider configuration.
 var serversOf = map[string][]string{pairConfig: {"kea1", "kea2"}, postgresConfig: {"kea3"}, mysqlConfig: {"kea4"}}
 
-// replicas are the two of the provider.
+// replicas names the provider replicas.
 var replicas = []string{"provider1", "provider2"}
 
-// namespaces have a NetworkNamespace each.
+// namespaces each contain one NetworkNamespace for the fixed subnet.
 var namespaces = []string{"red", "blue", "green"}
 
-// firstConfigs are the provider configurations of their machines when a round begins.
+// firstConfigs returns the provider configuration of each namespace at the start of a round.
 func firstConfigs() map[string]string {
 	return map[string]string{"red": pairConfig, "blue": postgresConfig, "green": mysqlConfig}
 }
 
-// fixture is all that a round happens to.
+// fixture contains the servers of a test, and the state that they must reach.
 type fixture struct {
 	t       testing.TB
 	plane   *testenv.ControlPlane
@@ -63,20 +64,20 @@ type fixture struct {
 	fleet   fleet
 }
 
-// A target can be killed, and started again.
+// A target can be killed and restarted.
 type target interface {
 	kill()
 	start() error
 }
 
-// A freezer can be frozen, too.
+// A freezer is a target that can also be frozen.
 type freezer interface {
 	target
 	freeze()
 	thaw()
 }
 
-// server is a Kea with the client that others than the provider use.
+// server is a Kea server, with a client that bypasses the links.
 type server struct {
 	*testenv.Kea
 	t      testing.TB
@@ -117,7 +118,7 @@ func newFixture(t testing.TB, program string) *fixture {
 	return fx
 }
 
-// link makes a link of a name.
+// link creates a named link.
 func (fx *fixture) link(name, to string) *link {
 	fx.t.Helper()
 	l := newLink(fx.t, to)
@@ -125,7 +126,7 @@ func (fx *fixture) link(name, to string) *link {
 	return l
 }
 
-// static are reservations in the configuration of each Kea, which are not the provider's.
+// static lists unowned reservations in every server's configuration file.
 var static = []map[string]any{
 	{"hw-address": "00:ff:00:00:00:01", "ip-address": "10.123.200.1", "hostname": "router"},
 	{"hw-address": "00:ff:00:00:00:02", "ip-address": "10.123.200.2", "option-data": []any{map[string]any{"name": "domain-name-servers", "data": "10.0.0.1"}}},
@@ -177,13 +178,13 @@ func (fx *fixture) startWithMariaDB(options testenv.KeaOptions) *testenv.Kea {
 	return testenv.StartKea(fx.t, options)
 }
 
-// survives is how a Kea goes on when its database is away. By default it ends.
+// survives keeps Kea running while its database is unavailable. By default, Kea exits.
 var survives = map[string]any{
 	"on-fail": "serve-retry-continue", "max-reconnect-tries": 1000, "reconnect-wait-time": 500, "retry-on-startup": true,
 }
 
-// recordUnmanaged puts a reservation that is not the provider's into each database. In memory it would
-// not outlive a kill.
+// recordUnmanaged adds an unowned reservation to each database, and records everything that the
+// provider must leave unchanged. A reservation in memory would not survive a kill.
 func (fx *fixture) recordUnmanaged() {
 	fx.t.Helper()
 	for _, s := range fx.keas {
@@ -206,7 +207,7 @@ func (fx *fixture) recordUnmanaged() {
 	}
 }
 
-// find returns the Kea of a name.
+// find returns the Kea server with a name.
 func (fx *fixture) find(name string) (*server, error) {
 	for _, s := range fx.keas {
 		if s.name == name {
@@ -216,7 +217,7 @@ func (fx *fixture) find(name string) (*server, error) {
 	return nil, fmt.Errorf("cannot find a Kea %s", name)
 }
 
-// network makes what machines and reservations need beside themselves.
+// createConfigs creates the provider configurations, namespaces and NetworkNamespaces.
 func (fx *fixture) createConfigs() {
 	fx.t.Helper()
 	for _, config := range configs {
@@ -256,7 +257,7 @@ func newClient(cfg *rest.Config) (client.Client, error) {
 	}
 	s.AddKnownTypes(crds.GroupVersion, &crds.NetworkNamespace{})
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.Timeout = -1, 5*time.Second // It asks servers that are frozen.
+	cfg.QPS, cfg.Timeout = -1, 5*time.Second // The API server may be frozen.
 	cfg.WarningHandler = rest.NoWarnings{}
 	return client.New(cfg, client.Options{Scheme: s})
 }

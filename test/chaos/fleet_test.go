@@ -22,22 +22,21 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// fleet is what users want at a time. It is what the servers are compared with at the end of a
-// round.
+// fleet is the desired state. The servers are compared with it at the end of a round.
 type fleet struct {
 	configs      map[string]string    // the provider configuration of the machines of each namespace
 	machines     map[string]*machine  // NetworkConfigurations, by namespace/name
-	reservations map[string]*reserved // KeaReservations that users make, by namespace/name
+	reservations map[string]*reserved // KeaReservations that users create, by namespace/name
 	leased       map[int]bool         // devices that have a lease
 	subnets      map[network]*managedSubnet
 }
 
-// machine is a NetworkConfiguration. Each of its devices is pinned to the address of its number.
+// machine is a NetworkConfiguration. Each device is pinned to the address with its number.
 type machine struct {
 	devices []int
 }
 
-// reserved is a KeaReservation with an address of its own.
+// reserved is a KeaReservation that specifies its address.
 type reserved struct {
 	config          string
 	device, address int
@@ -51,17 +50,17 @@ func newFleet() fleet {
 	}
 }
 
-// Device n has a hardware address, and address n is one of the subnet. A device that has a lease
-// has that of its number.
+// A number determines the hardware address of a device and an address in the fixed subnet. A device
+// leases the address with its own number.
 
 func macOf(n int) string { return fmt.Sprintf("00:02:12:00:%02x:%02x", n>>8, n&255) }
 
 func addressOf(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, byte(n >> 8), byte(n)}) }
 
-// patience is how long a user tries again, until a fault is over.
+// patience is how long a user retries a request.
 const patience = 2 * time.Minute
 
-// try does something that a fault may be in the way of, until it is done.
+// try retries a request that a fault may block.
 func (fx *fixture) try(do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(fx.t.Context(), patience)
 	defer cancel()
@@ -74,13 +73,13 @@ func (fx *fixture) try(do func(context.Context) error) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("cannot do what a user does in %s: %w", patience, err)
+			return fmt.Errorf("the request did not succeed within %s: %w", patience, err)
 		case <-tick.C:
 		}
 	}
 }
 
-// createMachine NAME DEVICES: a user creates a NetworkConfiguration.
+// createMachine implements "machine NAME DEVICES". It creates a NetworkConfiguration.
 func (fx *fixture) createMachine(args []string) error {
 	devices, err := numbers(args[1])
 	if err != nil {
@@ -116,7 +115,7 @@ func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 	})
 }
 
-// setDevices NAME DEVICES: a user changes the interfaces of a machine.
+// setDevices implements "devices NAME DEVICES". It changes the interfaces of a machine.
 func (fx *fixture) setDevices(args []string) error {
 	m, found := fx.fleet.machines[args[0]]
 	if !found {
@@ -131,14 +130,14 @@ func (fx *fixture) setDevices(args []string) error {
 	})
 }
 
-// move NAMESPACE CONFIG: a user has the machines of a namespace served by other servers.
+// move implements "move NAMESPACE CONFIG". It moves a namespace's machines to other servers.
 func (fx *fixture) move(args []string) error {
 	fx.fleet.configs[args[0]] = args[1]
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(args[0] + "/net")}
 	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = placedBy(args[1]) })
 }
 
-// createReservation NAME CONFIG DEVICE ADDRESS: a user creates a KeaReservation.
+// createReservation implements "reserve NAME CONFIG DEVICE ADDRESS". It creates a KeaReservation.
 func (fx *fixture) createReservation(args []string) error {
 	device, err := strconv.Atoi(args[2])
 	if err != nil {
@@ -163,7 +162,7 @@ func referenceTo(config string) *xpv2.ProviderConfigReference {
 	return &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
 }
 
-// setAddress NAME ADDRESS: a user changes the address of a KeaReservation.
+// setAddress implements "readdress NAME ADDRESS". It changes the address of a KeaReservation.
 func (fx *fixture) setAddress(args []string) error {
 	r, found := fx.fleet.reservations[args[0]]
 	if !found {
@@ -178,7 +177,7 @@ func (fx *fixture) setAddress(args []string) error {
 	})
 }
 
-// setHostname NAME HOSTNAME: a user changes the hostname of a KeaReservation.
+// setHostname implements "hostname NAME HOSTNAME". It changes the hostname of a KeaReservation.
 func (fx *fixture) setHostname(args []string) error {
 	r, found := fx.fleet.reservations[args[0]]
 	if !found {
@@ -190,7 +189,7 @@ func (fx *fixture) setHostname(args []string) error {
 	})
 }
 
-// deleteObject NAME: a user deletes a NetworkConfiguration or a KeaReservation.
+// deleteObject implements "delete NAME". It deletes a NetworkConfiguration or a KeaReservation.
 func (fx *fixture) deleteObject(args []string) error {
 	var o client.Object = &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}
 	if _, found := fx.fleet.machines[args[0]]; found {
@@ -205,7 +204,7 @@ func (fx *fixture) delete(o client.Object) error {
 	return fx.try(func(ctx context.Context) error { return client.IgnoreNotFound(fx.client.Delete(ctx, o)) })
 }
 
-// createObject creates an object. An error may come although it is created.
+// createObject creates an object. An earlier attempt may have succeeded despite its error.
 func (fx *fixture) createObject(o client.Object) error {
 	return fx.try(func(ctx context.Context) error {
 		err := fx.client.Create(ctx, o)
@@ -216,7 +215,7 @@ func (fx *fixture) createObject(o client.Object) error {
 	})
 }
 
-// edit changes an object as a user does who tries again on a conflict.
+// edit changes an object, and retries after a conflict.
 func edit[T client.Object](fx *fixture, o T, change func(T)) error {
 	return fx.try(func(ctx context.Context) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
@@ -236,7 +235,7 @@ func nameOf(o client.Object) string {
 	return types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}.String()
 }
 
-// placedBy are the annotations of a NetworkNamespace whose machines use a provider configuration.
+// placedBy returns the annotations that assign a provider configuration to a NetworkNamespace.
 func placedBy(config string) map[string]string {
 	return map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + config}
 }
@@ -249,7 +248,7 @@ func interfaces(devices []int) []crds.NetworkConfigurationInterface {
 	return out
 }
 
-// numbers reads devices as 1,2,3.
+// numbers parses a list of devices, such as 1,2,3.
 func numbers(s string) ([]int, error) {
 	var out []int
 	for f := range strings.SplitSeq(s, ",") {
@@ -262,7 +261,7 @@ func numbers(s string) ([]int, error) {
 	return out, nil
 }
 
-// list writes devices as 1,2,3.
+// list formats a list of devices, such as 1,2,3.
 func list(devices []int) string {
 	var out []string
 	for _, d := range slices.Sorted(slices.Values(devices)) {

@@ -7,19 +7,20 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestPlan: a seed decides a history, which can be written and read, and in which all that fate
-// begins ends, too.
+// TestPlan checks that a seed determines the history, that a history can be written and parsed, and
+// that every fault ends.
 func TestPlan(t *testing.T) {
 	planned := func(seed uint64) history { return plan(rand.New(rand.NewPCG(seed, 0)), round(0)) }
 	h := planned(1)
 	if diff := cmp.Diff(h.String(), planned(1).String()); diff != "" {
-		t.Errorf("the same seed, another history: -first, +second:\n%s", diff)
+		t.Errorf("one seed gave two histories: -first, +second:\n%s", diff)
 	}
 	if h.String() == planned(2).String() {
 		t.Error("two seeds have the same history")
@@ -44,7 +45,7 @@ func TestPlan(t *testing.T) {
 			lasting[s.args[0]]--
 		}
 		if n := lasting[s.args[0]]; n < 0 || n > 1 {
-			t.Errorf("%s: %d faults of %s last", s, n, s.args[0])
+			t.Errorf("%s: %d faults of %s are active", s, n, s.args[0])
 		}
 	}
 	for on, n := range lasting {
@@ -54,16 +55,42 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-// TestSharesDevices: a part of a history in which a device is not given up is found.
+// TestPlanUsesAllVerbs checks that random histories contain every verb with the right number of
+// arguments, and that a round stays within its numbers.
+func TestPlanUsesAllVerbs(t *testing.T) {
+	counts := map[string]int{}
+	for seed := range uint64(20) {
+		h := plan(rand.New(rand.NewPCG(seed, 0)), round(0))
+		h.count(counts)
+		for _, s := range h {
+			if len(s.args) != verbs[s.verb].args {
+				t.Fatalf("%s: want %d arguments", s, verbs[s.verb].args)
+			}
+			if s.verb != "subnet-machine" && s.verb != "subnet-reserve" {
+				continue
+			}
+			if device, _ := strconv.Atoi(s.args[1]); device > firstDevice+numbersPerRound {
+				t.Errorf("seed %d: %s: the device belongs to the next round", seed, s)
+			}
+		}
+	}
+	for name := range verbs {
+		if counts[name] == 0 {
+			t.Errorf("no history contains the verb %s", name)
+		}
+	}
+}
+
+// TestSharesDevices checks the detection of histories in which two machines have the same device.
 func TestSharesDevices(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason string
 		lines  []string
 		want   bool
 	}{
-		"GivenUp": {"A device may go to another machine.", []string{"0 machine a/x 1,2", "1 devices a/x 1", "2 machine a/y 2", "3 delete a/x", "4 machine a/z 1"}, false},
-		"Kept":    {"But not while a machine has it.", []string{"0 machine a/x 1,2", "2 machine a/y 2"}, true},
-		"Again":   {"It has it until that is deleted.", []string{"0 machine a/x 1", "1 devices a/x 1,2", "2 machine a/y 2"}, true},
+		"GivenUp": {"A released device can move to another machine.", []string{"0 machine a/x 1,2", "1 devices a/x 1", "2 machine a/y 2", "3 delete a/x", "4 machine a/z 1"}, false},
+		"Kept":    {"Two machines have device 2.", []string{"0 machine a/x 1,2", "2 machine a/y 2"}, true},
+		"Again":   {"A device that was added later counts too.", []string{"0 machine a/x 1", "1 devices a/x 1,2", "2 machine a/y 2"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var h history
@@ -81,12 +108,12 @@ func TestSharesDevices(t *testing.T) {
 	}
 }
 
-// TestParseStep: a line that cannot be read is an error and no step.
+// TestParseStep checks that an invalid line is an error.
 func TestParseStep(t *testing.T) {
 	for name, tc := range map[string]struct{ reason, line string }{
-		"NoTime":  {"A step has a time.", "kill kea1"},
-		"NoVerb":  {"And it does something.", "1.00"},
-		"Unknown": {"That is one of the verbs.", "1.00 explode kea1"},
+		"NoTime":  {"A step needs a time.", "kill kea1"},
+		"NoVerb":  {"A step needs a verb.", "1.00"},
+		"Unknown": {"The verb must exist.", "1.00 explode kea1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if s, err := parseStep(tc.line); err == nil {
@@ -96,7 +123,7 @@ func TestParseStep(t *testing.T) {
 	}
 }
 
-// TestShortest: what does not matter for a failure is dropped.
+// TestShortest checks that the steps which are irrelevant to a failure are removed.
 func TestShortest(t *testing.T) {
 	var all history
 	for i := range 100 {
@@ -107,9 +134,9 @@ func TestShortest(t *testing.T) {
 		needed []int
 	}{
 		"One":   {"One step is enough.", []int{63}},
-		"Two":   {"Two that are far from each other are needed.", []int{3, 90}},
-		"Three": {"Three are.", []int{10, 11, 77}},
-		"None":  {"It fails whatever happens.", nil},
+		"Two":   {"Two distant steps are needed.", []int{3, 90}},
+		"Three": {"Three steps are needed.", []int{10, 11, 77}},
+		"None":  {"Every history fails.", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := shortest(all, time.Now().Add(time.Hour), func(h history) bool {
@@ -122,7 +149,7 @@ func TestShortest(t *testing.T) {
 				want = append(want, all[i])
 			}
 			if tc.needed == nil {
-				want = got[:min(1, len(got))] // One step is the shortest there is.
+				want = got[:min(1, len(got))] // A history keeps at least one step.
 			}
 			if diff := cmp.Diff(want.String(), got.String()); diff != "" {
 				t.Errorf("%s\nshortest(...): -want, +got:\n%s", tc.reason, diff)
@@ -130,6 +157,6 @@ func TestShortest(t *testing.T) {
 		})
 	}
 	if got := shortest(all, time.Now(), func(history) bool { return true }); len(got) != len(all) {
-		t.Errorf("after the deadline it tries to drop some of %d steps: %d are left", len(all), len(got))
+		t.Errorf("shortest(...) of %d steps left %d steps after the deadline, want all", len(all), len(got))
 	}
 }

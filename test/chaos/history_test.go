@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// A step is something that happens at a time of a round: a line of its history.
+// A step is one line of a history: an action and its time within the round.
 type step struct {
 	at   time.Duration
 	verb string
@@ -22,7 +22,7 @@ func (s step) String() string {
 	return strings.TrimSpace(fmt.Sprintf("%6.2f %s %s", s.at.Seconds(), s.verb, strings.Join(s.args, " ")))
 }
 
-// parseStep reads what String writes: a time in seconds, a verb and its arguments.
+// parseStep parses the format of step.String: a time in seconds, a verb and its arguments.
 func parseStep(line string) (step, error) {
 	f := strings.Fields(line)
 	if len(f) < 2 {
@@ -38,7 +38,7 @@ func parseStep(line string) (step, error) {
 	return step{at: at, verb: f[1], args: f[2:]}, nil
 }
 
-// A history is all that happens in a round, in the order of time.
+// A history contains the steps of a round, sorted by time.
 type history []step
 
 func (h history) String() string {
@@ -49,7 +49,7 @@ func (h history) String() string {
 	return b.String()
 }
 
-// readHistory reads a file with a step in each line, but for empty lines and comments with "#".
+// readHistory reads a file with one step per line. It skips empty lines and "#" comments.
 func readHistory(file string) (history, error) {
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -70,7 +70,7 @@ func readHistory(file string) (history, error) {
 	return out, nil
 }
 
-// faults returns the steps that are fate's.
+// faults returns the steps that begin or end a fault.
 func (h history) faults() history {
 	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return !verbs[s.verb].fault })
 }
@@ -80,8 +80,8 @@ func (h history) others() history {
 	return slices.DeleteFunc(slices.Clone(h), func(s step) bool { return verbs[s.verb].fault })
 }
 
-// sharesDevices reports whether two machines have a device at the same time, as in a history
-// without the step by which the first one gave it up.
+// sharesDevices reports whether two machines have the same device at the same time. That happens if
+// a shortened history lacks the step in which the first machine released the device.
 func (h history) sharesDevices() bool {
 	of := map[string]string{} // the machine of each device
 	for _, s := range h {
@@ -102,16 +102,15 @@ func (h history) sharesDevices() bool {
 	return false
 }
 
-// count says how often each verb occurs.
+// count adds the number of steps of each verb to a map.
 func (h history) count(into map[string]int) {
 	for _, s := range h {
 		into[s.verb]++
 	}
 }
 
-// shortest drops parts of a history for which fails returns true, as long as what is left still
-// fails: halves first, then quarters and so on. It ends when nothing can be dropped, or at the
-// deadline.
+// shortest removes parts of a failing history as long as the rest still fails: first halves, then
+// quarters, and so on. It returns when nothing can be removed, or at the deadline.
 func shortest(h history, deadline time.Time, fails func(history) bool) history {
 	for parts := 2; len(h) > 1; {
 		shorter, dropped := h, false
@@ -144,7 +143,7 @@ func indexes(n int) []int {
 	return out
 }
 
-// without returns the history without the steps of these indexes.
+// without returns the history without a contiguous range of steps.
 func without(h history, part []int) history {
 	return slices.Concat(h[:part[0]], h[part[len(part)-1]+1:])
 }

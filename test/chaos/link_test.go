@@ -10,19 +10,19 @@ import (
 	"testing"
 )
 
-// A link is a TCP connection between two programs that can be cut, so that nothing passes and
-// neither side learns of it, or broken, so that each side sees a reset.
+// A link is a TCP proxy between two programs. A cut link silently holds back all data. A severed
+// link resets its connections.
 type link struct {
 	listener net.Listener
 	to       string
 
-	mu     sync.Mutex    // guards what follows
+	mu     sync.Mutex    // guards the fields below
 	open   chan struct{} // closed while data passes
 	broken bool
 	conns  map[net.Conn]bool
 }
 
-// newLink makes a link that leads to an address.
+// newLink creates a link to an address.
 func newLink(t testing.TB, to string) *link {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -35,28 +35,28 @@ func newLink(t testing.TB, to string) *link {
 	serving.Go(out.serve)
 	t.Cleanup(func() {
 		_ = l.Close()
-		out.mend()  // Those that wait go on,
-		out.reset() // and end.
+		out.mend()  // Unblock the forwarding goroutines,
+		out.reset() // and make them exit.
 		serving.Wait()
 	})
 	return out
 }
 
-// address is where the link is reached.
+// address returns the address on which the link listens.
 func (l *link) address() string { return l.listener.Addr().String() }
 
-// cut has nothing pass. What is on its way arrives when the link is mended.
+// cut holds back all data until the link is mended.
 func (l *link) cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	select {
 	case <-l.open:
 		l.open = make(chan struct{})
-	default: // It is cut.
+	default: // The link is already cut.
 	}
 }
 
-// sever resets all connections, and each new one.
+// sever resets all current and new connections.
 func (l *link) sever() {
 	l.mu.Lock()
 	l.broken = true
@@ -64,7 +64,7 @@ func (l *link) sever() {
 	l.reset()
 }
 
-// mend ends what cut or sever began.
+// mend reverts cut and sever.
 func (l *link) mend() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -81,7 +81,7 @@ func (l *link) reset() {
 	defer l.mu.Unlock()
 	for c := range l.conns {
 		if tcp, ok := c.(*net.TCPConn); ok {
-			_ = tcp.SetLinger(0) // A reset, and no orderly end.
+			_ = tcp.SetLinger(0) // Send RST instead of FIN.
 		}
 		_ = c.Close()
 	}
@@ -100,7 +100,7 @@ func (l *link) serve() {
 	}
 }
 
-// pass connects the two sides until one of them ends.
+// pass forwards a connection until one side closes it.
 func (l *link) pass(from net.Conn) {
 	defer l.drop(from)
 	if !l.add(from) {
@@ -121,7 +121,7 @@ func (l *link) pass(from net.Conn) {
 	back.Wait()
 }
 
-// copy passes what comes from one side on, and then the end of it.
+// copy forwards the data of one direction, and then its end of stream.
 func (l *link) copy(to, from net.Conn) {
 	buffer := make([]byte, 32<<10)
 	for {
@@ -141,7 +141,7 @@ func (l *link) copy(to, from net.Conn) {
 	}
 }
 
-// wait returns when data may pass.
+// wait blocks while the link is cut.
 func (l *link) wait() {
 	l.mu.Lock()
 	open := l.open
@@ -149,7 +149,7 @@ func (l *link) wait() {
 	<-open
 }
 
-// add adds a connection, and reports whether the link is not broken.
+// add registers a connection. It returns false if the link is severed.
 func (l *link) add(c net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

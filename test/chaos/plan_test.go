@@ -12,32 +12,33 @@ import (
 	"time"
 )
 
-// planner makes up a history. It knows what each step leaves behind, so that a user never edits
-// what was deleted before.
+// planner generates a history. It tracks the effect of each step, so that users only edit resources
+// that exist.
 type planner struct {
 	rand   *rand.Rand
 	fleet  fleet
-	names  []string // of all that is there, in an order that only the seed decides
-	free   []int    // devices that were given up
-	number int      // of names, devices and addresses so far
+	names  []string // the existing resources, in a deterministic order
+	free   []int    // devices that a machine has released
+	number int      // the last number used for a name, device, address or network
 	steps  history
 }
 
-// A shape is how much happens in a history.
+// A shape sets the size of a history.
 type shape struct {
 	first        int           // the number of the first device
-	fleet        int           // machines and reservations at the beginning
-	start        time.Duration // in which users create these
-	length       time.Duration // of the history
-	change       time.Duration // between two steps of users or others after that, on average
-	fault        time.Duration // between two faults, on average
-	faults       []fault       // of which each is one
+	fleet        int           // the initial number of machines and reservations
+	start        time.Duration // the period in which users create them
+	length       time.Duration // the duration of the history
+	change       time.Duration // the mean time between two changes to machines and reservations
+	fault        time.Duration // the mean time between two faults
+	faults       []fault       // the faults to choose from
 	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
-	moves        bool          // whether machines move
+	moves        bool          // whether namespaces move to other servers
 }
 
-// round is the shape of the nth round: there is a step of users or others about twice a second, and
-// a fault every two seconds or so. Rounds that follow each other have other devices.
+// round returns the shape of the nth round. On average, machines and reservations change twice a
+// second, KeaSubnets change once a second, and a fault begins every two seconds. Consecutive rounds
+// use different devices.
 func round(n int) shape {
 	return shape{
 		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
@@ -46,7 +47,7 @@ func round(n int) shape {
 	}
 }
 
-// plan makes up a history.
+// plan generates a history.
 func plan(random *rand.Rand, of shape) history {
 	p := &planner{rand: random, fleet: newFleet(), number: of.first}
 	for range of.fleet {
@@ -65,10 +66,11 @@ func plan(random *rand.Rand, of shape) history {
 
 const (
 	firstDevice = 256
-	// numbersPerRound is how many numbers a round has to itself, and rounds how many rounds have.
+	// Each round has numbersPerRound numbers for its devices and networks. The numbers repeat after
+	// this many rounds.
 	numbersPerRound, rounds = 250, 100
-	// addressOffset is how far the addresses of KeaReservations are from the numbers of their
-	// devices, the addresses of leases.
+	// addressOffset separates the addresses that KeaReservations specify from the leased addresses,
+	// which have their devices' numbers.
 	addressOffset = 100 * 256
 )
 
@@ -82,19 +84,19 @@ func (p *planner) next() int {
 	return p.number
 }
 
-// about returns a random time of this average.
+// about returns an exponentially distributed duration with the mean d.
 func (p *planner) about(d time.Duration) time.Duration {
 	return time.Duration(float64(d) * p.rand.ExpFloat64())
 }
 
-// within returns a random time up to this one.
+// within returns a uniformly distributed duration below d.
 func (p *planner) within(d time.Duration) time.Duration {
 	return time.Duration(p.rand.Int64N(int64(d)))
 }
 
 func pick[T any](p *planner, from []T) T { return from[p.rand.IntN(len(from))] }
 
-// change has users or others do something.
+// change adds a random step of a user or an administrator.
 func (p *planner) change(at time.Duration, of shape) {
 	if len(p.names) < of.fleet/4 {
 		p.create(at)
@@ -130,7 +132,7 @@ func (p *planner) create(at time.Duration) {
 	p.names = append(p.names, name)
 }
 
-// devices returns devices that no machine has. Most of them have a lease, or obtain one soon.
+// devices returns devices that no machine has. Most of them have a lease, or get one soon.
 func (p *planner) devices(at time.Duration, n int) []int {
 	var out []int
 	for range n {
@@ -158,7 +160,7 @@ func (p *planner) delete(at time.Duration, name string) {
 	p.names = slices.DeleteFunc(p.names, func(n string) bool { return n == name })
 }
 
-// disturb has another administrator change what a Kea has of something.
+// disturb adds a step in which an administrator changes or deletes a reservation in Kea.
 func (p *planner) disturb(at time.Duration, name string) {
 	var config string
 	var device int
@@ -171,7 +173,7 @@ func (p *planner) disturb(at time.Duration, name string) {
 	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, serversOf[config]), strconv.Itoa(device))
 }
 
-// move has a user move the machines of a namespace to other servers.
+// move adds a step that moves the machines of a namespace to other servers.
 func (p *planner) move(at time.Duration, namespace string) {
 	from := p.fleet.configs[namespace]
 	to := pick(p, slices.DeleteFunc(slices.Clone(configs), func(c string) bool { return c == from }))
@@ -179,7 +181,7 @@ func (p *planner) move(at time.Duration, namespace string) {
 	p.add(at, "move", namespace, to)
 }
 
-// edit has a user edit something.
+// edit adds a step that edits a machine or a KeaReservation.
 func (p *planner) edit(at time.Duration, name string) {
 	m, isMachine := p.fleet.machines[name]
 	switch n := p.rand.IntN(2); {
@@ -198,10 +200,10 @@ func (p *planner) edit(at time.Duration, name string) {
 	}
 }
 
-// fault is a way to harm one thing, and back.
+// fault names a target, and the verbs that begin and end a fault on it.
 type fault struct{ on, begin, end string }
 
-// allFaults are all that there are.
+// allFaults returns every possible fault.
 func allFaults() []fault {
 	var out []fault
 	for _, target := range []string{"kea1", "kea2", "kea3", "kea4", "provider1", "provider2", "apiserver", "postgres", "mysql", "webhook"} {
@@ -216,7 +218,7 @@ func allFaults() []fault {
 	return out
 }
 
-// faults adds faults, of which several may last at a time, but one only for each thing.
+// faults adds random faults. Faults can overlap, but each target has at most one at a time.
 func (p *planner) faults(of shape) {
 	until := map[string]time.Duration{}
 	for at := of.start + time.Second; at < of.length; at += p.about(of.fault) {
@@ -226,7 +228,7 @@ func (p *planner) faults(of shape) {
 		}
 		lasts := time.Second + p.within(5*time.Second)
 		if p.rand.IntN(5) == 0 {
-			lasts += 15 * time.Second // Longer than the lease of the leader election.
+			lasts += 15 * time.Second // This exceeds the lease of the leader election.
 		}
 		until[f.on] = at + lasts
 		p.add(at, f.begin, f.on)

@@ -21,21 +21,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// program is a process that is started by a command line, and again as often as it ends by itself,
-// as a kubelet does.
+// program is a process that restarts whenever it exits, as under a kubelet.
 type program struct {
 	args, env []string
 	log       string
-	metrics   string // its address, if it has metrics
+	metrics   string // the address of the metrics endpoint, if any
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	down    bool
 	process *os.Process
 	running sync.WaitGroup
 }
 
-// restartDelay is how long after its end a program is started again: what a kubelet does, not what a
-// test waits for.
+// restartDelay simulates the kubelet's delay between an exit and the restart.
 const restartDelay = 500 * time.Millisecond
 
 func (p *program) kill() {
@@ -44,7 +42,7 @@ func (p *program) kill() {
 	process := p.process
 	p.mu.Unlock()
 	if process != nil {
-		_ = process.Kill() // It may have ended by itself.
+		_ = process.Kill() // The process may have exited already.
 	}
 	p.running.Wait()
 	p.mu.Lock()
@@ -56,7 +54,7 @@ func (p *program) start() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.down {
-		return nil // It runs, or is started again in a moment.
+		return nil // The process is running, or is about to restart.
 	}
 	p.down = false
 	cmd, err := p.run()
@@ -67,7 +65,7 @@ func (p *program) start() error {
 	return nil
 }
 
-// run starts the process. Its output is added to the log.
+// run starts the process, and appends its output to the log.
 func (p *program) run() (*exec.Cmd, error) {
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -84,7 +82,7 @@ func (p *program) run() (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// watch starts the program again when it ends, unless it is to be down.
+// watch restarts the program when it exits, unless it was killed.
 func (p *program) watch(cmd *exec.Cmd) {
 	for {
 		_ = cmd.Wait()
@@ -117,11 +115,11 @@ func (p *program) signal(s syscall.Signal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.process != nil {
-		_ = p.process.Signal(s) // It may have ended by itself.
+		_ = p.process.Signal(s) // The process may have exited already.
 	}
 }
 
-// newReplica starts a replica of the provider that reaches the API server at an address.
+// newReplica starts a provider replica that connects to the API server at an address.
 func newReplica(t testing.TB, name, binary, address string, kubeconfig []byte) *program {
 	t.Helper()
 	config, err := clientcmd.Load(kubeconfig)
@@ -157,7 +155,7 @@ func newReplica(t testing.TB, name, binary, address string, kubeconfig []byte) *
 	return p
 }
 
-// broken returns what a replica has logged that it must not: a data race, or a panic.
+// broken returns the first data race or panic in the replica's log.
 func (p *program) broken() string {
 	b, err := os.ReadFile(p.log)
 	if err != nil {
@@ -193,14 +191,14 @@ func newAPIServer(t testing.TB, plane *testenv.ControlPlane) *program {
 	return p
 }
 
-// child finds the process of a program that this one has started, by an argument that it has, and
-// returns its command line.
+// child finds a child process of this test by its name and one argument, and returns its command
+// line.
 func child(name, argument string) (pid int, args []string, err error) {
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range files {
 		line, err := os.ReadFile(file)
 		if err != nil {
-			continue // It has ended.
+			continue // The process has exited.
 		}
 		args := strings.Split(strings.TrimRight(string(line), "\x00"), "\x00")
 		stat, err := os.ReadFile(filepath.Join(filepath.Dir(file), "stat"))

@@ -19,14 +19,14 @@ import (
 	"time"
 )
 
-var fleetFlag = flag.Int("fleet", 5000, "how many machines and reservations a soak has")
+var fleetFlag = flag.Int("fleet", 5000, "number of machines and reservations in the soak test")
 
-// maxFleet is how many there are numbers for: each takes about two, and those that come later take
-// more.
+// maxFleet is the largest fleet for which there are enough numbers. Each resource uses about two,
+// and later changes use more.
 const maxFleet = 10_000
 
-// soak is the shape of a soak: one in a hundred changes in a minute, and there is a fault every
-// minute or so, which does not end the provider.
+// soak returns the shape of the soak test. Each minute, 1% of the fleet changes and about one fault
+// begins. No fault restarts the provider.
 func soak(fleet int, length time.Duration) shape {
 	start := time.Duration(fleet) * 30 * time.Millisecond
 	return shape{
@@ -38,7 +38,7 @@ func soak(fleet int, length time.Duration) shape {
 	}
 }
 
-// BenchmarkSoak has a fleet live for the given time, and fails if the provider grows meanwhile.
+// BenchmarkSoak runs a fleet for the given time, and fails if the provider's resource usage grows.
 func BenchmarkSoak(b *testing.B) {
 	seed := *seedFlag
 	if seed == 0 {
@@ -65,10 +65,10 @@ func BenchmarkSoak(b *testing.B) {
 	if what := grown(samples); what != "" {
 		b.Errorf("SEED=%d: %s", seed, what)
 	}
-	b.ReportMetric(0, "ns/op") // How long it took was given.
+	b.ReportMetric(0, "ns/op") // The duration is an input, not a result.
 }
 
-// A sample is what the replica that leads has at a time.
+// A sample is the resource usage of the leader at one time.
 type sample struct {
 	at                      time.Duration
 	pid                     int
@@ -79,7 +79,7 @@ type sample struct {
 // sampleEvery is the time between two samples.
 const sampleEvery = time.Minute
 
-// sample takes samples from a time on, until ctx ends.
+// sample collects samples after an initial delay, until ctx ends.
 func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 	began := time.Now()
 	var out []sample
@@ -103,14 +103,13 @@ func (fx *fixture) sample(ctx context.Context, from time.Duration) []sample {
 	}
 }
 
-// leader returns a sample of the replica with the most goroutines: the other one has no
-// controllers.
+// leader returns a sample of the replica with the most goroutines. The standby runs no controllers.
 func (fx *fixture) leader(ctx context.Context) (sample, error) {
 	var most sample
 	for _, name := range replicas {
 		p, ok := fx.targets[name].(*program)
 		if !ok {
-			return sample{}, fmt.Errorf("%s is no program", name)
+			return sample{}, fmt.Errorf("%s is not a program", name)
 		}
 		s, err := p.sample(ctx)
 		if err != nil {
@@ -128,7 +127,7 @@ func (p *program) sample(ctx context.Context) (sample, error) {
 	process := p.process
 	p.mu.Unlock()
 	if process == nil {
-		return sample{}, errors.New("it does not run")
+		return sample{}, errors.New("the replica is not running")
 	}
 	out := sample{pid: process.Pid}
 	open, err := os.ReadDir(filepath.Join("/proc", strconv.Itoa(out.pid), "fd"))
@@ -163,8 +162,9 @@ func readMetrics(ctx context.Context, url string) (map[string]float64, error) {
 	return out, nil
 }
 
-// grown says what has grown from the second quarter of the samples to the last, by more than a
-// tenth and some that come and go; "" if nothing has. In the first quarter caches fill.
+// grown describes the values that grew by more than 10% plus a margin between the second and the
+// last quarter of the samples, or returns "". The first quarter is ignored, because caches fill
+// then.
 func grown(samples []sample) string {
 	const quarters = 4
 	n := len(samples) / quarters
@@ -174,9 +174,9 @@ func grown(samples []sample) string {
 	before, after := samples[n:2*n], samples[len(samples)-n:]
 	var out []string
 	for _, of := range []struct {
-		what  string
-		some  float64
-		value func(sample) float64
+		what   string
+		margin float64
+		value  func(sample) float64
 	}{
 		{"MB resident", 5, func(s sample) float64 { return s.resident }},
 		{"goroutines", 10, func(s sample) float64 { return s.goroutines }},
@@ -184,12 +184,12 @@ func grown(samples []sample) string {
 	} {
 		was, is := mean(before, of.value), mean(after, of.value)
 		fmt.Printf("soak: %s: %.1f in the second quarter, %.1f in the last\n", of.what, was, is)
-		if is > 1.1*was+of.some {
+		if is > 1.1*was+of.margin {
 			out = append(out, fmt.Sprintf("%s have grown from %.1f to %.1f", of.what, was, is))
 		}
 	}
 	if slices.ContainsFunc(samples, func(s sample) bool { return s.pid != samples[0].pid }) {
-		out = append(out, "the provider was started again meanwhile, or another replica leads")
+		out = append(out, "the provider restarted, or the leader changed")
 	}
 	return strings.Join(out, "; ")
 }

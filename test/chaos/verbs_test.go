@@ -16,16 +16,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A verb is what a step does.
+// A verb is the action of a step.
 type verb struct {
 	args  int
-	fault bool // it is fate's, and does not wait for what users do
+	fault bool // faults run concurrently with the other steps, and never wait for them
 	do    func(fx *fixture, args []string) error
 }
 
 var verbs map[string]verb
 
-func init() { // A step is parsed by its verb, and verbs do steps.
+func init() { // A variable initializer would be an initialization cycle.
 	verbs = map[string]verb{
 		"machine":   {2, false, (*fixture).createMachine},
 		"devices":   {2, false, (*fixture).setDevices},
@@ -58,11 +58,11 @@ func init() { // A step is parsed by its verb, and verbs do steps.
 	}
 }
 
-// do does a step.
+// do executes a step.
 func (fx *fixture) do(s step) error {
 	v := verbs[s.verb]
 	if len(s.args) != v.args {
-		return fmt.Errorf("%s: it has %d arguments and not %d", s, len(s.args), v.args)
+		return fmt.Errorf("%s: got %d arguments, want %d", s, len(s.args), v.args)
 	}
 	if err := v.do(fx, s.args); err != nil {
 		return fmt.Errorf("%s: %w", s, err)
@@ -86,7 +86,7 @@ func onFreezer(do func(freezer)) func(*fixture, []string) error {
 	return onTarget(func(t target) error {
 		f, ok := t.(freezer)
 		if !ok {
-			return errors.New("cannot freeze it")
+			return errors.New("this target cannot be frozen")
 		}
 		do(f)
 		return nil
@@ -104,7 +104,8 @@ func onLink(do func(*link)) func(*fixture, []string) error {
 	}
 }
 
-// onReservation is for KEA DEVICE: another administrator does something to what a Kea has of a device.
+// onReservation returns the function of a verb with the arguments KEA DEVICE, with which an
+// administrator changes a device's reservation directly in Kea.
 func onReservation(do func(ctx context.Context, s *server, hw kea.Identifier)) func(*fixture, []string) error {
 	return func(fx *fixture, args []string) error {
 		s, err := fx.find(args[0])
@@ -122,11 +123,11 @@ func onReservation(do func(ctx context.Context, s *server, hw kea.Identifier)) f
 	}
 }
 
-// requestTimeout is how long others wait for an answer of Kea, which may be away.
+// requestTimeout limits a request to a server that may be unavailable.
 const requestTimeout = time.Second
 
-// lease DEVICE: a device obtains a lease, by every Kea that is there. It asks the others until they
-// are there: see settleLeases.
+// lease implements "lease DEVICE". It adds the device's lease to every available Kea server.
+// settleLeases adds it to the other servers later.
 func (fx *fixture) lease(args []string) error {
 	device, err := strconv.Atoi(args[0])
 	if err != nil {
@@ -139,12 +140,12 @@ func (fx *fixture) lease(args []string) error {
 	return nil
 }
 
-// remove removes what a Kea has of a device, if it is there.
+// remove deletes a device's reservation, if it exists.
 func remove(ctx context.Context, s *server, hw kea.Identifier) {
 	_ = s.client.DeleteReservation(ctx, s.store, 1, hw)
 }
 
-// rename changes the hostname of what a Kea has of a device, if it is there.
+// rename changes the hostname of a device's reservation, if it exists.
 func rename(ctx context.Context, s *server, hw kea.Identifier) {
 	r, err := s.client.Reservation(ctx, s.store, 1, hw)
 	if err != nil {
@@ -154,7 +155,7 @@ func rename(ctx context.Context, s *server, hw kea.Identifier) {
 	_ = s.client.UpdateReservation(ctx, s.store, r)
 }
 
-// lease adds a device's lease, unless there is one.
+// lease adds a device's lease, unless the lease exists.
 func (s *server) lease(ctx context.Context, subnetID uint32, device int, address netip.Addr) error {
 	ip := address.String()
 	result, err := s.command(ctx, "lease4-get", map[string]any{"ip-address": ip})
@@ -168,16 +169,16 @@ func (s *server) lease(ctx context.Context, subnetID uint32, device int, address
 	return err
 }
 
-// release takes a device's lease away.
+// release deletes a lease.
 func (s *server) release(ctx context.Context, address netip.Addr) error {
 	result, err := s.command(ctx, "lease4-del", map[string]any{"ip-address": address.String()})
-	if err == nil && result != 0 && result != 3 { // 3 is that there is none.
+	if err == nil && result != 0 && result != 3 { // Result 3 means that there is no lease.
 		err = fmt.Errorf("cannot delete a lease: lease4-del: result %d", result)
 	}
 	return err
 }
 
-// settleLeases has every Kea know the lease of each device that has one.
+// settleLeases adds the missing leases of the fixed subnet to every Kea server.
 func (fx *fixture) settleLeases(ctx context.Context) error {
 	for device := range fx.fleet.leased {
 		for _, s := range fx.keas {
@@ -189,7 +190,7 @@ func (fx *fixture) settleLeases(ctx context.Context) error {
 	return nil
 }
 
-// command sends Kea a command that the client does not have.
+// command sends a command that kea.Client does not offer.
 func (s *server) command(ctx context.Context, name string, arguments map[string]any) (result int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -215,7 +216,7 @@ func (s *server) command(ctx context.Context, name string, arguments map[string]
 		return 0, err
 	}
 	if len(answers) != 1 {
-		return 0, errors.New("cannot read Kea's answer: it has not answered once")
+		return 0, errors.New("cannot read Kea's answer: expected exactly one result")
 	}
 	return answers[0].Result, nil
 }

@@ -240,7 +240,7 @@ vulncheck: ## Check for known vulnerabilities with govulncheck; VULNDB=... selec
 .PHONY: faults
 faults: ## Run the full fault-injection matrix (make test runs a sample).
 	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
-	go test -count=1 -timeout 1h ./internal/controller/keareservation -run '^TestAPIFaults$$' -every-fault
+	go test -count=1 -timeout 1h ./internal/controller/apifaults -run '^TestAPIFaults$$' -every-fault
 
 .PHONY: fuzz
 fuzz: TIME ?= 1m

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package keareservation
+package apifaults
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -27,7 +28,7 @@ func makeUnavailable(keas ...*keatest.Server) {
 	}
 }
 
-// bringBack makes servers answer again after a restart, which costs them the reservations that are not in
+// bringBack restarts servers and makes them available. They lose the reservations that are not in
 // their configuration files.
 func bringBack(keas ...*keatest.Server) {
 	for _, k := range keas {
@@ -36,34 +37,32 @@ func bringBack(keas ...*keatest.Server) {
 	}
 }
 
-// TestWritesWhileUnavailable: a resource that needs no change is not written to when its servers
-// become unavailable, or return and get back their reservations. An error is written once, as its
-// text stays the same.
+// TestWritesWhileUnavailable checks that an outage and the subsequent restore cause no writes to a
+// resource that needs no change. An error is written once, because its text stays the same.
 func TestWritesWhileUnavailable(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		// single means that there is one server, not two.
 		single bool
-		happen func(fx *apiFixture)
+		happen func(fx *fixture)
 	}{
-		"Restarted": {reason: "Nothing has changed for the resource.", happen: func(fx *apiFixture) { bringBack(fx.keas...) }},
-		"OneUnavailable": {reason: "The other server has the reservation, and this one had it.", happen: func(fx *apiFixture) {
+		"Restarted": {reason: "A restart changes nothing for the resource.", happen: func(fx *fixture) { bringBack(fx.keas...) }},
+		"OneUnavailable": {reason: "One server has the reservation, and the unavailable server had it.", happen: func(fx *fixture) {
 			makeUnavailable(fx.keas[1])
 			fx.pass(5 * time.Minute)
 			bringBack(fx.keas[1])
 		}},
-		"Edited": {reason: "The error has been told.", happen: func(fx *apiFixture) {
+		"Edited": {reason: "The status already reports the error.", happen: func(fx *fixture) {
 			makeUnavailable(fx.keas...)
-			hostname := func(to *string) { fx.edit(func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Hostname = to }) }
-			hostname(new("b"))
+			edit(fx, "a", hostname(new("b")))
 			fx.pass(time.Minute)
 			fx.writes = nil
 			fx.pass(5 * time.Minute)
 			fx.counting = false
-			hostname(nil)
+			edit(fx, "a", hostname(nil))
 			bringBack(fx.keas...)
 		}},
-		"RestoreFails": {reason: "What was reserved is nothing new while a Secret is missing.", single: true, happen: func(fx *apiFixture) {
+		"RestoreFails": {reason: "A missing Secret does not block the restore of an existing reservation.", single: true, happen: func(fx *fixture) {
 			fx.provider.sets.Fail(connection.DefaultRef, errors.New("no Secret"))
 			fx.counting = false
 			fx.keas[0].Restart()
@@ -73,18 +72,18 @@ func TestWritesWhileUnavailable(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx := newAPIFixture(t, map[bool]int{true: 1, false: 2}[tc.single])
-				create(address("10.123.0.50"))(fx)
+				fx := newFixture(t, &reservations, map[bool]int{true: 1, false: 2}[tc.single])
+				reserve("a", address("10.123.0.50"))(fx)
 				fx.pass(time.Minute)
 				defer fx.provider.end()
-				before := fx.holdings()
+				before := fx.state()
 				fx.counting = true
 				tc.happen(fx)
 				fx.pass(5 * time.Minute)
 				if len(fx.writes) > 0 {
 					t.Errorf("%s\nwrites: %q, want none", tc.reason, fx.writes)
 				}
-				if diff := cmp.Diff(before, fx.holdings()); diff != "" {
+				if diff := cmp.Diff(before, fx.state()); diff != "" {
 					t.Errorf("%s\nKea and the resource, -before, +after:\n%s", tc.reason, diff)
 				}
 			})
@@ -92,53 +91,58 @@ func TestWritesWhileUnavailable(t *testing.T) {
 	}
 }
 
-// TestAbandon: a deleted resource waits for an unavailable server, and names that server, until the
-// server is abandoned.
+// TestAbandon checks that a deleted resource waits for an unavailable server, and names that server,
+// until the server is abandoned.
 func TestAbandon(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		fx := newAPIFixture(t, 2)
-		create(address("10.123.0.50"))(fx)
-		fx.pass(time.Minute)
-		defer fx.provider.end()
-		makeUnavailable(fx.keas[1])
-		fx.pass(10 * time.Second)
-		if err := fx.api.Delete(t.Context(), fx.get()); err != nil {
-			t.Fatal(err)
-		}
-		fx.pass(5 * time.Minute)
-		if got := strings.Join(fx.holdings(), "\n"); fx.get() == nil || !strings.Contains(got, "Synced=False ReconcileError") || !strings.Contains(got, "cannot remove the reservation from kea2,") {
-			t.Fatalf("it does not wait for kea2:\n%s", got)
-		}
-		fx.edit(func(mg *v1alpha1.KeaReservation) {
-			meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
+	for name, tc := range map[string]struct {
+		kind    *kind
+		create  func(*fixture)
+		message string
+	}{
+		"KeaReservation": {&reservations, reserve("a", address("10.123.0.50")), "cannot remove the reservation from kea2,"},
+		"KeaSubnet":      {&subnets, createSubnet("a"), "cannot delete the subnet while server kea2 is unavailable"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t, tc.kind, 2)
+				steps(tc.create, whileKea2IsDown(deleteA))(fx)
+				defer fx.provider.end()
+				fx.pass(5 * time.Minute)
+				if c := fx.get("a").GetCondition(xpv2.TypeSynced); c.Reason != xpv2.ReasonReconcileError || !strings.Contains(c.Message, tc.message) {
+					t.Fatalf("Synced is %s %q, want an error that contains %q", c.Reason, c.Message, tc.message)
+				}
+				edit(fx, "a", func(mg resource.Managed) {
+					meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAbandon: "kea2"})
+				})
+				fx.pass(time.Minute)
+				for _, mg := range fx.list() {
+					t.Errorf("the resource remains although kea2 is abandoned: %s", mg.GetCondition(xpv2.TypeSynced).Message)
+				}
+			})
 		})
-		fx.pass(time.Minute)
-		if fx.get() != nil {
-			t.Errorf("it is still there, though kea2 is given up:\n%s", strings.Join(fx.holdings(), "\n"))
-		}
-	})
+	}
 }
 
-// TestRefusedRests: a resource that is refused as new is not tried again, which would report it each time,
-// before the reason is gone.
+// TestRefusedRests checks that a new resource whose provider configuration is broken waits for the
+// repair. Each retry would report the error again.
 func TestRefusedRests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		fx := newAPIFixture(t, 1)
+		fx := newFixture(t, &reservations, 1)
 		fx.startProvider()
 		defer fx.provider.end()
 		sets := fx.provider.sets
 		sets.Fail(connection.DefaultRef, errors.New("no Secret"))
-		create(address("10.123.0.50"))(fx)
+		reserve("a", address("10.123.0.50"))(fx)
 		fx.pass(time.Minute)
-		if c := fx.get().GetCondition(xpv2.TypeSynced); !strings.Contains(c.Message, "no Secret") || time.Until(fx.provider.due) < 5*time.Minute {
-			t.Errorf("Synced says %q, and it is tried again in %s", c.Message, time.Until(fx.provider.due))
+		if c := fx.get("a").GetCondition(xpv2.TypeSynced); !strings.Contains(c.Message, "no Secret") || time.Until(fx.provider.queue["a"].due) < 5*time.Minute {
+			t.Errorf("Synced reports %q, and the next reconcile is in %s", c.Message, time.Until(fx.provider.queue["a"].due))
 		}
 		if _, _, err := sets.Open(t.Context(), connection.DefaultRef, servers.Config{}, "1"); err != nil {
 			t.Fatal(err)
 		}
 		fx.pass(10 * time.Second)
-		if got := fx.get().GetCondition(xpv2.TypeReady); got.Status != corev1.ConditionTrue {
-			t.Errorf("then Ready is %s %s %q", got.Status, got.Reason, got.Message)
+		if got := fx.get("a").GetCondition(xpv2.TypeReady); got.Status != corev1.ConditionTrue {
+			t.Errorf("with the Secret, Ready is %s %s %q", got.Status, got.Reason, got.Message)
 		}
 	})
 }

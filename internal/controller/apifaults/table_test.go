@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package keareservation
+package apifaults
 
 import (
 	"flag"
@@ -13,48 +13,44 @@ import (
 )
 
 var (
-	update     = flag.Bool("update", false, "write the table of faults of the API server")
-	everyFault = flag.Bool("every-fault", false, "have each fault meet each write, not one in apiThinning of these cells")
+	updateTable = flag.Bool("update", false, "update the table of API server faults in docs/design/faults.md")
+	everyFault  = flag.Bool("every-fault", false, "inject each fault into each write, instead of running a sample")
 )
 
 const (
 	faultsPage = "../../../docs/design/faults.md"
-	// apiHeading is where this test's part of the page begins; what is before it is that of
-	// internal/servers and internal/reservation/apply.
+	// apiHeading begins this test's part of the page. internal/reservation/apply generates the rest.
 	apiHeading = "## Faults of the API server\n"
 )
 
 const apiPart = apiHeading + `
-<!-- This part is made by: go test ./internal/controller/keareservation -run TestAPIFaults -update -->
+<!-- This part is made by: go test ./internal/controller/apifaults -run TestAPIFaults -update -->
 
-Each write of the provider to the API server meets each of these faults, on one server and on two. ` + "`make test`" + ` runs one cell in %d; all of them run with
+These tests inject each fault into each write that the reconcilers of KeaReservation and KeaSubnet make to the API server, with one Kea server and with two. ` + "`make test`" + ` runs one case in %d. To run all cases:
 
-` + "```console" + `
-$ go test ./internal/controller/keareservation -run TestAPIFaults -every-fault
+` + "```" + `sh
+go test ./internal/controller/apifaults -run TestAPIFaults -every-fault
 ` + "```" + `
 
-The reconcilers are the real ones, crossplane-runtime's and the
-provider's, and so is what talks to Kea. The API server is controller-runtime's fake, in which refusals are injected, and Kea is keatest. The queue is a loop that reconciles the resource when it or Kea has changed, or when a retry is due.
-Caches that lag behind and watches are not part of this: the integration tests have them, with a real API server. Nor is a provider that is frozen and goes on after another one has become the leader.
+The tests use the real reconcilers and Kea client, with controller-runtime's fake API server and the fake Kea. A simple loop replaces the work queue. Watches and stale caches are left to the integration tests. These tests also do not cover a frozen provider that resumes after losing the leadership.
 
-| fault | what happens to the write |
+| Fault | Description |
 |---|---|
 %s
-The stories are those above. Wanted is the same: Kea, the spec, the finalizer, the status and the conditions are as without the fault. MoveSubnet is left out, as it consists of Create and Delete of two resources,
-and so are Restore and Drift, which cost the API server no write, and DeleteLast, which is Delete to it.
+After each fault, Kea and the spec, finalizer and status of each resource must be the same as in the run without a fault. Unrelated subnets and reservations must be unchanged, and a rename must not delete anything from Kea. A ✓ means that all checks passed with every fault at every listed write.
 
 %s`
 
-// checkAPITable makes sure that docs/design/faults.md has the cells that there are, or writes them.
-func checkAPITable(t *testing.T, writes map[string][]string) {
+// checkTable checks that docs/design/faults.md lists the current cases, or updates the page.
+func checkTable(t *testing.T, writes map[string][]string) {
 	t.Helper()
 	raw, err := os.ReadFile(faultsPage)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before, after, _ := strings.Cut(string(raw), apiHeading)
-	want := apiTable(writes)
-	if *update {
+	want := table(writes)
+	if *updateTable {
 		if err := os.WriteFile(faultsPage, []byte(before+want), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -65,18 +61,16 @@ func checkAPITable(t *testing.T, writes map[string][]string) {
 	}
 }
 
-func apiTable(writes map[string][]string) string {
-	var kinds, cells strings.Builder
-	for _, f := range apiFaults {
-		fmt.Fprintf(&kinds, "| %s | %s |\n", f.name, f.what)
+func table(writes map[string][]string) string {
+	var described, cases strings.Builder
+	for _, f := range faults {
+		fmt.Fprintf(&described, "| %s | %s |\n", f.name, f.what)
 	}
-	fmt.Fprint(&cells, "| story | writes |")
-	for _, f := range apiFaults {
-		fmt.Fprintf(&cells, " %s |", f.name)
+	cases.WriteString("| Kind | Scenario | Description | Writes | Result |\n|---|---|---|---|---|\n")
+	for _, k := range kinds {
+		for _, s := range k.scripts {
+			fmt.Fprintf(&cases, "| %s | %s | %s | %s | ✓ |\n", k.name, s.name, s.what, strings.Join(writes[k.name+"/"+s.name], ", "))
+		}
 	}
-	fmt.Fprintf(&cells, "\n|---|---|%s\n", strings.Repeat("---|", len(apiFaults)))
-	for _, s := range apiScripts {
-		fmt.Fprintf(&cells, "| %s | %s |%s\n", s.name, strings.Join(writes[s.name], ", "), strings.Repeat(" ✓ |", len(apiFaults)))
-	}
-	return fmt.Sprintf(apiPart, apiThinning, kinds.String(), cells.String())
+	return fmt.Sprintf(apiPart, sampleRate, described.String(), cases.String())
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -21,7 +22,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// kind describes KeaReservations to package lifecycle.
+// Kind describes KeaReservations to package lifecycle. all lists every KeaReservation.
+func Kind(sets *connection.Sets, all *lifecycle.Lister[*v1alpha1.KeaReservation]) lifecycle.Kind[*v1alpha1.KeaReservation] {
+	return (&shared{sets: sets, all: all}).kind()
+}
+
 func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 	return lifecycle.Kind[*v1alpha1.KeaReservation]{
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,

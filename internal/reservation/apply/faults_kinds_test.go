@@ -33,23 +33,23 @@ type fault struct {
 }
 
 var faults = []fault{
-	{name: "refused", what: "the connection is refused", answer: refused},
-	{name: "down", what: "connections are refused for 45 s", lasts: outageTime, answer: refused},
-	{name: "hang", what: "there is no answer, and the command is not executed", answer: func(m *met) (*http.Response, error) {
+	{name: "refused", what: "The connection is refused.", answer: refused},
+	{name: "down", what: "Connections are refused for 45 s.", lasts: outageTime, answer: refused},
+	{name: "hang", what: "Kea neither executes the command nor responds.", answer: func(m *met) (*http.Response, error) {
 		<-m.request.Context().Done()
 		return nil, m.request.Context().Err()
 	}},
-	{name: "stopped", what: "Kea stops for 45 s (SIGSTOP), and then executes what it was sent meanwhile", lasts: outageTime, answer: stopped, end: resume},
-	{name: "answer lost", what: "the command is executed, and the connection breaks", answer: func(m *met) (*http.Response, error) {
+	{name: "stopped", what: "Kea is frozen for 45 s, and then executes the queued commands.", lasts: outageTime, answer: stopped, end: resume},
+	{name: "answer lost", what: "Kea executes the command, and the connection breaks.", answer: func(m *met) (*http.Response, error) {
 		_, _ = m.pass()
 		return nil, io.EOF
 	}},
-	{name: "401", what: "the credentials are refused", answer: status(http.StatusUnauthorized)},
-	{name: "401 for a time", what: "the credentials are refused for 45 s", lasts: outageTime, answer: status(http.StatusUnauthorized)},
-	{name: "403", what: "the command is forbidden", answer: status(http.StatusForbidden)},
-	{name: "500", what: "HTTP 500", answer: status(http.StatusInternalServerError)},
-	{name: "500 for a time", what: "HTTP 500 for 45 s", lasts: outageTime, answer: status(http.StatusInternalServerError)},
-	{name: "cut JSON", what: "the command is executed, and half of the answer arrives", answer: func(m *met) (*http.Response, error) {
+	{name: "401", what: "Kea rejects the credentials.", answer: status(http.StatusUnauthorized)},
+	{name: "401 for a time", what: "Kea rejects the credentials for 45 s.", lasts: outageTime, answer: status(http.StatusUnauthorized)},
+	{name: "403", what: "Kea forbids the command.", answer: status(http.StatusForbidden)},
+	{name: "500", what: "Kea returns HTTP 500.", answer: status(http.StatusInternalServerError)},
+	{name: "500 for a time", what: "Kea returns HTTP 500 for 45 s.", lasts: outageTime, answer: status(http.StatusInternalServerError)},
+	{name: "cut JSON", what: "Kea executes the command, and the response is truncated.", answer: func(m *met) (*http.Response, error) {
 		resp, err := m.pass()
 		if err != nil {
 			return nil, err
@@ -57,27 +57,27 @@ var faults = []fault{
 		body, err := io.ReadAll(resp.Body)
 		return m.reply(http.StatusOK, string(body[:len(body)/2])), err
 	}},
-	{name: "wrong JSON", what: "something else answers, in JSON", answer: text(`{"message": "welcome"}`)},
-	{name: "result 1", what: "Kea refuses the command", answer: text(`[{"result": 1, "text": "out of memory"}]`)},
-	{name: "result 1 to writes", what: "Kea refuses for 45 s whatever would write, as a database on a standby does", lasts: outageTime, answer: func(m *met) (*http.Response, error) {
+	{name: "wrong JSON", what: "Another service responds with JSON.", answer: text(`{"message": "welcome"}`)},
+	{name: "result 1", what: "Kea refuses the command.", answer: text(`[{"result": 1, "text": "out of memory"}]`)},
+	{name: "result 1 to writes", what: "Kea refuses all writes for 45 s, as with a standby database.", lasts: outageTime, answer: func(m *met) (*http.Response, error) {
 		if !m.writes() {
 			return m.pass()
 		}
 		return m.reply(http.StatusOK, `[{"result": 1, "text": "cannot execute DELETE in a read-only transaction"}]`), nil
 	}},
-	{name: "result 2", what: "Kea does not know the command", answer: text(`[{"result": 2, "text": "'it' command not supported."}]`)},
-	{name: "result 3", what: "Kea says that there is nothing", answer: text(`[{"result": 3, "text": "0 IPv4 host(s) found."}]`)},
-	{name: "result 5", what: "Kea has a fatal error", answer: text(`[{"result": 5, "text": "fatal"}]`)},
-	{name: "restart", what: "Kea restarts just before the command: what is in its memory alone is lost", begin: (*keatest.Server).Restart},
-	{name: "crash", what: "Kea executes the command and restarts before it answers", answer: func(m *met) (*http.Response, error) {
+	{name: "result 2", what: "Kea does not know the command.", answer: text(`[{"result": 2, "text": "'it' command not supported."}]`)},
+	{name: "result 3", what: "Kea reports an empty result.", answer: text(`[{"result": 3, "text": "0 IPv4 host(s) found."}]`)},
+	{name: "result 5", what: "Kea reports a fatal error.", answer: text(`[{"result": 5, "text": "fatal"}]`)},
+	{name: "restart", what: "Kea restarts just before the command, and loses its in-memory data.", begin: (*keatest.Server).Restart},
+	{name: "crash", what: "Kea executes the command, and restarts before it responds.", answer: func(m *met) (*http.Response, error) {
 		_, _ = m.pass()
 		m.at.kea.Restart()
 		return nil, io.EOF
 	}},
-	{name: "reload", what: "config-reload just before the command", begin: (*keatest.Server).Reload},
-	{name: "database lost", what: "Kea loses its database for 45 s and goes on (serve-retry-continue)", lasts: outageTime, database: true, begin: (*keatest.Server).LoseDatabase, end: (*keatest.Server).RestoreDatabase},
-	{name: "read-only", what: "a reload makes the database read-only, and another one 45 s later writable", lasts: outageTime, database: true, begin: readOnly(true), end: readOnly(false)},
-	{name: "provider killed", what: "Kea executes the command, and the provider is killed before the answer, and started again", answer: func(m *met) (*http.Response, error) {
+	{name: "reload", what: "Kea reloads its configuration just before the command.", begin: (*keatest.Server).Reload},
+	{name: "database lost", what: "Kea loses its database for 45 s and keeps running (serve-retry-continue).", lasts: outageTime, database: true, begin: (*keatest.Server).LoseDatabase, end: (*keatest.Server).RestoreDatabase},
+	{name: "read-only", what: "A reload makes the database read-only for 45 s.", lasts: outageTime, database: true, begin: readOnly(true), end: readOnly(false)},
+	{name: "provider killed", what: "Kea executes the command, and the provider restarts before it receives the response.", answer: func(m *met) (*http.Response, error) {
 		_, _ = m.pass()
 		m.at.fx.killed.Store(true)
 		m.at.fx.kill()

@@ -67,30 +67,30 @@ const (
 
 var scripts = []script{
 	{
-		name: "Create", reads: true, what: "A machine gets its reservation.",
+		name: "Create", reads: true, what: "A reservation is created.",
 		act:   []string{"want vm01 " + mac + " 10.64.0.50 hostname=a"},
 		hosts: []string{mac + " 10.64.0.50 a owner ns/vm01"}, resources: []string{"vm01 Reserved 10.64.0.50"},
 	},
 	{
-		name: "Pin", what: "A machine gets the address of its lease for good.",
+		name: "Pin", what: "A leased address is pinned.",
 		before: []string{"lease " + mac + " 10.64.0.50"},
 		act:    []string{"want vm01 " + mac},
 		hosts:  []string{mac + " 10.64.0.50 owner ns/vm01"}, resources: []string{"vm01 Reserved 10.64.0.50"},
 	},
 	{
-		name: "Adopt", what: "A reservation without a mark becomes that of a resource, with its address and all that is in it.",
+		name: "Adopt", what: "An unowned reservation is adopted with all its settings.",
 		file:  []string{mac + " 10.64.0.60 hostname=by-hand option=6:10.0.0.2 site=oslo"},
 		act:   []string{"want vm01 " + mac},
 		hosts: []string{mac + " 10.64.0.60 by-hand option 6=10.0.0.2 owner ns/vm01 site oslo"}, resources: []string{"vm01 Reserved 10.64.0.60"},
 	},
 	{
-		name: "AdoptAnnotated", what: "With the annotation, another cluster's reservation is taken over and gets another address.",
+		name: "AdoptAnnotated", what: "The adopt annotation takes over another cluster's reservation and changes its address.",
 		file:  []string{mac + " 10.64.0.60 hostname=by-hand owner=c2:x site=oslo"},
 		act:   []string{"want vm01 " + mac + " 10.64.0.50 adopt"},
 		hosts: []string{mac + " 10.64.0.50 by-hand owner ns/vm01 site oslo"}, resources: []string{"vm01 Reserved 10.64.0.50"},
 	},
 	{
-		name: "Update", what: "Fields are changed, and one is set back.",
+		name: "Update", what: "Several fields change, and one is reset.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50 hostname=a boot=x"},
 		act:    []string{"want vm01 " + mac + " 10.64.0.50 hostname=b option=6:10.0.0.2"},
 		hosts:  []string{mac + " 10.64.0.50 b option 6=10.0.0.2 owner ns/vm01"}, resources: []string{"vm01 Reserved 10.64.0.50"},
@@ -102,36 +102,36 @@ var scripts = []script{
 		hosts:  []string{mac + " 10.64.0.51 owner ns/vm01"}, resources: []string{"vm01 Reserved 10.64.0.51"},
 	},
 	{
-		name: "MoveSubnet", what: "A machine moves to another subnet: it is reserved there, and then removed here.",
+		name: "MoveSubnet", what: "A machine is reserved in a new subnet, and then deleted from the old subnet.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50"},
 		act:    []string{"want vm01-moved " + mac + " 10.65.0.50 subnet=10.65.0.0/16", "delete vm01"},
 		hosts:  []string{mac + " 10.65.0.50 in subnet 2 owner ns/vm01-moved"}, resources: []string{"vm01-moved Reserved 10.65.0.50"},
 	},
 	{
-		name: "Delete", what: "A machine goes. Another one stays.",
+		name: "Delete", what: "One of two reservations is deleted.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50", "want vm02 " + mac2 + " 10.64.0.52"},
 		act:    []string{"delete vm01"},
 		hosts:  []string{mac2 + " 10.64.0.52 owner ns/vm02"}, resources: []string{"vm02 Reserved 10.64.0.52"},
 	},
 	{
-		name: "DeleteLast", what: "The last machine goes.",
+		name: "DeleteLast", what: "The last reservation is deleted.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50"},
 		act:    []string{"delete vm01"},
 	},
 	{
-		name: "Restore", reads: true, what: "Kea restarts, and loses what it had in memory.",
+		name: "Restore", reads: true, what: "Kea restarts and loses its in-memory reservations.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50 hostname=a", "want vm02 " + mac2 + " 10.64.0.52"},
 		act:    []string{"kea restart"},
 		hosts:  []string{mac + " 10.64.0.50 a owner ns/vm01", mac2 + " 10.64.0.52 owner ns/vm02"}, resources: []string{"vm01 Reserved 10.64.0.50", "vm02 Reserved 10.64.0.52"},
 	},
 	{
-		name: "Drift", reads: true, what: "A reservation is removed by hand, and another one is changed.",
+		name: "Drift", reads: true, what: "One reservation is deleted by hand, and another is changed.",
 		before: []string{"want vm01 " + mac + " 10.64.0.50 hostname=a", "want vm02 " + mac2 + " 10.64.0.52"},
 		act:    []string{"kea del STORE " + mac, "kea put STORE " + mac2 + " 10.64.0.59 owner=vm02"},
 		hosts:  []string{mac + " 10.64.0.50 a owner ns/vm01", mac2 + " 10.64.0.52 owner ns/vm02"}, resources: []string{"vm01 Reserved 10.64.0.50", "vm02 Reserved 10.64.0.52"},
 	},
 	{
-		name: "CatchUp", reads: true, what: "A server returns, after a machine has come, another one has changed, and a third one has gone.",
+		name: "CatchUp", reads: true, what: "A server returns after missing a creation, an update and a deletion.",
 		before: []string{
 			"want vm01 " + mac + " 10.64.0.50 hostname=a", "want vm02 " + mac2 + " 10.64.0.52", "kea2 fail any Refuse", "tick 10s",
 			"want vm01 " + mac + " 10.64.0.50 hostname=b", "delete vm02", "want vm03 " + mac3 + " 10.64.0.53",

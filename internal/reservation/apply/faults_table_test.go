@@ -15,65 +15,66 @@ import (
 const (
 	// faultsPage is where the table is.
 	faultsPage = "../../../docs/design/faults.md"
-	// apiHeading is where the part of internal/controller/keareservation begins.
+	// apiHeading begins the part that internal/controller/apifaults generates.
 	apiHeading = "## Faults of the API server\n"
 )
 
-const preface = `# What goes wrong, and what comes of it
+const preface = `# Fault injection
 
 <!-- Made by: go test ./internal/reservation/apply -run TestFaults -update -->
 
-The proof that no single fault makes the provider lose, steal or leak a reservation, or report one wrongly. It is a test, which anyone can run:
+These tests check that no single fault makes the provider lose, steal, leak or misreport a reservation.
 
-` + "```console" + `
-$ make faults                                                        # every cell of the tables below
-$ go test ./internal/reservation/apply -run TestFaults/Stories/Delete$ -every-fault
+` + "```" + `sh
+make faults    # the full matrix
+go test ./internal/reservation/apply -run TestFaults/Stories/Delete$ -every-fault
 ` + "```" + `
 
-` + "`make test`" + ` runs one cell in %d, spread over all of them. Time passes as fast as the machine allows. Kea is the one of ` + "`internal/kea/keatest`" + `, which a suite of contracts keeps like the real one.
+` + "`make test`" + ` runs one case in %d, spread across the matrix. The tests use a simulated clock and the fake Kea in ` + "`internal/kea/keatest`" + `, which contract tests compare with the real Kea.
 
-**A cell** is one command of a story and one fault. The story is played once without a fault; then once for each command that the provider sends, and each fault that can meet it, on each of these servers:
-%s.
-Next to the reservation there are others: without a mark, of another cluster, with other identifiers that have the same bytes, with an option whose content Kea does not return, of the same device globally and in another subnet.
+Each scenario first runs without a fault. It then runs once for every combination of a command and a fault, on each of these setups: %s.
 
-**When the fault is over** and the provider has had time (two minutes at most):
-- Kea has exactly what it has without the fault, once, in every store of every server;
-- each reservation of others is as it was, byte for byte, and no command was sent that would have written it;
-- nothing in Kea has the mark of a resource that is gone;
-- each resource stands as it does without the fault;
-- no server was sent more than %d commands more than without the fault in the same time;
-- nothing is written any more.
+Kea also contains reservations that the provider must not touch: unowned ones, another cluster's, ones with the same bytes in another identifier type, ones with an option that Kea does not return, and the same device's reservations in the global scope and in another subnet.
 
-## The faults
+Within two minutes after the fault ends, all of the following must be true:
 
-| fault | what happens |
+- Every store of every server has exactly the same content as in the run without a fault.
+- The other reservations are unchanged, and no command has tried to write them.
+- No ownership marker names a deleted resource.
+- Each resource has the same state as in the run without a fault.
+- No server has received more than %d additional commands.
+- The provider has stopped writing.
+
+## Faults of Kea
+
+| Fault | Description |
 |---|---|
 %s
-## The stories
+## Scenarios
 
-| story | what happens | commands that each fault meets |
+| Scenario | Description | Commands that receive each fault |
 |---|---|---|
 %s
-Reading that is the same after every story (` + "`status-get`" + `, pages, …) is met by faults in the stories that list it. Of several commands of a name, the first %d are met, of those that read all the time the first.
+Background reads, such as ` + "`status-get`" + `, are the same in every scenario, so they receive faults only in the scenarios that list them. Faults hit the first %d uses of each command, and only the first use of a periodic read.
 
-## The cells
+## Results
 
-✓ means that each of these commands, on each of the servers, has met the fault, and that all has ended as it must; d that this is so on servers with a database.
+A ✓ means that every listed command received the fault on every setup, and all checks passed. A d means the same for the setups with a database.
 
 %s
-These cannot occur, or are more than one fault:
+These cases are not tested:
 
-| cell | why |
+| Case | Reason |
 |---|---|
 %s
 `
 
 // exceptions are the cells that are not run, or have another outcome, and why.
 var exceptions = [][2]string{
-	{"database lost, read-only: servers with reservations in memory", "they have no database"},
-	{"result 3: a Kea that goes on saying that there is nothing", "that is what a Kea without the reservation says. One such answer changes nothing; memory is lost only with a restart or reload, which the provider sees, and a lost database is told from an empty one"},
-	{"CatchUp: one server", "nothing is kept for a server that returns where no other one serves meanwhile; the other stories have that with the fault `down`"},
-	{"memory, saved: the provider is killed before Kea has saved a removal, and Kea restarts before it saves again", "these are two faults: the reservation comes back from Kea's file with the mark of a resource that is gone. `config-write` follows a removal within seconds"},
+	{"database lost and read-only, with reservations in memory", "These setups have no database."},
+	{"result 3, repeated indefinitely", "This is how Kea reports that a reservation does not exist. A single such response changes nothing. The provider detects restarts and reloads separately, and distinguishes a lost database from an empty one."},
+	{"CatchUp with one server", "Catching up requires a second server that works during the outage. The other scenarios cover one server with the fault `down`."},
+	{"The provider is killed before Kea saves a deletion, and Kea restarts before the next save", "These are two faults. The reservation returns from Kea's file as an orphan. The window is short, because `config-write` follows a deletion within seconds."},
 }
 
 // checkTable makes sure that docs/design/faults.md has the cells that there are, or writes it.

@@ -50,7 +50,7 @@ func (f fleet) pinned() []pinned {
 	}
 	for _, s := range f.liveSubnets() {
 		for _, d := range slices.Concat(s.machines, s.reservations) {
-			out = append(out, pinned{config: s.config, name: memberName(d), device: d, subnetID: s.network.id(), address: s.network.addressOf(d)})
+			out = append(out, pinned{config: s.config, name: s.network.memberName(d), device: d, subnetID: s.network.id(), address: s.network.addressOf(d)})
 		}
 	}
 	return out
@@ -222,7 +222,7 @@ func (f fleet) wantedMachines() []string {
 	}
 	for _, s := range f.liveSubnets() {
 		for _, d := range s.machines {
-			out = append(out, fmt.Sprintf("%s %s %s=%s", memberName(d), vitistack.PhaseReady, macOf(d), s.network.addressOf(d)))
+			out = append(out, fmt.Sprintf("%s %s %s=%s", s.network.memberName(d), vitistack.PhaseReady, macOf(d), s.network.addressOf(d)))
 		}
 	}
 	return out

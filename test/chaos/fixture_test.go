@@ -238,7 +238,6 @@ func (fx *fixture) createConfigs() {
 			fx.t.Fatal(err)
 		}
 	}
-	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: subnetNamespace}})
 }
 
 func (fx *fixture) create(o client.Object) {

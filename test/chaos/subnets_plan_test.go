@@ -57,7 +57,7 @@ func (p *subnetPlanner) change(at time.Duration) {
 	case roll < 16:
 		p.addFor(at, "subnet-refuse", n)
 	case roll < 19:
-		p.addFor(at, "subnet-rename", n, fmt.Sprintf("net%d-%d", n, p.next()))
+		p.addFor(at, "subnet-rename", n, fmt.Sprintf("net%d", p.next()))
 	default:
 		p.addFor(at, pick(p.planner, []string{"subnet-machine", "subnet-reserve"}), n, strconv.Itoa(p.next()))
 	}

@@ -20,9 +20,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// subnetNamespace contains all KeaSubnets, and the machines and KeaReservations in them.
-const subnetNamespace = "networks"
-
 // A network is the number of a subnet that a KeaSubnet manages. The number determines the prefix
 // and the ID.
 type network int
@@ -57,8 +54,15 @@ func (n network) id() uint32 {
 // addressOf returns the address of a device. The addresses of one round's devices all differ.
 func (n network) addressOf(device int) netip.Addr { return n.host(1 + device%numbersPerRound) }
 
-// name returns the name of the network's NetworkNamespace.
-func (n network) name() string { return fmt.Sprintf("%s/net%d", subnetNamespace, n) }
+// namespace returns the namespace of the network's resources. Each network needs its own, because
+// the CRD of vitistack/crds does not let a machine choose between NetworkNamespaces.
+func (n network) namespace() string { return fmt.Sprintf("net%d", n) }
+
+// name returns the initial name of the network's KeaSubnet, which is also its NetworkNamespace's name.
+func (n network) name() string { return n.namespace() + "/net" }
+
+// memberName returns the name of a device's NetworkConfiguration or KeaReservation.
+func (n network) memberName(device int) string { return fmt.Sprintf("%s/vm%d", n.namespace(), device) }
 
 // inFile returns a hand-made subnet. Its settings are at every level that a write could erase.
 func (n network) inFile() testenv.Subnet {
@@ -122,9 +126,6 @@ func (s *managedSubnet) resource() *v1alpha1.KeaSubnet {
 	return mg
 }
 
-// memberName returns the name of a device's NetworkConfiguration or KeaReservation.
-func memberName(device int) string { return fmt.Sprintf("%s/vm%d", subnetNamespace, device) }
-
 // createSubnet implements "subnet NETWORK CONFIG". It creates a KeaSubnet and a NetworkNamespace.
 func (fx *fixture) createSubnet(args []string) error {
 	number, err := strconv.Atoi(args[0])
@@ -134,7 +135,11 @@ func (fx *fixture) createSubnet(args []string) error {
 	n := network(number)
 	s := &managedSubnet{network: n, name: n.name(), config: args[1]}
 	fx.fleet.subnets[n] = s
-	return errors.Join(fx.createObject(s.resource()), fx.createNetworkNamespace(n.name(), s.config, n.prefix().String()))
+	return errors.Join(
+		fx.createObject(&corev1.Namespace{ObjectMeta: meta("/" + n.namespace())}),
+		fx.createObject(s.resource()),
+		fx.createNetworkNamespace(n.name(), s.config, n.prefix().String()),
+	)
 }
 
 // onSubnet returns the function of a verb whose first argument is a network. The function does
@@ -157,10 +162,8 @@ func (fx *fixture) addMachine(s *managedSubnet, args []string) error {
 		return err
 	}
 	s.machines = append(s.machines, device)
-	nc := newMachine(memberName(device), []int{device})
-	nc.Spec.NetworkNamespaceName = meta(s.network.name()).Name
 	defer fx.syncLeases(s)
-	return fx.createObject(nc)
+	return fx.createObject(newMachine(s.network.memberName(device), []int{device}))
 }
 
 // addReservation implements "subnet-reserve NETWORK DEVICE". It creates a KeaReservation.
@@ -170,7 +173,7 @@ func (fx *fixture) addReservation(s *managedSubnet, args []string) error {
 		return err
 	}
 	s.reservations = append(s.reservations, device)
-	return fx.createObject(newReservation(memberName(device), s.config, s.network.prefix().String(), device, s.network.addressOf(device)))
+	return fx.createObject(newReservation(s.network.memberName(device), s.config, s.network.prefix().String(), device, s.network.addressOf(device)))
 }
 
 // editSubnet implements "subnet-edit NETWORK REVISION". It changes the pool and an option, and
@@ -201,7 +204,7 @@ func (fx *fixture) breakSubnet(s *managedSubnet, _ []string) error {
 // KeaSubnet and then deletes the old one. The new spec is one that Kea accepts.
 func (fx *fixture) renameSubnet(s *managedSubnet, args []string) error {
 	old := s.resource()
-	s.name, s.refused = subnetNamespace+"/"+args[0], false
+	s.name, s.refused = s.network.namespace()+"/"+args[0], false
 	return errors.Join(fx.createObject(s.resource()), fx.delete(old))
 }
 
@@ -211,10 +214,10 @@ func (fx *fixture) deleteSubnet(s *managedSubnet, _ []string) error {
 	s.deleted = true
 	err := fx.delete(s.resource())
 	for _, device := range s.machines {
-		err = errors.Join(err, fx.delete(&vitistack.NetworkConfiguration{ObjectMeta: meta(memberName(device))}))
+		err = errors.Join(err, fx.delete(&vitistack.NetworkConfiguration{ObjectMeta: meta(s.network.memberName(device))}))
 	}
 	for _, device := range s.reservations {
-		err = errors.Join(err, fx.delete(&v1alpha1.KeaReservation{ObjectMeta: meta(memberName(device))}))
+		err = errors.Join(err, fx.delete(&v1alpha1.KeaReservation{ObjectMeta: meta(s.network.memberName(device))}))
 	}
 	fx.syncLeases(s)
 	return err

@@ -18,8 +18,9 @@ import (
 var kinds = []*kind{&reservations, &subnets}
 
 const (
-	// sampleRate is the number of cases for each case that runs without -every-fault.
-	sampleRate = 8
+	// sampleRate is the number of cases for each case that runs without -every-fault. It equals the
+	// number of faults, so that each write receives one fault.
+	sampleRate = 13
 	// extraCommands is the number of additional Kea commands that a fault may cause.
 	extraCommands = 60
 )

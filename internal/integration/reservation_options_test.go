@@ -108,3 +108,24 @@ func TestTemplateSubnetBootsReservedMachine(t *testing.T) {
 	equal(t, "the reason of the Warning condition", r.GetCondition(v1alpha1.TypeWarning).Reason, "")
 	awaitOffer(t, relay, mac, "10.67.0.2", bootFileName, "boot.ipxe")
 }
+
+// Text with a comma reaches clients completely from a subnet and from a pool. Kea returns that text
+// in hexadecimal, which must not count as drift.
+func TestSubnetTextOptionsAreSentWhole(t *testing.T) {
+	t.Parallel()
+	const rootPath, bootFileName = 17, 67
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay.Configure(0, &options)
+	fx := newFixture(t, options)
+	n := fx.network("net", v1alpha1.KeaSubnetParameters{
+		OptionData: []v1alpha1.OptionData{{Name: "root-path", Data: "10.0.0.5:/srv,ro"}},
+		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.9", Last: "10.64.3.9", OptionData: []v1alpha1.OptionData{{Name: "boot-file-name", Data: "a,b"}}}},
+	})
+	fx.create(n)
+	fx.await(n, isReady, isSynced)
+	awaitOffer(t, relay, mac, "10.64.3.9", rootPath, "10.0.0.5:/srv,ro")
+	awaitOffer(t, relay, mac, "10.64.3.9", bootFileName, "a,b")
+	before := fx.work()
+	fx.checkSubnetQuiet(n)
+	equal(t, "the commands that change Kea", fx.work(), before)
+}

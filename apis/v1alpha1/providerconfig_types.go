@@ -190,7 +190,9 @@ type ProviderConfigSpec struct {
 	// Timeout for a single Kea command, for example 10s.
 	// +optional
 	// +kubebuilder:default="10s"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('100ms') && duration(self) <= duration('5m')",message="timeout must be a duration between 100ms and 5m, for example 10s"
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('100ms') && duration(self) <= duration('5m')",message="timeout must be a duration between 100ms and 5m, for example 10s"
 	Timeout metav1.Duration `json:"timeout,omitzero"`
 
 	// SnapshotInterval is how often the provider reads all reservations and leases, and therefore
@@ -201,7 +203,9 @@ type ProviderConfigSpec struct {
 	// factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
 	// +optional
 	// +kubebuilder:default="30s"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="snapshotInterval must be a duration between 1s and 1h, for example 30s"
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="snapshotInterval must be a duration between 1s and 1h, for example 30s"
 	SnapshotInterval metav1.Duration `json:"snapshotInterval,omitzero"`
 }
 
@@ -244,7 +248,9 @@ type ProviderConfigList struct {
 type SubnetTemplate struct {
 	// ValidLifetime is the lease time, for example 1h. The default is 4000s.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s')",message="validLifetime must be a duration of at least 1s, for example 1h"
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s')",message="validLifetime must be a duration of at least 1s, for example 1h"
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
 
 	// Pool of addresses for devices without a reservation. The default is

@@ -337,20 +337,20 @@ spec:
                   waiting device within 1s (within 5s once the device has waited for several minutes). If
                   reading would take more than 2% of Kea's time, the provider extends the interval by up to a
                   factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
-                type: string
+                x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: snapshotInterval must be a duration between 1s and 1h,
                     for example 30s
-                  rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
+                  rule: type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('1s') && duration(self) <= duration('1h')
               timeout:
                 default: 10s
                 description: Timeout for a single Kea command, for example 10s.
-                type: string
+                x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: timeout must be a duration between 100ms and 5m, for example
                     10s
-                  rule: self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
+                  rule: type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
                     && duration(self) >= duration('100ms') && duration(self) <= duration('5m')
               tls:
                 description: TLS settings for https URLs. They apply to servers that

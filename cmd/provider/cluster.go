@@ -26,6 +26,9 @@ type kubeconfigFlag string
 // AfterApply passes the value to controller-runtime, which reads it from Go's flag package.
 func (k kubeconfigFlag) AfterApply() error { return flag.Set(config.KubeconfigFlagName, string(k)) }
 
+// kubeconfigPath returns the value of --kubeconfig.
+func kubeconfigPath() string { return flag.Lookup(config.KubeconfigFlagName).Value.String() }
+
 // loadRESTConfig finds the cluster. Call it before ctrl.SetLogger, because controller-runtime
 // otherwise logs a failure with a stack trace.
 func loadRESTConfig() (*rest.Config, error) {
@@ -46,7 +49,7 @@ func leaseNamespace(configured string) (string, error) {
 		return configured, nil
 	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = flag.Lookup(config.KubeconfigFlagName).Value.String()
+	rules.ExplicitPath = kubeconfigPath()
 	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
 	if err != nil {
 		return "", fmt.Errorf("cannot determine the namespace for leader election (set --leader-election-namespace): %w", err)

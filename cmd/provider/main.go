@@ -5,9 +5,11 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 
 	"github.com/alecthomas/kong"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -35,11 +37,8 @@ func (versionCommand) Run() error {
 func versionLine() string { return "provider-kea " + programVersion() + " " + runtime.Version() }
 
 func main() {
-	if err := prepareEnvironment(); err != nil {
-		fmt.Fprintln(os.Stderr, "provider: error:", err)
-		os.Exit(1)
-	}
-	ctx := kong.Parse(&cli{},
+	environmentErr := prepareEnvironment()
+	parser := kong.Must(&cli{},
 		kong.Vars{"version": versionLine()},
 		kong.Name("provider"),
 		kong.Description("A Crossplane provider that manages DHCPv4 host reservations and subnets in ISC Kea.\n\n"+
@@ -47,5 +46,23 @@ func main() {
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
 	)
-	ctx.FatalIfErrorf(ctx.Run())
+	ctx, err := parser.Parse(os.Args[1:])
+	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
+		ctx = parseErr.Context
+	}
+	switch {
+	case environmentErr != nil:
+		err = environmentErr
+	case err == nil:
+		err = ctx.Run()
+	}
+	if err != nil && reportsByStatus(ctx) {
+		os.Exit(exitStatusOf(os.Stderr, err))
+	}
+	parser.FatalIfErrorf(err)
+}
+
+// reportsByStatus reports whether the selected command reserves exit status 1 for its findings.
+func reportsByStatus(ctx *kong.Context) bool {
+	return ctx != nil && ctx.Selected() != nil && slices.Contains([]string{"doctor", "import", "plan"}, ctx.Selected().Name)
 }

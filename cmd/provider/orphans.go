@@ -8,10 +8,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"text/tabwriter"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -73,21 +71,7 @@ func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.
 }
 
 // ref returns the provider configuration in the flag; the zero Ref means all.
-func (c *orphansCommand) ref() (connection.Ref, error) {
-	if c.ProviderConfig == "" {
-		return connection.Ref{}, nil
-	}
-	kind, name, _ := strings.Cut(c.ProviderConfig, "/")
-	namespace := ""
-	if kind == v1alpha1.ProviderConfigKind {
-		namespace, name, _ = strings.Cut(name, "/")
-	}
-	ref, err := connection.ParseRef(kind + "/" + name)
-	if err != nil || (kind == v1alpha1.ProviderConfigKind && namespace == "") {
-		return connection.Ref{}, fmt.Errorf("cannot use --provider-config %q: write ClusterProviderConfig/<name> or ProviderConfig/<namespace>/<name>", c.ProviderConfig)
-	}
-	return ref.In(namespace), nil
-}
+func (c *orphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
 
 // printOrphans prints a table with a line for each reservation.
 func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {

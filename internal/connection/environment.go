@@ -34,6 +34,8 @@ type Environment struct {
 
 	Username, Password        string
 	CAFile, CertFile, KeyFile string
+	// LoginWithCertificate sends the login even with a client certificate, unlike kea-operator.
+	LoginWithCertificate bool
 	// TLSSecret names an optional Secret whose keys take precedence over the files.
 	TLSSecret types.NamespacedName
 
@@ -126,7 +128,7 @@ func (e Environment) credentials(secrets Secrets) (map[string][]byte, error) {
 		maps.Copy(data, fromSecret)
 	}
 	// Like kea-operator, send no password together with a client certificate.
-	if e.Username != "" && data[corev1.TLSCertKey] == nil {
+	if e.Username != "" && (data[corev1.TLSCertKey] == nil || e.LoginWithCertificate) {
 		data[keyUsername], data[keyPassword] = []byte(e.Username), []byte(e.Password)
 	}
 	return data, nil

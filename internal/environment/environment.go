@@ -54,7 +54,10 @@ const (
 // Parse reads the variables with getenv. An empty variable counts as unset. The error names every
 // invalid variable, and contains no password.
 func Parse(getenv func(string) string) (Settings, error) {
-	v := &variables{getenv: getenv}
+	return (&variables{getenv: getenv}).settings()
+}
+
+func (v *variables) settings() (Settings, error) {
 	s := Settings{StrictDefaults: v.isTrue("KEA_STRICT_DEFAULTS")}
 	v.ignoreUnsupported()
 	primary := v.primaryVariable()
@@ -120,12 +123,12 @@ func (v *variables) readLogin(c *connection.Environment) {
 	// Spaces can be part of a login, so the values are not trimmed.
 	username, password := v.getenv("KEA_BASIC_AUTH_USERNAME"), v.getenv("KEA_BASIC_AUTH_PASSWORD")
 	switch {
-	case c.CertFile != "":
+	case c.CertFile != "" && !v.loginWithCertificate:
 		v.ignore("the client certificate in KEA_TLS_CERT_FILE replaces basic authentication", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD")
 	case strings.TrimSpace(username) == "":
 		v.ignore("KEA_BASIC_AUTH_USERNAME is not set", "KEA_BASIC_AUTH_PASSWORD")
 	default:
-		c.Username, c.Password = username, password
+		c.Username, c.Password, c.LoginWithCertificate = username, password, v.loginWithCertificate
 	}
 }
 

@@ -12,7 +12,10 @@ import (
 
 // variables reads typed values, and collects the errors and the ignored variables.
 type variables struct {
-	getenv  func(string) string
+	getenv func(string) string
+	// loginWithCertificate keeps the login although there is a client certificate.
+	loginWithCertificate bool
+
 	errs    []error
 	ignored []Ignored
 }

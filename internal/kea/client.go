@@ -72,6 +72,9 @@ type Config struct {
 	// Otherwise done is called with the command's outcome. Admit must be safe for concurrent use.
 	// For both Admit and MayWrite, the commands of one AddSubnets call count as one.
 	Admit func(ctx context.Context) (done func(error), err error)
+	// ReadOnly makes the client refuse every command that is not known to be a read, with
+	// ErrReadOnlyClient.
+	ReadOnly bool
 	// MayWrite, if set, is called before each write command. If it returns an error, the command
 	// fails with that error and is not sent. It must be safe for concurrent use.
 	MayWrite func() error
@@ -104,6 +107,7 @@ type Client struct {
 	advice      string
 	timeout     time.Duration
 	admit       func(ctx context.Context) (done func(error), err error)
+	readOnly    bool
 	mayWrite    func() error
 	observe     func(command string, took time.Duration, err error)
 	http        *http.Client
@@ -127,6 +131,7 @@ func NewClient(cfg Config) (*Client, error) {
 		advice:    cfg.Advice,
 		timeout:   cfg.Timeout,
 		admit:     cfg.Admit,
+		readOnly:  cfg.ReadOnly,
 		mayWrite:  cfg.MayWrite,
 		observe:   cfg.Observe,
 	}

@@ -111,6 +111,9 @@ func (c *Client) admitted(ctx context.Context, first request, send func() error)
 
 // send is like run for a command that has already been admitted.
 func (c *Client) send(ctx context.Context, req request, out any) error {
+	if c.readOnly && !readCommands[req.Command] {
+		return fmt.Errorf("cannot send %s: %w", c.family.name(req.Command), ErrReadOnlyClient)
+	}
 	req.Command, req.Service = c.family.name(req.Command), []string{c.family.name("dhcp4")}
 	took, err := c.exchange(ctx, req, out)
 	c.observe(req.Command, took, err)

@@ -36,6 +36,9 @@ func newLookups(pages int) *rate.Limiter {
 // RefreshLeases reads the leases of a device whose address is about to be reserved, unless they
 // were read recently.
 func (s *Server) RefreshLeases(ctx context.Context, id kea.Identifier) error {
+	if s.set.readOnce {
+		return nil // Nothing is reserved, so the leases of the snapshot are recent enough.
+	}
 	// Count every request, even if the leases are fresh: the rate predicts the requests that
 	// follow.
 	few := s.lookups.Allow()

@@ -16,6 +16,10 @@ import (
 // answer contains all of them, and DHCP waits meanwhile (about 0.3 s for 10,000 on Kea 3.0.3).
 const inspectLimit = 10000
 
+// onceInspectLimit replaces inspectLimit in ReadOnce. The answer for more reservations would exceed
+// the client's limit of 64 MiB.
+const onceInspectLimit = 200000
+
 // probe identifies the Kea process and its capabilities. It sends no write command.
 func (s *Server) probe(ctx context.Context) error {
 	instance, err := s.Client().Instance(ctx)
@@ -45,7 +49,9 @@ func (s *Server) probe(ctx context.Context) error {
 	return nil
 }
 
-var errTooManyToInspect = fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", inspectLimit)
+func errTooManyToInspect(limit int) error {
+	return fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", limit)
+}
 
 // inspection is the result of reading Kea's configuration.
 type inspection struct {
@@ -59,6 +65,8 @@ type inspection struct {
 	// database caches the result of ProbeDatabase. It is nil if that command has not been sent
 	// since Kea started.
 	database *bool
+	// databaseUnknown is set if only ProbeDatabase could tell, and the client is read-only.
+	databaseUnknown bool
 }
 
 // subnetsState is compared between snapshots to detect that Kea's subnets have changed.
@@ -94,8 +102,12 @@ func (s *Server) inspect(ctx context.Context, snapshot *mirror.Snapshot) error {
 		s.eachObserver(func(o ConfigurationObserver) { o.ConfigurationChanged(c, reloaded) })
 	}
 	var c kea.Configuration
-	err = errTooManyToInspect
-	few := snapshot.Count(kea.TargetMemory) <= inspectLimit
+	limit := inspectLimit
+	if s.set.readOnce {
+		limit = onceInspectLimit
+	}
+	err = errTooManyToInspect(limit)
+	few := snapshot.Count(kea.TargetMemory) <= limit
 	if !few && !s.inspection.due && s.inspection.configuration != nil {
 		s.inspection.subnets, s.inspection.configuration = now, withSubnets(*s.inspection.configuration, now.list)
 		announce(nil)
@@ -182,6 +194,9 @@ func (s *Server) hasDatabase(ctx context.Context, snapshot *mirror.Snapshot) (bo
 	has, err := s.Client().ProbeDatabase(ctx)
 	var unauthorized *kea.UnauthorizedError
 	switch {
+	case errors.Is(err, kea.ErrReadOnlyClient):
+		s.inspection.databaseUnknown = true
+		has, err = s.current.Load().storage == StorageDatabase, nil
 	case errors.As(err, &unauthorized):
 		// A read-only account writes nowhere, so the answer does not matter.
 		has, err = s.current.Load().storage == StorageDatabase, nil

@@ -67,8 +67,8 @@ func (s *Server) CheckDatabase(ctx context.Context) error {
 	has, err := s.Client().ProbeDatabase(ctx)
 	var unauthorized *kea.UnauthorizedError
 	switch {
-	case errors.As(err, &unauthorized), kea.IsReadOnly(err):
-		// A read-only database is connected, and a read-only account can do no harm.
+	case errors.As(err, &unauthorized), kea.IsReadOnly(err), errors.Is(err, kea.ErrReadOnlyClient):
+		// A read-only database is connected, and a read-only account or client can do no harm.
 		err = nil
 	case err == nil && !has:
 		err = ErrNoDatabase

@@ -79,6 +79,9 @@ type Set struct {
 	notify   func(mirror.Changes)
 	log      logs.Logger
 	restores *logs.Summarizer
+	// readOnce is set for a set that ReadOnce created. progress is its argument.
+	readOnce bool
+	progress Progress
 	// begun is when the set was created.
 	begun time.Time
 

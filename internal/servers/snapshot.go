@@ -85,11 +85,14 @@ func (s *Server) readAll(ctx context.Context, snapshot *mirror.Snapshot) (mirror
 		}
 	}
 	if settings.LeasesKnown {
-		leases := snapshot.BeginLeases(time.Now())
+		leases, count := snapshot.BeginLeases(time.Now()), 0
 		err = s.pageLeases(ctx, func(page kea.LeasePage) error {
 			s.addPage(page.Took)
 			s.unreadable += len(page.Unreadable)
 			leases.Add(page.Leases)
+			if count += len(page.Leases); s.set.progress != nil {
+				s.set.progress(s.Name, snapshot.Total(), count)
+			}
 			if err := s.checkLeases(ctx); err != nil {
 				return err
 			}
@@ -171,6 +174,9 @@ func (s *Server) readHosts(ctx context.Context, snapshot *mirror.Snapshot, elsew
 		s.noteUnreadable(page.Unreadable)
 		if len(page.Hosts) > 0 {
 			snapshot.AddHosts(page.Source, page.Hosts)
+		}
+		if s.set.progress != nil {
+			s.set.progress(s.Name, snapshot.Total(), 0)
 		}
 		if err := s.checkSize(snapshot); err != nil {
 			return fmt.Errorf("cannot read host reservations: %w", err)

@@ -28,10 +28,7 @@ type appliedSpec struct {
 
 // desired returns the object to apply. It contains no password, key or file name.
 func desired(s environment.Settings) (*unstructured.Unstructured, error) {
-	spec := &appliedSpec{TLS: s.Connection.TLS}
-	for i, url := range s.Connection.URLs {
-		spec.Servers = append(spec.Servers, v1alpha1.Server{Name: fmt.Sprintf("kea%d", i+1), URL: url})
-	}
+	spec := &appliedSpec{Servers: s.Servers(), TLS: s.Connection.TLS}
 	if s.Connection.HasCredentials() {
 		spec.Credentials = &v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}
 	}

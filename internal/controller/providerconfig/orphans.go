@@ -11,14 +11,12 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -235,13 +233,12 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 		errs []error
 	)
 	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
-		cfg, err := l.setConfig(ctx, ref, all[ref])
-		if err != nil {
+		t := storedTarget(ref, all[ref], l.Network)
+		if err := resolveSecrets(ctx, l.Reader, t, id); err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		cfg.Cluster = id
-		errs = append(errs, out.read(ctx, ref, cfg, exists, subnetExists(ctx, l.Reader)))
+		errs = append(errs, out.read(ctx, t, exists, subnetExists(ctx, l.Reader)))
 	}
 	return out, errors.Join(errs...)
 }
@@ -266,7 +263,7 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
 	}
 	if len(out) == 0 && only != (connection.Ref{}) {
-		return nil, fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists the existing ones", only)
+		return nil, errConfigNotFound(only)
 	}
 	return out, nil
 }
@@ -290,36 +287,17 @@ func (l OrphanLister) devices(ctx context.Context) (map[string]kea.Identifier, e
 	}
 }
 
-// setConfig returns the configuration of a set that only reads.
-func (l OrphanLister) setConfig(ctx context.Context, ref connection.Ref, pc config) (servers.Config, error) {
-	secrets, _, err := readSecrets(ctx, l.Reader, l.Network.Environment.SecretNames(pc.GetSpec(), ref.Namespace))
-	if err != nil {
-		return servers.Config{}, fmt.Errorf("cannot use %s: %w", ref, err)
-	}
-	l.Network.Environment.AddCredentials(secrets, pc.GetSpec(), ref.Namespace)
-	cfg, _ := connection.Resolve(pc.GetSpec(), ref.Namespace, secrets)
-	l.Network.Apply(ref, &cfg)
-	return cfg, nil
-}
-
 // read reads the servers of a provider configuration once, and appends their orphans. A reservation in
 // a shared database is listed for one of the servers.
-func (out *Orphans) read(ctx context.Context, ref connection.Ref, cfg servers.Config,
+func (out *Orphans) read(ctx context.Context, t *connection.Target,
 	reservationExists func(string, kea.Identifier) (bool, error), subnetExists func(string, netip.Prefix) (bool, error),
 ) error {
-	set, err := servers.New(cfg)
+	ref := t.Ref
+	set, err := t.Read(ctx, nil)
 	if err != nil {
-		return fmt.Errorf("cannot use %s: %w", ref, err)
+		return err
 	}
-	ctx, stop := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	running.Go(func() { set.Run(ctx) })
-	defer running.Wait()
-	defer stop()
-	const poll = 50 * time.Millisecond
-	if err := wait.PollUntilContextCancel(ctx, poll, true, func(context.Context) (bool, error) { return set.Probed(), nil }); err != nil {
-		return fmt.Errorf("cannot read the servers of %s: %w", ref, err)
-	}
+	defer set.Close()
 	var errs []error
 	for _, st := range set.Servers() {
 		if st.Err != nil {

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
+	"github.com/vitistack/provider-kea/internal/environment"
+)
+
+// targetFlags select the Kea servers that doctor, import and plan read.
+type targetFlags struct {
+	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a Kea server's control socket. Repeat the flag for each server. The default is the servers in the KEA_* variables."`
+	ProviderConfig string   `placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
+
+	Username     string `placeholder:"NAME" help:"User name for Kea's basic authentication. Replaces KEA_BASIC_AUTH_USERNAME."`
+	PasswordFile string `placeholder:"FILE" help:"File that contains the password. Replaces KEA_BASIC_AUTH_PASSWORD."`
+
+	CAFile                string `name:"ca-file" placeholder:"FILE" help:"PEM file with the CA certificates that verify the servers. The default is the system's CAs."`
+	CertFile              string `placeholder:"FILE" help:"PEM file with the client certificate."`
+	KeyFile               string `placeholder:"FILE" help:"PEM file with the private key of the client certificate."`
+	TLSServerName         string `name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
+	InsecureSkipTLSVerify bool   `name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
+
+	Network networkFlags `embed:""`
+}
+
+// clusterUse says whether a command needs a cluster.
+type clusterUse bool
+
+const (
+	// clusterIfNamed uses a cluster only with --provider-config or --kubeconfig.
+	clusterIfNamed clusterUse = false
+	// clusterAlways uses a cluster in any case. Unless flags or variables name servers, the target
+	// is ClusterProviderConfig/default.
+	clusterAlways clusterUse = true
+)
+
+// resolve returns the servers that the flags and variables select. It sends no command to Kea.
+func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.Target, error) {
+	flags := f.connectionFlags()
+	if names := flags.Names(); f.ProviderConfig != "" && len(names) > 0 {
+		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers and their credentials", strings.Join(names, ", "))
+	}
+	ref, err := parseConfigFlag(f.ProviderConfig)
+	if err != nil {
+		return nil, err
+	}
+	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, flags)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := settings.Connection.ReadFiles(); err != nil {
+		return nil, flags.Rename(err)
+	}
+	network, err := f.Network.parse(settings.Connection)
+	if err != nil {
+		return nil, err
+	}
+	if f.ProviderConfig == "" && !settings.HasServers() {
+		if use != clusterAlways {
+			return nil, errors.New("no Kea server is selected: add --kea-url URL, set KEA_URL, or add --provider-config " + connection.DefaultRef.Path())
+		}
+		ref = connection.DefaultRef
+	}
+	if ref != (connection.Ref{}) {
+		kube, err := newClient()
+		if err != nil {
+			return nil, err
+		}
+		return providerconfig.LoadTarget(ctx, kube, network, ref)
+	}
+	for _, ignored := range settings.IgnoredConnectionSettings() {
+		notef("Ignoring %s because %s.", ignored.Name, ignored.Reason)
+	}
+	t := &connection.Target{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
+	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != ""); err != nil {
+		return nil, err
+	}
+	nameFlagsInHints(t)
+	return t, nil
+}
+
+func (f *targetFlags) connectionFlags() environment.Flags {
+	return environment.Flags{
+		URLs: f.KeaURL, Username: f.Username, PasswordFile: f.PasswordFile,
+		CAFile: f.CAFile, CertFile: f.CertFile, KeyFile: f.KeyFile, ServerName: f.TLSServerName, Insecure: f.InsecureSkipTLSVerify,
+	}
+}
+
+// resolveUnstored resolves a target whose servers come from flags or variables.
+func resolveUnstored(ctx context.Context, t *connection.Target, withCluster bool) error {
+	if withCluster {
+		kube, err := newClient()
+		if err != nil {
+			return err
+		}
+		return providerconfig.ResolveTarget(ctx, kube, t)
+	}
+	if t.Network.Environment.TLSSecret.Name != "" {
+		return errors.New("KEA_TLS_SECRET_NAME names a Secret, which requires a cluster: add --kubeconfig FILE, or unset the variable and use --ca-file, --cert-file and --key-file")
+	}
+	t.Resolve("", connection.Secrets{})
+	return nil
+}
+
+// nameFlagsInHints makes connection errors name flags instead of a provider configuration's fields.
+func nameFlagsInHints(t *connection.Target) {
+	for i := range t.Servers.Servers {
+		c := &t.Servers.Servers[i].Kea
+		c.TLSNames.CA, c.TLSNames.ServerName, c.TLSNames.ClientCertificate = "--ca-file", "--tls-server-name", "--cert-file and --key-file"
+		if c.Username == "" {
+			c.LoginHint = "no login was sent: add --username, and add --password-file or set KEA_BASIC_AUTH_PASSWORD"
+		}
+	}
+}
+
+// parseConfigFlag parses the value of --provider-config. It returns the zero Ref for "".
+func parseConfigFlag(value string) (connection.Ref, error) {
+	if value == "" {
+		return connection.Ref{}, nil
+	}
+	kind, name, _ := strings.Cut(value, "/")
+	namespace := ""
+	if kind == v1alpha1.ProviderConfigKind {
+		namespace, name, _ = strings.Cut(name, "/")
+	}
+	ref, err := connection.ParseRef(kind + "/" + name)
+	if err != nil || (kind == v1alpha1.ProviderConfigKind && namespace == "") {
+		return connection.Ref{}, fmt.Errorf("cannot use --provider-config %q: write ClusterProviderConfig/<name> or ProviderConfig/<namespace>/<name>", value)
+	}
+	return ref.In(namespace), nil
+}

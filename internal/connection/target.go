@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package connection
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// Target contains the Kea servers that a command reads, and what is known about their cluster.
+type Target struct {
+	// Ref is the provider configuration. For servers that flags or variables name, it is DefaultRef,
+	// which the provider would create from the same variables.
+	Ref Ref
+	// Stored reports whether Spec was read from the cluster.
+	Stored bool
+	// Spec has its defaults filled in. Access and FormerClusterUIDs can be set only for a stored
+	// ClusterProviderConfig.
+	Spec v1alpha1.ClusterProviderConfigSpec
+	// Kube is nil if the command uses no cluster.
+	Kube client.Client
+	// Network contains the provider-wide connection settings.
+	Network Network
+	// Servers is Spec with its Secrets resolved. Servers.Cluster is the cluster UID in ownership
+	// markers, or "" without a cluster.
+	Servers servers.Config
+}
+
+// Resolve sets t.Servers from t.Spec and the Secrets that Environment.SecretNames lists.
+func (t *Target) Resolve(cluster string, secrets Secrets) {
+	spec := &t.Spec.ProviderConfigSpec
+	t.Network.Environment.AddCredentials(secrets, spec, t.Ref.Namespace)
+	t.Servers, _ = Resolve(spec, t.Ref.Namespace, secrets)
+	t.Servers.Cluster = cluster
+	t.Network.Apply(t.Ref, &t.Servers)
+}
+
+// Read reads the servers once, with clients that cannot write. See servers.ReadOnce.
+func (t *Target) Read(ctx context.Context, progress servers.Progress) (*servers.Set, error) {
+	set, err := servers.ReadOnce(ctx, t.Servers, progress)
+	if err != nil && t.Stored {
+		err = fmt.Errorf("cannot use %s: %w", t.Ref, err)
+	}
+	return set, err
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"context"
+	"fmt"
+
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// LoadTarget reads a provider configuration, its Secrets and the cluster UID from the API server.
+func LoadTarget(ctx context.Context, kube client.Client, network connection.Network, ref connection.Ref) (*connection.Target, error) {
+	pc := ref.Empty().(config)
+	switch err := kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc); {
+	case apimeta.IsNoMatchError(err):
+		return nil, fmt.Errorf("cannot get %s because its CRD is not installed: install the provider, or name the servers with --kea-url: %w", ref, err)
+	case kerrors.IsNotFound(err):
+		return nil, errConfigNotFound(ref)
+	case err != nil:
+		return nil, fmt.Errorf("cannot get %s: %w", ref, err)
+	}
+	t := storedTarget(ref, pc, network)
+	return t, ResolveTarget(ctx, kube, t)
+}
+
+// ResolveTarget connects a target to a cluster, and reads its Secrets and the cluster UID.
+func ResolveTarget(ctx context.Context, kube client.Client, t *connection.Target) error {
+	id, err := (&cluster{reader: kube}).id(ctx)
+	if err != nil {
+		return err
+	}
+	t.Kube = kube
+	return resolveSecrets(ctx, kube, t, id)
+}
+
+func storedTarget(ref connection.Ref, pc config, network connection.Network) *connection.Target {
+	t := &connection.Target{Ref: ref, Stored: true, Network: network}
+	t.Spec.ProviderConfigSpec = *pc.GetSpec()
+	if c, ok := pc.(*v1alpha1.ClusterProviderConfig); ok {
+		t.Spec = c.Spec
+	}
+	return t
+}
+
+func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.Target, clusterUID string) error {
+	secrets, _, err := readSecrets(ctx, reader, t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace))
+	if err != nil {
+		return fmt.Errorf("cannot use %s: %w", t.Ref, err)
+	}
+	t.Resolve(clusterUID, secrets)
+	return nil
+}
+
+func errConfigNotFound(ref connection.Ref) error {
+	return fmt.Errorf("cannot find %s: kubectl get clusterproviderconfigs.kea.crossplane.io,providerconfigs.kea.crossplane.io --all-namespaces lists the existing ones", ref)
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package environment
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Flags are the command-line flags that replace connection variables in doctor, import and plan.
+type Flags struct {
+	URLs                                  []string
+	Username, PasswordFile                string
+	CAFile, CertFile, KeyFile, ServerName string
+	Insecure                              bool
+}
+
+const (
+	usernameVariable = "KEA_BASIC_AUTH_USERNAME"
+	passwordVariable = "KEA_BASIC_AUTH_PASSWORD" //nolint:gosec // This is the name of a variable.
+)
+
+// replacement is a flag, and the variable that receives its value.
+type replacement struct{ flag, variable, value string }
+
+// replacements returns all flags. The value of a flag that is not set is "".
+func (f Flags) replacements() []replacement {
+	var first, others, insecure string
+	if len(f.URLs) > 0 {
+		first, others = f.URLs[0], strings.Join(f.URLs[1:], ",")
+	}
+	if f.Insecure {
+		insecure = "true"
+	}
+	return []replacement{
+		{"--kea-url", "KEA_URL", first},
+		{"--kea-url", "KEA_SECONDARY_URLS", others},
+		{"--username", usernameVariable, f.Username},
+		{"--password-file", passwordVariable, f.PasswordFile},
+		{"--ca-file", "KEA_TLS_CA_FILE", f.CAFile},
+		{"--cert-file", "KEA_TLS_CERT_FILE", f.CertFile},
+		{"--key-file", "KEA_TLS_KEY_FILE", f.KeyFile},
+		{"--tls-server-name", "KEA_TLS_SERVER_NAME", f.ServerName},
+		{"--insecure-skip-tls-verify", "KEA_TLS_INSECURE", insecure},
+	}
+}
+
+// Names returns the names of the flags that are set.
+func (f Flags) Names() []string {
+	var out []string
+	for _, r := range f.replacements() {
+		if r.value != "" {
+			out = append(out, r.flag)
+		}
+	}
+	return slices.Compact(out)
+}
+
+// Rename returns an error that names the flags that are set instead of their variables.
+func (f Flags) Rename(err error) error {
+	text := err.Error()
+	for _, r := range f.replacements() {
+		pair := strings.HasSuffix(r.variable, "_FILE") && cmp.Or(f.CertFile, f.KeyFile) != "" && r.flag != "--ca-file"
+		if r.value != "" || pair || r.flag == "--kea-url" && len(f.URLs) > 0 {
+			text = strings.ReplaceAll(text, r.variable, r.flag)
+		}
+	}
+	return errors.New(text)
+}
+
+// ParseWithFlags is Parse with flags in place of some variables. A flag whose variable is set too is
+// an error, and so is a flag without effect. With --kea-url, a login or TLS variable without effect
+// is an error as well, KEA_TLS_ENABLED is implied, and a login may accompany a client certificate.
+func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, error), f Flags) (Settings, error) {
+	values, err := f.values(getenv, readFile)
+	if err != nil {
+		return Settings{}, err
+	}
+	v := &variables{
+		getenv:               func(name string) string { return cmp.Or(values[name], getenv(name)) },
+		loginWithCertificate: len(f.URLs) > 0 || f.Username != "",
+	}
+	s, err := v.settings()
+	errs := []error{err}
+	for _, ignored := range s.IgnoredConnectionSettings() {
+		if _, isFlag := values[ignored.Name]; (isFlag || len(f.URLs) > 0) && ignored.Name != "KEA_TLS_ENABLED" {
+			errs = append(errs, fmt.Errorf("%s has no effect because %s", ignored.Name, ignored.Reason))
+		}
+	}
+	if len(f.Names()) > 0 && !s.HasServers() && err == nil {
+		return Settings{}, fmt.Errorf("no Kea server is selected for %s: add --kea-url URL", strings.Join(f.Names(), ", "))
+	}
+	if err := errors.Join(errs...); err != nil {
+		return Settings{}, f.Rename(err)
+	}
+	return s, nil
+}
+
+// values returns the values that the flags give to variables.
+func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte, error)) (map[string]string, error) {
+	if slices.ContainsFunc(f.URLs, func(u string) bool { return strings.TrimSpace(u) == "" || strings.Contains(u, ",") }) {
+		return nil, errors.New("--kea-url must contain exactly one URL: repeat the flag for each server")
+	}
+	values := map[string]string{}
+	replaced := f.replacements()
+	if len(f.URLs) > 0 {
+		for _, name := range []string{"KEA_BASE_URL", "KEA_HOST", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS"} {
+			if strings.TrimSpace(getenv(name)) != "" {
+				return nil, fmt.Errorf("--kea-url and %s are both set: remove the flag, or unset the variable", name)
+			}
+		}
+	}
+	for _, r := range replaced {
+		if r.value == "" {
+			continue
+		}
+		if strings.TrimSpace(getenv(r.variable)) != "" {
+			return nil, fmt.Errorf("%s and %s are both set: remove the flag, or unset the variable", r.flag, r.variable)
+		}
+		values[r.variable] = r.value
+	}
+	if len(f.URLs) > 0 || cmp.Or(f.CAFile, f.CertFile, f.KeyFile, f.ServerName) != "" {
+		values["KEA_TLS_ENABLED"] = "true"
+	}
+	if f.PasswordFile != "" {
+		password, err := readFile(f.PasswordFile)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read --password-file: %w", err)
+		}
+		// A final newline stays, because the client tries the password with and without it.
+		values[passwordVariable] = string(password)
+	}
+	return values, nil
+}
+
+// IgnoredConnectionSettings returns the ignored variables that concern the login or TLS.
+func (s Settings) IgnoredConnectionSettings() []Ignored {
+	return slices.DeleteFunc(slices.Clone(s.Ignored), func(i Ignored) bool {
+		return !strings.HasPrefix(i.Name, "KEA_TLS_") && !strings.HasPrefix(i.Name, "KEA_BASIC_AUTH_")
+	})
+}

@@ -30,7 +30,7 @@ func TestProviderConfigDeletion(t *testing.T) {
 	fx.await(config, isReady, inUse("2 KeaReservations use"))
 	late := fx.numbered(13)
 	fx.create(late)
-	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "cannot begin to use"})
+	fx.await(late, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "because it is being deleted"})
 	// As the message says to find them.
 	users := &v1alpha1.KeaReservationList{}
 	fields := client.MatchingFields{"spec.providerConfigRef.kind": v1alpha1.ClusterProviderConfigKind, "spec.providerConfigRef.name": config.Name}

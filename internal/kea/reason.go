@@ -121,7 +121,7 @@ func timeoutReason(err error) string {
 	case errors.As(err, &op) && op.Op == "dial":
 		return "no connection in time: check the URL and any firewall or NetworkPolicy in between"
 	default:
-		return "no answer in time: kea-dhcp4 hangs or is overloaded"
+		return "request timed out: check whether kea-dhcp4 is hung or overloaded"
 	}
 }
 
@@ -140,7 +140,7 @@ func (c *Client) connectionReason(err error) string {
 	case c.https:
 		return "the connection was closed before an answer: kea-dhcp4 stopped, or it does not accept the client certificate"
 	default:
-		return "the connection was closed before an answer: kea-dhcp4 stopped, or its port wants https"
+		return "the connection closed without a response: check that kea-dhcp4 is running, and whether its port requires https"
 	}
 }
 

@@ -137,7 +137,7 @@ func TestReconcile(t *testing.T) {
 		},
 		"Closing": {
 			reason: "A configuration that is being deleted gets no new users,", it: newThing(protected), config: config(closing),
-			want: `; status; Ready= Synced=ReconcileError connect failed: cannot begin to use ClusterProviderConfig "default", which is being deleted: create it again once it is gone, or name another in spec.providerConfigRef; ; soon CannotConnectToProvider`,
+			want: `; status; Ready= Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
 			reason: "and keeps those that it has.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},

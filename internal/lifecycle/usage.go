@@ -255,7 +255,7 @@ func (u *UsageTracker) Begin(ref connection.Ref, pc resource.ProviderConfig) (en
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if pc.GetDeletionTimestamp() != nil || u.closed[ref] == pc.GetUID() {
-		return nil, fmt.Errorf("cannot begin to use %s, which is being deleted: create it again once it is gone, or name another in spec.providerConfigRef", ref)
+		return nil, fmt.Errorf("cannot use %s because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration", ref)
 	}
 	u.beginning[ref]++
 	return func() { u.end(ref) }, nil

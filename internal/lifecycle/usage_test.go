@@ -132,7 +132,7 @@ func TestWatchOnce(t *testing.T) {
 // yet that it is.
 func TestBegin(t *testing.T) {
 	t.Parallel()
-	const message = `cannot begin to use ClusterProviderConfig "a", which is being deleted: create it again once it is gone, or name another in spec.providerConfigRef`
+	const message = `cannot use ClusterProviderConfig "a" because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration`
 	u := NewUsageTracker()
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "1"}}
 	end, err := u.Begin(refOf("a"), pc)

@@ -36,7 +36,7 @@ func TestOffline(t *testing.T) {
 		for _, kind := range []keatest.FaultKind{keatest.Refuse, keatest.LoseAnswer} {
 			k.Fail(keatest.Fault{Kind: kind, Times: 1})
 			_, err := c.Version(t.Context())
-			const want = "cannot reach Kea: the connection was closed before an answer: kea-dhcp4 stopped, or its port wants https"
+			const want = "cannot reach Kea: the connection closed without a response: check that kea-dhcp4 is running, and whether its port requires https"
 			if err == nil || err.Error() != want {
 				t.Errorf("%s: got %v, want %s", kind, err, want)
 			}
@@ -60,7 +60,7 @@ func TestOfflineHang(t *testing.T) {
 		k.Fail(keatest.Fault{Kind: keatest.Hang})
 		began := time.Now()
 		_, err := c.Version(t.Context())
-		const want = "cannot reach Kea: no answer in time: kea-dhcp4 hangs or is overloaded"
+		const want = "cannot reach Kea: request timed out: check whether kea-dhcp4 is hung or overloaded"
 		if took := time.Since(began); took != kea.DefaultTimeout || err == nil || err.Error() != want {
 			t.Errorf("the timeout: got %v after %s, want %s after %s", err, took, want, kea.DefaultTimeout)
 		}

@@ -201,7 +201,7 @@ func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, 
 	case rerr == nil && !replaces && e.hasOwnMarker(has):
 		return e.write(ctx, s, true, want) // The server's loop has just restored the previous form.
 	}
-	return err //nolint:wrapcheck // The caller names the server.
+	return err
 }
 
 // record remembers that a server has a subnet.
@@ -242,7 +242,7 @@ func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet
 	err := s.Client().DeleteSubnet(ctx, sub.ID)
 	if err != nil && !errors.Is(err, kea.ErrNotFound) {
 		if _, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {
-			return err //nolint:wrapcheck // The caller names the server.
+			return err
 		}
 	}
 	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, sub, true, e.desired.Cause()))

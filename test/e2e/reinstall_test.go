@@ -47,8 +47,8 @@ func protected(t *testing.T, _ *world) {
 	}
 }
 
-// reinstall deletes the Provider as README tells for a Provider that is to come
-// back, and installs it again.
+// reinstall deletes the Provider temporarily, as docs/install.md describes, and
+// installs it again.
 func reinstall(t *testing.T, w *world) {
 	before, from := w.state(t), len(w.kea.Log())
 	kubectl(t, "delete", providers, providerName, "--cascade=orphan")

@@ -3,12 +3,17 @@
 package lifecycle
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 )
@@ -61,13 +66,47 @@ func (r Rivals[T]) Adoption(sameObject func(T) bool) (adopt bool, spare []string
 // successor must be in the same namespace, be allowed to update the object, and use all of Self's
 // servers. sameObject reports whether a rival names Self's object.
 func (r Rivals[T]) HasSuccessor(scope Scope, sameObject func(T) bool) bool {
-	return scope.Servers != nil && slices.ContainsFunc(r.All, func(other T) bool {
+	return len(r.successors(scope, sameObject)) > 0
+}
+
+func (r Rivals[T]) successors(scope Scope, sameObject func(T) bool) []T {
+	if scope.Servers == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(r.All), func(other T) bool {
 		if other.GetNamespace() != r.Self.GetNamespace() || !mayWrite(other) || !Allows(other, xpv2.ManagementActionUpdate) || isDenied(other) {
-			return false
+			return true
 		}
 		set, running := r.Sets.Running(connection.RefOf(other))
-		return running && set.Covers(scope.Servers) && sameObject(other) && scope.Admits(other)
+		return !running || !set.Covers(scope.Servers) || !sameObject(other) || !scope.Admits(other)
 	})
+}
+
+// CheckHandOver returns an error while Self must wait for its successor to get the provider's
+// finalizer. Without the finalizer, a deleted successor disappears before it can delete the
+// inherited object, which then stays in Kea. The abandon annotation ends the wait.
+func (r Rivals[T]) CheckHandOver(scope Scope, sameObject func(T) bool) error {
+	successors := r.successors(scope, sameObject)
+	hasFinalizer := func(other T) bool { return meta.FinalizerExists(other, managed.FinalizerName) }
+	if len(successors) == 0 || slices.ContainsFunc(successors, hasFinalizer) || len(Abandoned(r.Self)) > 0 {
+		return nil
+	}
+	first := slices.MinFunc(successors, func(a, b T) int { return strings.Compare(a.GetName(), b.GetName()) })
+	return fmt.Errorf("cannot finish the deletion until %s, which replaces this resource, has been reconciled: check the Synced condition of that resource", Name(first))
+}
+
+// quietWait is how long a deletion waits for a successor without reporting it. The successor is
+// normally ready within a second.
+const quietWait = 10 * time.Second
+
+// WaitQuietly returns the error for Observe while a deleted resource waits for its successor. At
+// first that is a conflict, which the runtime retries without an event or a status write. Later it
+// is nil, so that Delete runs and reports the reason.
+func WaitQuietly(r Resource, reason error) error {
+	if reason == nil || time.Since(r.GetDeletionTimestamp().Time) >= quietWait {
+		return nil
+	}
+	return kerrors.NewConflict(schema.GroupResource{}, r.GetName(), reason)
 }
 
 // InheritsFrom reports whether Self inherits the object of another resource of this cluster, given

@@ -67,6 +67,9 @@ var reservations = kind{
 		before: reserve("a", address("10.123.0.50")), act: steps(deleteA, reserve("b")),
 		want: "ns/b 10.123.0.50", ready: v1alpha1.ReasonReserved, never: "reservation-del",
 	}, {
+		name: "RenameAndDelete", what: "The new resource is deleted 10 s after a rename.",
+		before: reserve("a", address("10.123.0.50")), act: steps(deleteA, reserve("b"), settle, deleteB),
+	}, {
 		name: "Delete", what: "The reservation is deleted.",
 		before: reserve("a", address("10.123.0.50")), act: deleteA,
 	}, {

@@ -33,6 +33,8 @@ func update[T resource.Managed](change func(T)) func(*fixture) {
 
 func deleteA(fx *fixture) { fx.delete("a") }
 
+func deleteB(fx *fixture) { fx.delete("b") }
+
 func withAdoptAnnotation[T resource.Managed](mg T) {
 	meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
 }

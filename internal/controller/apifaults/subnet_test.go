@@ -55,6 +55,9 @@ var subnets = kind{
 		before: steps(addSubnetByHand(nil), createSubnet("a")), act: steps(createSubnet("b"), settle, deleteA),
 		want: "ns/b 7 routers=10.20.0.1 by-hand.efi", ready: xpv2.ReasonAvailable, never: "subnet4-del",
 	}, {
+		name: "RenameAndDelete", what: "The new resource is deleted 10 s after a rename.",
+		before: createSubnet("a"), act: steps(deleteA, createSubnet("b"), settle, deleteB),
+	}, {
 		name: "Delete", what: "The subnet is deleted.",
 		before: createSubnet("a"), act: deleteA,
 	}, {

@@ -14,7 +14,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -111,7 +110,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaReservation) (man
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalDelete, error) {
 	switch {
 	case e.hasSuccessor(mg):
-		if err := e.handOver(ctx); err == nil || len(e.desired.Abandon) == 0 {
+		if err := e.handOver(ctx, mg); err == nil || len(e.desired.Abandon) == 0 {
 			return managed.ExternalDelete{}, err
 		}
 	case e.awaitsSuccessor(mg):
@@ -134,15 +133,15 @@ func (e *external) Disconnect(context.Context) error {
 func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bool, error) {
 	switch {
 	case e.hasSuccessor(mg):
-		missing, err := e.missingForSuccessor(ctx)
-		return missing || err != nil, nil
-	case !e.awaitsSuccessor(mg):
-		return apply.Remains(ctx, e.scope.Servers, e.desired, e.last.reserved), nil
-	case time.Since(mg.GetDeletionTimestamp().Time) < quietWait:
-		// The runtime retries a conflict without an event or a status write.
-		return true, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, mg.Name, errAwaitingSuccessor)
+		if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
+			return true, nil
+		}
+		wait := e.rivals(mg).CheckHandOver(e.scope, e.sameSubnet(mg))
+		return wait != nil, lifecycle.WaitQuietly(mg, wait)
+	case e.awaitsSuccessor(mg):
+		return true, lifecycle.WaitQuietly(mg, errAwaitingSuccessor)
 	default:
-		return true, nil
+		return apply.Remains(ctx, e.scope.Servers, e.desired, e.last.reserved), nil
 	}
 }
 

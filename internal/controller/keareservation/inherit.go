@@ -22,17 +22,17 @@ func (e *external) hasSuccessor(mg *v1alpha1.KeaReservation) bool {
 	if e.desired.Grant.Denies(e.desired.Subnet) {
 		return false
 	}
-	subnet := e.subnetID(mg)
-	return subnet != 0 && e.rivals(mg).HasSuccessor(e.scope, func(other *v1alpha1.KeaReservation) bool { return e.subnetID(other) == subnet })
+	return e.subnetID(mg) != 0 && e.rivals(mg).HasSuccessor(e.scope, e.sameSubnet(mg))
 }
 
-const (
-	// quietWait is how long a deletion waits for a successor without reporting it. The successor is
-	// normally created at once.
-	quietWait = 10 * time.Second
-	// longestWait limits the wait, because a quota or an admission policy may refuse the successor.
-	longestWait = 10 * time.Minute
-)
+// sameSubnet returns a function that reports whether another KeaReservation names the subnet of mg.
+func (e *external) sameSubnet(mg *v1alpha1.KeaReservation) func(*v1alpha1.KeaReservation) bool {
+	subnet := e.subnetID(mg)
+	return func(other *v1alpha1.KeaReservation) bool { return e.subnetID(other) == subnet }
+}
+
+// longestWait limits the wait for a successor, because a quota or an admission policy may refuse it.
+const longestWait = 10 * time.Minute
 
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
 // Leaving the reservation before the successor exists could orphan it.
@@ -66,12 +66,15 @@ func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
 }
 
 // handOver leaves the reservation to the successor, and creates it first if it is missing.
-func (e *external) handOver(ctx context.Context) error {
+func (e *external) handOver(ctx context.Context, mg *v1alpha1.KeaReservation) error {
 	missing, err := e.missingForSuccessor(ctx)
 	if missing {
 		_, err = apply.Reserve(ctx, e.scope.Servers, e.desired)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return e.rivals(mg).CheckHandOver(e.scope, e.sameSubnet(mg))
 }
 
 // inherits reports whether a predecessor left a reservation to the resource.

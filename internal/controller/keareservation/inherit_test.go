@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -86,7 +87,9 @@ func TestHandOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		first := wanted(address("10.123.0.50"))
 		first.DeletionTimestamp = new(metav1.Now())
-		successor := wanted(func(mg *v1alpha1.KeaReservation) { mg.Name = "successor" })
+		successor := wanted(func(mg *v1alpha1.KeaReservation) {
+			mg.Name, mg.Finalizers = "successor", []string{managed.FinalizerName}
+		})
 		k := keatest.NewOffline(t, keatest.Options{})
 		sets, set := setOf(t, k)
 		scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}

@@ -77,7 +77,8 @@ type external struct {
 // to date, with the reason in the Ready condition, unless it must be restored or retried.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
-		return managed.ExternalObservation{ResourceExists: e.remains(ctx, mg)}, nil
+		remains, err := e.remains(ctx, mg)
+		return managed.ExternalObservation{ResourceExists: remains}, err
 	}
 	p, err := e.plan(ctx)
 	if err != nil {
@@ -118,7 +119,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.
 // subnet is in use.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalDelete, error) {
 	if e.hasSuccessor(mg) {
-		if err := e.handOver(ctx); err == nil || len(e.desired.Abandon) == 0 {
+		if err := e.handOver(ctx, mg); err == nil || len(e.desired.Abandon) == 0 {
 			return managed.ExternalDelete{}, err
 		}
 	}
@@ -132,12 +133,15 @@ func (e *external) Disconnect(context.Context) error {
 }
 
 // remains reports whether Delete has work to do or an error to report.
-func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) bool {
+func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) (bool, error) {
 	if !e.hasSuccessor(mg) {
-		return apply.Remains(ctx, e.scope.Servers, e.desired)
+		return apply.Remains(ctx, e.scope.Servers, e.desired), nil
 	}
-	missing, err := e.missingForSuccessor(ctx)
-	return missing || err != nil
+	if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
+		return true, nil
+	}
+	wait := e.rivals.CheckHandOver(e.scope, samePrefix(mg))
+	return wait != nil, lifecycle.WaitQuietly(mg, wait)
 }
 
 // hasSuccessor reports whether another KeaSubnet inherits the subnet of a deleted resource.
@@ -157,12 +161,15 @@ func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
 }
 
 // handOver leaves the subnet to the successor, and restores it first if it is missing.
-func (e *external) handOver(ctx context.Context) error {
+func (e *external) handOver(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 	missing, err := e.missingForSuccessor(ctx)
 	if missing {
 		_, err = apply.Ensure(ctx, e.scope.Servers, e.desired)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return e.rivals.CheckHandOver(e.scope, samePrefix(mg))
 }
 
 // plan reads the subnet from Kea, unless the resource may not use the prefix.

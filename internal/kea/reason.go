@@ -138,7 +138,7 @@ func (c *Client) connectionReason(err error) string {
 	case !isClosed(err):
 		return ""
 	case c.https:
-		return "the connection was closed before an answer: kea-dhcp4 stopped, or it does not accept the client certificate"
+		return "the connection closed without a response: check that kea-dhcp4 is running and accepts the client certificate"
 	default:
 		return "the connection closed without a response: check that kea-dhcp4 is running, and whether its port requires https"
 	}

@@ -61,7 +61,7 @@ func TestReason(t *testing.T) {
 		"NoHTTP":      {false, errors.New(`net/http: HTTP/1.x transport connection broken: malformed HTTP response "SSH-2.0"`), "does not speak HTTP"},
 		"Closed":      {false, io.EOF, "requires https"},
 		"ClosedTLS":   {true, op("read", syscall.ECONNRESET), "client certificate"},
-		"Idle":        {false, errors.New("http: server closed idle connection"), "closed before an answer"},
+		"Idle":        {false, errors.New("http: server closed idle connection"), "closed without a response"},
 		"Other":       {false, errors.New("read 10.1.2.3:54321: something else"), "failed"},
 	}
 	for name, tc := range cases {

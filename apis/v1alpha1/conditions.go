@@ -27,7 +27,8 @@ const (
 // lists all warnings.
 const (
 	// ReasonUndefinedClass means that the resource names a client class that Kea does not
-	// define. Define the class in Kea, or correct its name.
+	// define, or assigns too late to admit a client. Define the class in Kea, correct its
+	// name, or move it from the subnet to the pools.
 	ReasonUndefinedClass xpv2.ConditionReason = "UndefinedClass"
 	// ReasonRouterAddress means that a router lies inside a pool or outside the subnet, or
 	// that a reservation uses a router's address. Change the router, the pool or the

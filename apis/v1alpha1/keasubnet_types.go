@@ -616,6 +616,10 @@ type KeaSubnetObservation struct {
 	// +listType=atomic
 	InheritedFields []string `json:"inheritedFields,omitempty"`
 
+	// Marked is true if the subnet carries this resource's ownership marker.
+	// +optional
+	Marked bool `json:"marked,omitempty"`
+
 	// OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie inside
 	// it. The provider accepts these overlaps when it restores the subnet.
 	// +optional

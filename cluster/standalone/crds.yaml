@@ -2513,6 +2513,10 @@ spec:
                     description: Interface is the network interface whose directly
                       connected clients select this subnet.
                     type: string
+                  marked:
+                    description: Marked is true if the subnet carries this resource's
+                      ownership marker.
+                    type: boolean
                   matchClientId:
                     description: MatchClientID reports whether Kea identifies a client
                       by its client identifier first.

@@ -50,7 +50,7 @@ func specs() map[string]v1alpha1.KeaSubnetParameters {
 			OptionData:    option("routers", 3, "10.64.3.1"),
 			ValidLifetime: seconds(4000), MinValidLifetime: seconds(3000), MaxValidLifetime: seconds(5000),
 			RenewTimer: seconds(1000), RebindTimer: seconds(2000),
-			NextServer: new("10.0.0.5"), ServerHostname: new("serveur-démarrage"), BootFileName: new("pxelinux.0"),
+			NextServer: new("10.0.0.5"), ServerHostname: new("serveur-été"), BootFileName: new("pxelinux.0"),
 			Relay: &v1alpha1.SubnetRelay{IPAddresses: []string{"10.0.0.1"}}, Interface: new("lo"),
 			ClientClasses: []string{"ALL"}, EvaluateAdditionalClasses: []string{"late"},
 			Authoritative: new(true), MatchClientID: new(false),

@@ -237,6 +237,7 @@ func TestSubnetWarnings(t *testing.T) {
 	bootPool := poolIn("10.8.0")
 	bootPool[0].EvaluateAdditionalClasses = []string{"pxe"}
 	nobody := fx.createdSubnet("nobody", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), ClientClasses: []string{"typo"}})
+	known := fx.createdSubnet("known", subnetParams{Subnet: "10.4.0.0/24", Pools: poolIn("10.4.0"), ClientClasses: []string{"KNOWN", "UNKNOWN"}})
 	pooled := fx.createdSubnet("pooled", subnetParams{Subnet: "10.6.0.0/24", Pools: poolIn("10.6.0"), OptionData: routers("10.6.0.100")})
 	outside := fx.createdSubnet("outside", subnetParams{Subnet: "10.7.0.0/24", OptionData: routers("10.6.0.1")})
 	boot := fx.createdSubnet("boot", subnetParams{Subnet: "10.8.0.0/24", Pools: bootPool})
@@ -245,6 +246,7 @@ func TestSubnetWarnings(t *testing.T) {
 	empty := fx.createdSubnet("empty", subnetParams{Subnet: "10.10.0.0/24", OptionData: []v1alpha1.OptionData{{Name: "routers", NeverSend: new(true)}}})
 
 	fx.await(nobody, notReady(v1alpha1.ReasonIgnoredByKea, `client class "typo" is not defined`)[0], warned(v1alpha1.ReasonUndefinedClass, "typo"))
+	fx.await(known, notReady(v1alpha1.ReasonIgnoredByKea, "set the class on the pools")[0])
 	fx.await(pooled, isReady, warned(v1alpha1.ReasonRouterAddress, "inside pool"))
 	fx.await(outside, isReady, warned(v1alpha1.ReasonRouterAddress, "outside 10.7.0.0/24"))
 	fx.await(nested, isReady, isSynced, warned(v1alpha1.ReasonNestedSubnet, "10.70.0.0/16"))
@@ -254,14 +256,48 @@ func TestSubnetWarnings(t *testing.T) {
 	checkNoWarning(t, boot)
 	fx.created(fx.reservation("vm", params{HWAddress: mac, Subnet: "10.8.0.0/24", IPAddress: "10.8.0.10"}))
 	fx.await(boot, isReady, warned(v1alpha1.ReasonBootClassesOnPool, `"pxe"`))
-	if _, err := relay.Offer(other, addr("10.5.0.1"), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
-		t.Errorf("a client of a subnet with an undefined class gets %v, want no answer", err)
+	for _, network := range []string{"10.4.0.1", "10.5.0.1"} {
+		if _, err := relay.Offer(other, addr(network), time.Second); !errors.Is(err, testenv.ErrNoAnswer) {
+			t.Errorf("a client behind %s gets %v, want no answer", network, err)
+		}
 	}
 
 	edit(fx, nobody, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.ClientClasses = nil })
 	fx.await(nobody, isReady, isSynced)
 	checkNoWarning(t, nobody)
 	if _, err := relay.Offer(other, addr("10.5.0.1"), testenv.Patience); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestRefusedAdoptedSubnet checks that the last good settings of a subnet that is also in Kea's
+// file return after a restart, and that its hand-made settings outlast the repair.
+func TestRefusedAdoptedSubnet(t *testing.T) {
+	t.Parallel()
+	pools := []object{{"pool": "10.5.0.100 - 10.5.0.150", "client-classes": []string{"KNOWN"}}}
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 5, Prefix: "10.5.0.0/24", Extra: object{"pools": pools}}}})
+	router := v1alpha1.OptionData{Name: "routers", Data: "10.5.0.1"}
+	n := fx.createdSubnet("web", subnetParams{Subnet: "10.5.0.0/24", Pools: poolIn("10.5.0"), BootFileName: new("a"), OptionData: []v1alpha1.OptionData{router}})
+	fx.await(n, replicated...)
+	check := func(context.Context) error {
+		c := fx.inKea(n)
+		if c.BootFileName != "a" || len(c.OptionData) != 1 || c.Pools[0].Range.Last != addr("10.5.0.110") || len(c.Pools[0].ClientClasses) != 1 {
+			return fmt.Errorf("Kea has %+v", c)
+		}
+		return nil
+	}
+	setOptions := func(options ...v1alpha1.OptionData) {
+		edit(fx, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.OptionData = options })
+	}
+	setOptions(router, v1alpha1.OptionData{Name: "ntp-servers", Data: "time.example"})
+	refused := notReady(v1alpha1.ReasonRefused, "")[0]
+	fx.await(n, refused)
+	fx.kea.Restart(t)
+	testenv.Eventually(t, "the last good settings", check)
+	fx.await(n, refused)
+	setOptions(router)
+	fx.await(n, replicated...)
+	if err := check(t.Context()); err != nil {
 		t.Error(err)
 	}
 }

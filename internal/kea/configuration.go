@@ -207,8 +207,9 @@ type wireNetwork struct {
 	wireLevel
 	wireDefaults
 
-	Name    string       `json:"name"`
-	Subnets []wireSubnet `json:"subnet4"`
+	Name          string       `json:"name"`
+	ClientClasses []string     `json:"client-classes"`
+	Subnets       []wireSubnet `json:"subnet4"`
 }
 
 type wireSubnet struct {

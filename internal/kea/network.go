@@ -15,6 +15,8 @@ type SharedNetwork struct {
 	Authoritative *bool
 	// Selector applies to the members that have no relay addresses or interface of their own.
 	Selector Selector
+	// ClientClasses limits the network, and therefore all its members, to these classes.
+	ClientClasses []string
 	// HAServerName applies to the members that have no ha-server-name of their own.
 	HAServerName string
 	// Defaults are the values that Kea copies into the members when it reads its configuration
@@ -68,7 +70,7 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 	}
 	w := &answer.Networks[0]
 	out := SharedNetwork{
-		Name: name, Authoritative: w.Authoritative, Selector: w.selector(),
+		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.ClientClasses,
 		HAServerName: w.Context.name(), Defaults: w.defaults(),
 	}
 	for i := range w.Subnets {

@@ -171,7 +171,7 @@ func checkExtraValues(e entry) *Problem {
 	case e.is(codeDomainName):
 		return e.problem(Refused, "takes one domain, and Kea would cut %q at the comma: keep one domain, and list the search domains in the option domain-search", e.Data)
 	default:
-		return e.problem(Refused, "has %d comma-separated values, and Kea would send only the first %d: remove the others; "+
+		return e.problem(Refused, "has %d comma-separated values but takes only %d, and Kea would drop the rest: remove the extra values; "+
 			"if the comma is part of a text, set csvFormat: false and put the text in single quotes", count, limit)
 	}
 }

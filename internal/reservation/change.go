@@ -125,7 +125,7 @@ func (s *situation) lost(server serverViews) *kea.Reservation {
 		if r == nil || other.name() == server.name() {
 			continue
 		}
-		if _, others := ownedByOther(r, s.owner, s.desired.Grant); !others || s.takes(r) {
+		if !ownedByOther(r, s.owner, s.desired.Grant) || s.takes(r) {
 			return r
 		}
 	}

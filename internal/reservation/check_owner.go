@@ -131,7 +131,7 @@ func (s *situation) withoutOthersLosses(views []View) []View {
 
 func (s *situation) othersLoss(r *kea.Reservation) bool {
 	_, marked := ownership.OwnerOf(r)
-	_, other := ownedByOther(r, s.owner, s.desired.Grant)
+	other := ownedByOther(r, s.owner, s.desired.Grant)
 	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && r.IPAddress != s.desired.Address
 	switch {
 	case other:
@@ -143,8 +143,8 @@ func (s *situation) othersLoss(r *kea.Reservation) bool {
 	}
 }
 
-// ownedByOther returns the owner of a reservation that belongs to another resource.
-func ownedByOther(r *kea.Reservation, me ownership.Owner, g ownership.Grant) (ownership.Owner, bool) {
+// ownedByOther reports whether a reservation belongs to another resource.
+func ownedByOther(r *kea.Reservation, me ownership.Owner, g ownership.Grant) bool {
 	owner, marked := ownership.OwnerOf(r)
-	return owner, marked && !g.IsOwn(owner, me)
+	return marked && !g.IsOwn(owner, me)
 }

@@ -69,7 +69,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 			o.Observed = s.inForce()
 		}
 		for _, r := range s.hosts() {
-			_, other := ownedByOther(r, owner, desired.Grant)
+			other := ownedByOther(r, owner, desired.Grant)
 			o.Exists = o.Exists || !other
 		}
 	}

@@ -73,6 +73,14 @@ func (s *situation) isForeign(prefix netip.Prefix) bool {
 	return !allowed
 }
 
+// name describes another subnet for a message, without disclosing another tenant's prefix.
+func (s *situation) name(other kea.Subnet) string {
+	if s.isForeign(other.Prefix) {
+		return "a subnet outside this namespace's access"
+	}
+	return other.Prefix.String()
+}
+
 // isForeignRelay reports whether a relay address selects a subnet outside the namespace's access,
 // or lies in a range that spec.access reserves for other namespaces. If Kea's configuration could
 // not be read, every relay outside the namespace's own ranges is treated as foreign.

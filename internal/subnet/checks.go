@@ -101,7 +101,7 @@ func checkOverlaps(s *situation) *finding {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
-				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, other.Prefix, other.ID, s.desired.Prefix)}
+				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)}
 			}
 		}
 	}
@@ -135,7 +135,7 @@ func checkIDInUse(s *situation) *finding {
 		own, _ := Find(v.Subnets, s.desired)
 		for _, other := range v.Subnets {
 			if other.ID == s.id && own.ID != s.id {
-				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId", v.Server, other.Prefix, s.id)}
+				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId", v.Server, s.name(other), s.id)}
 			}
 		}
 	}

@@ -25,6 +25,8 @@ type Plan struct {
 	Inherited []string
 	Overlaps  []netip.Prefix
 	Warnings  []Warning
+	// Marked means that Observed carries the resource's ownership marker.
+	Marked bool
 	// Foreign means that the subnet exists and the resource may not manage it.
 	Foreign bool
 	// Serves means that every server had the subnet, in any form, when it was last read.
@@ -92,6 +94,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	template := desired.LastConfig
 	if v := s.firstWithSubnet(); v != nil {
 		p.Observed, template, p.Inherited = v.Config, Reopened(*v.Config), s.inherited(v)
+		marked, _ := ownership.MarkOf(v.Config.UserContext)
+		p.Marked = desired.Grant.IsOwn(marked, owner)
 	}
 	p.Foreign, p.LostOptions = s.foreign() != nil, s.lostOptions()
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {

@@ -34,6 +34,8 @@ type Desired struct {
 	LastInherited []string
 	LastOverlaps  []netip.Prefix
 	LostOptions   []string
+	// LastMarked is Plan.Marked of the last observation.
+	LastMarked bool
 	// Refusals are the configurations that the servers have rejected.
 	Refusals []Refusal
 

@@ -72,6 +72,12 @@ func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.S
 		want.UserContext = ownership.AsCreated(want.UserContext)
 	}
 	network := s.networkOn(v)
+	// Kea also copies a shared network's relays into the members in its file. A subnet that kept them
+	// after leaving the network would attract the network's clients.
+	if _, former, _ := s.before(v); former != network && !slices.Contains(s.desired.Manages, "relay") &&
+		slices.Equal(want.RelayAddresses, v.Networks[former].Selector.Relays) {
+		want.RelayAddresses = nil
+	}
 	values, parent := want.Defaults(), v.parentOf(network)
 	names := s.inherited(v)
 	for name := range parent {

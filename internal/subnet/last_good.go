@@ -27,12 +27,49 @@ func (s *situation) lastGoodSteps() []Step {
 	if slices.ContainsFunc(lastGoodChecks, func(check func(*situation) *finding) bool { return check(&last) != nil }) {
 		return nil
 	}
+	if steps := last.reapplySteps(s.desired.SharedNetwork != nil); len(steps) > 0 && s.refused(steps) == nil {
+		return steps
+	}
 	for _, config := range s.lastGoodConfigs() {
 		if steps := last.addSteps(config); s.refused(steps) == nil {
 			return steps
 		}
 	}
 	return nil
+}
+
+// reapplySteps returns the steps that repair an adopted subnet after Kea has reloaded it from a
+// hand-written file. Only the settings that the spec names get their last observed values, because
+// the administrator may have changed the others in the file.
+func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
+	d := s.desired
+	good := Desired{Prefix: d.Prefix, Want: d.LastConfig.Clone(), Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools })}
+	good.Want.OptionData = slices.DeleteFunc(good.Want.OptionData, func(o kea.OptionData) bool {
+		return !slices.ContainsFunc(d.Want.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) })
+	})
+	for _, v := range inOrder(s.available, haServerOf(s.views, d.LastConfig, good)) {
+		if v.Config == nil || !d.LastMarked || len(opaque(*v.Config, Desired{})) > 0 {
+			continue
+		}
+		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
+			continue
+		}
+		step := Step{Server: v.Server, Old: v.Config, Want: merged(*v.Config, s.id, good, s.owner, nil), From: v.network(d), To: v.network(d)}
+		if slices.Contains(d.Manages, fieldPools) {
+			// The pools stay out of the marker, or their hand-made settings would count as managed.
+			step.Want.Pools = good.Want.Pools
+		}
+		if _, found := v.Networks[d.Last.SharedNetwork]; managesNetwork && (found || d.Last.SharedNetwork == "") {
+			step.To = d.Last.SharedNetwork
+		}
+		if step.To != step.From {
+			step.Want.RelayAddresses = good.Want.RelayAddresses
+		}
+		if v.conflict(step.Want, step.To) == "" {
+			steps = append(steps, step)
+		}
+	}
+	return steps
 }
 
 // lastGoodConfigs returns the configurations to restore, best first. The first one takes the content

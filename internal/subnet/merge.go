@@ -32,7 +32,7 @@ const (
 // about the subnet. Managed fields get their desired values, fields that are no longer managed are
 // removed, and all other fields are unchanged. Pools are divided between load-balancing peers.
 func merged(base kea.SubnetConfig, id uint32, desired Desired, owner ownership.Owner, peers []string) kea.SubnetConfig {
-	before := ownership.ManagedIn(base.UserContext)
+	before := ownership.ManagedBy(base.UserContext, owner)
 	out := withMembers(base, desired.Want, desired.Manages, before)
 	out.ID, out.Prefix = id, desired.Prefix
 	if base.Prefix.Masked() == desired.Prefix {
@@ -61,6 +61,13 @@ func withMembers(base, want kea.SubnetConfig, manages, before []string) kea.Subn
 	if slices.Contains(stale, fieldValidLifetime) {
 		// Kea filled in the bounds from the previous lifetime, and would reject one outside them.
 		stale = append(stale, "min-valid-lifetime", "max-valid-lifetime")
+	}
+	// Kea accepts either a fixed DNS TTL or the settings that compute one.
+	computed := []string{"ddns-ttl-percent", "ddns-ttl-min", "ddns-ttl-max"}
+	if slices.Contains(manages, "ddns-ttl") {
+		stale = append(stale, computed...)
+	} else if slices.ContainsFunc(manages, func(name string) bool { return slices.Contains(computed, name) }) {
+		stale = append(stale, "ddns-ttl")
 	}
 	for _, name := range stale {
 		delete(members, name)

@@ -44,10 +44,10 @@ func checkOwner(s *situation) *finding {
 		return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
 	}
 	var remedy string
-	switch verdict := s.desired.Verdict(s.owner, *v.Config); {
-	case verdict == ownership.OwnedBySibling:
+	switch s.desired.Verdict(s.owner, *v.Config) {
+	case ownership.OwnedBySibling:
 		remedy = "if this KeaSubnet replaces that one, delete the old one; the subnet stays in Kea and this KeaSubnet inherits it"
-	case verdict == ownership.OwnedByAnother:
+	case ownership.OwnedByAnother:
 		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over`
 	default:
 		remedy = "this namespace may not take it over; choose another prefix, or " + askAdmin

@@ -146,17 +146,28 @@ func areHalves(a, b kea.PoolConfig) bool {
 }
 
 // predecessors returns the observed pools whose settings a desired range keeps. A range without any
-// observed address has predecessors only if it is the one new pool and replaces one pool: that pool
-// has moved.
+// observed address has predecessors only if as many pools are removed as are added. Those pools have
+// moved, and are matched in address order. The halves of a divided pool count as one pool.
 func predecessors(r kea.Pool, observed, want []kea.PoolConfig) []kea.PoolConfig {
 	if sources := overlapping(observed, r); len(sources) > 0 {
 		return sources
 	}
 	added, removed := disjoint(want, observed), disjoint(observed, want)
-	if len(added) == 1 && (len(removed) == 1 || len(removed) == 2 && areHalves(removed[0], removed[1])) {
-		return removed
+	byAddress := func(a, b kea.PoolConfig) int { return a.Range.First.Compare(b.Range.First) }
+	slices.SortFunc(added, byAddress)
+	slices.SortFunc(removed, byAddress)
+	var moved [][]kea.PoolConfig
+	for rest := removed; len(rest) > 0; {
+		n := 1
+		if len(removed) > len(added) && len(rest) > 1 && areHalves(rest[0], rest[1]) {
+			n = 2
+		}
+		moved, rest = append(moved, rest[:n]), rest[n:]
 	}
-	return nil
+	if len(moved) != len(added) {
+		return nil
+	}
+	return moved[indexOfRange(added, r)]
 }
 
 // keptClasses returns the client classes of a pool whose spec omits them. The pool is unrestricted

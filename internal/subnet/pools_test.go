@@ -68,10 +68,11 @@ func TestPoolChanges(t *testing.T) {
 		adopted string
 		steps   []step
 	}{
-		"Resized": {"100-200" + own, []step{{spec: "50-250", want: "50-250" + own}, {spec: "60-70", want: "60-70" + own}}},
-		"Moved":   {"100-200" + own, []step{{spec: "10-20", want: "10-20" + own}}},
-		"Added":   {"100-200" + own, []step{{spec: "100-200; 10-20", want: "10-20; 100-200" + own}}},
-		"Removed": {"10-20 classes=KNOWN; 100-200", []step{{spec: "100-200", want: "100-200"}, {spec: "", want: ""}}},
+		"Resized":  {"100-200" + own, []step{{spec: "50-250", want: "50-250" + own}, {spec: "60-70", want: "60-70" + own}}},
+		"Moved":    {"100-200" + own, []step{{spec: "10-20", want: "10-20" + own}}},
+		"TwoMoved": {"10-20 classes=KNOWN; 100-120" + own, []step{{spec: "130-150; 30-50", want: "30-50 classes=KNOWN; 130-150" + own}}},
+		"Added":    {"100-200" + own, []step{{spec: "100-200; 10-20", want: "10-20; 100-200" + own}}},
+		"Removed":  {"10-20 classes=KNOWN; 100-200", []step{{spec: "100-200", want: "100-200"}, {spec: "", want: ""}}},
 		"SplitAndJoined": {"100-200" + own, []step{
 			{spec: "100-120; 130-200", want: "100-120" + own + "; 130-200" + own},
 			{spec: "100-200", want: "100-200" + own},

@@ -3,6 +3,7 @@
 package subnet_test
 
 import (
+	"encoding/json"
 	"net/netip"
 	"slices"
 	"strings"
@@ -139,7 +140,12 @@ func TestSafetyChecks(t *testing.T) {
 			s.view.Subnets[0], s.desired.Prefix = other(1, "10.64.2.0/24"), netip.MustParsePrefix("10.64.2.0/23")
 		}, subnet.Overlaps, "10.64.2.0/24"},
 
-		"BuiltInClass":    {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"KNOWN", "VENDOR_CLASS_x"}}) }, subnet.Served, ""},
+		"BuiltInClass": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"ALL", "VENDOR_CLASS_x"}}) }, subnet.Served, ""},
+		"NetworksClass": {func(s *site) {
+			s.has("floor", kea.SubnetConfig{})
+			s.joins(kea.SharedNetwork{ClientClasses: []string{"typo"}})
+		}, subnet.Served, "UndefinedClass"},
+		"ForeignID":       {func(s *site) { s.asTenant(ownership.Reach{}); s.desired.ID = 1 }, subnet.IDInUse, "has a subnet outside this namespace's access"},
 		"AdditionalGuard": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"late"}}) }, subnet.Served, "UndefinedClass"},
 		"BroadcastInPool": {func(s *site) {
 			s.has("", kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.128"), Last: kea.LastAddress(prefix)}}}})
@@ -214,5 +220,43 @@ func TestInherited(t *testing.T) {
 				t.Errorf("written and restored: got %q, want %q", got, want)
 			}
 		})
+	}
+}
+
+// TestSettingsKept checks which of Kea's settings survive a write that does not name them.
+func TestSettingsKept(t *testing.T) {
+	t.Parallel()
+	written := func(s *site) kea.SubnetConfig {
+		t.Helper()
+		p := s.decide()
+		if len(p.Steps) != 1 {
+			t.Fatalf("got %s %q with %d steps, want one step", p.State, p.Message, len(p.Steps))
+		}
+		return p.Steps[0].Want
+	}
+
+	heir := newSite()
+	heir.has("", kea.SubnetConfig{BootFileName: "a"})
+	heir.view.Config.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: me.Cluster, Resource: "web/old"}, []string{"boot-file-name"})
+	heir.desired.IsGone = func(string) bool { return true }
+	if got := written(heir).BootFileName; got != "a" {
+		t.Errorf("a renamed resource changes its predecessor's boot file to %q", got)
+	}
+
+	for relay, kept := range map[string]bool{"10.0.0.1": false, "10.0.0.2": true} {
+		leaver := newSite()
+		leaver.has("floor", relayed(relay))
+		leaver.view.Networks["floor"] = kea.SharedNetwork{Selector: kea.Selector{Relays: relayed("10.0.0.1").RelayAddresses}}
+		leaver.desired.SharedNetwork = new("")
+		if got := written(leaver).RelayAddresses; len(got) > 0 != kept {
+			t.Errorf("a subnet with relay %s leaves its shared network with the relays %v", relay, got)
+		}
+	}
+
+	ttl := newSite()
+	ttl.has("", kea.SubnetConfig{Extra: map[string]json.RawMessage{"ddns-ttl-percent": []byte("0.5")}})
+	ttl.wants("ddns-ttl", kea.SubnetConfig{Extra: map[string]json.RawMessage{"ddns-ttl": []byte("600")}})
+	if got := written(ttl).Extra["ddns-ttl-percent"]; got != nil {
+		t.Errorf("ddns-ttl-percent stays %s beside ddns-ttl, which Kea refuses", got)
 	}
 }

@@ -58,7 +58,7 @@ var states = map[State]Info{
 	NetworkNotFound: {
 		Reason: "SharedNetworkNotFound", Remedy: "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName", Retried: true,
 	},
-	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, or remove it in Kea"},
+	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea"},
 }
 
 // InfoOf returns the Info of a state, or the zero Info for an unknown state.

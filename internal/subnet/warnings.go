@@ -78,9 +78,23 @@ func (s *situation) classWarnings(v *View) []Warning {
 		}
 		return len(classes) > 0 && len(out)-before == len(classes)
 	}
-	if check(v.Config.ClientClasses, true, "it admits no client to the subnet") {
-		// A reservation can assign an undefined class in time only in these two cases.
-		out[0].Ineffective = !globals.EarlyLookup && v.network(s.desired) == ""
+	// A reservation can assign a class before the subnet is chosen only with an early lookup or
+	// within a shared network. The same goes for the classes KNOWN and UNKNOWN.
+	network := v.network(s.desired)
+	early := globals.EarlyLookup || network != ""
+	usable := slices.DeleteFunc(slices.Clone(v.Config.ClientClasses), func(class string) bool {
+		late := !early && (class == "KNOWN" || class == "UNKNOWN")
+		if late {
+			out = append(out, Warning{Reason: reasonUndefinedClass, Message: fmt.Sprintf(
+				"Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: set the class on the pools instead", class)})
+		}
+		return late
+	})
+	if check(usable, true, "it admits no client to the subnet") || len(usable) == 0 && len(out) > 0 {
+		out[0].Ineffective = !early
+	}
+	if check(v.Networks[network].ClientClasses, true, fmt.Sprintf("it admits no client to shared network %q", network)) {
+		out[len(out)-1].Ineffective = !globals.EarlyLookup
 	}
 	const noSettings = "clients get no settings from it"
 	check(v.Config.AdditionalClasses, false, noSettings)
@@ -194,7 +208,7 @@ func (s *situation) nestingWarnings(v *View) []Warning {
 		if other.ID < v.Config.ID && other.Prefix.Bits() <= v.Config.Prefix.Bits() && other.Prefix.Overlaps(v.Config.Prefix) {
 			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(
 				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
-					"set spec.forProvider.relay, or remove one of the subnets", v.Server, other.Prefix)}}
+					"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other))}}
 		}
 	}
 	return nil

@@ -25,6 +25,7 @@ func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	desired.Last.Prefix, _ = netip.ParsePrefix(last.Subnet)
 	desired.LastConfig, desired.LastOpaque = convert.SubnetFromStatus(last), lastOpaque(last)
 	desired.LastInherited, desired.LostOptions = last.InheritedFields, reportedLosses(mg)
+	desired.LastMarked = last.Marked
 	for _, text := range last.OverlappingSubnets {
 		if prefix, err := netip.ParsePrefix(text); err == nil {
 			desired.LastOverlaps = append(desired.LastOverlaps, prefix)

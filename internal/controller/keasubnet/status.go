@@ -48,7 +48,7 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 	out := last
 	if p.Observed != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
 		out = convert.SubnetStatus(subnet.Reopened(*p.Observed))
-		out.InheritedFields = p.Inherited
+		out.InheritedFields, out.Marked = p.Inherited, p.Marked
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
 		}

@@ -87,10 +87,7 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *subnet.
 	}
 	own, _ := subnet.Find(v.Subnets, e.desired)
 	v.Networks = map[string]kea.SharedNetwork{}
-	networks := []string{own.SharedNetwork, network}
-	if v.Config == nil {
-		networks = append(networks, e.desired.Last.SharedNetwork)
-	}
+	networks := []string{own.SharedNetwork, network, e.desired.Last.SharedNetwork}
 	other := slices.IndexFunc(v.Subnets, func(sub kea.Subnet) bool { return sub.ID != own.ID })
 	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
 	if sampled {

@@ -239,9 +239,9 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 func notSaved(err error) string {
 	var remedy string
 	if rejected := (*kea.RejectedError)(nil); errors.As(err, &rejected) {
-		remedy = "make the configuration file writable for kea-dhcp4, "
+		remedy = "make the configuration file writable for kea-dhcp4; "
 	}
-	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sor set hosts.persist to Never; "+
+	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sto stop saving, set hosts.persist to Never; "+
 		"reservations and subnets keep working, and are restored after a restart of Kea", err, remedy)
 }
 

@@ -56,8 +56,8 @@ func TestProblems(t *testing.T) {
 			reason: "Reservations work, and are not saved.",
 			change: func(st *servers.ServerStatus) { st.SaveErr = &kea.RejectedError{Command: "config-write", Text: "no"} },
 			want:   v1alpha1.ReasonNotSaved,
-			message: "cannot save changes to Kea's configuration file: Kea refused config-write: no; make the configuration file writable for kea-dhcp4, " +
-				"or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
+			message: "cannot save changes to Kea's configuration file: Kea refused config-write: no; make the configuration file writable for kea-dhcp4; " +
+				"to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"NotSavedOnPurpose": {
 			reason: "The text of one that was not sent has its own remedy.",
@@ -66,7 +66,7 @@ func TestProblems(t *testing.T) {
 			},
 			want: v1alpha1.ReasonNotSaved,
 			message: "cannot save changes to Kea's configuration file: config-write would empty option 43 in subnet 10.64.0.0/16: remove it; " +
-				"or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
+				"to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"TheWorstFirst": {
 			reason: "An error hides what is less.",
@@ -113,7 +113,7 @@ func TestStatusOf(t *testing.T) {
 	}
 	unsaved := func(st *servers.ServerStatus) { st.SaveErr = errors.New("no") }
 	subnetless := func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }
-	const notSavedText = "cannot save changes to Kea's configuration file: no; or set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea"
+	const notSavedText = "cannot save changes to Kea's configuration file: no; to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea"
 	down, fine := &kea.UnreachableError{Reason: "down"}, server("kea1", servers.Up, nil)
 	const downText = "cannot reach Kea: down"
 	type condition struct {

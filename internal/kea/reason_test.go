@@ -55,13 +55,13 @@ func TestReason(t *testing.T) {
 		"ExpiredOwn":  {true, op("remote error", errors.New("tls: expired certificate")), "renew the expired certificate"},
 		"Alert":       {true, errors.New("remote error: tls: handshake failure"), "rejected the TLS handshake"},
 		"DialTimeout": {false, op("dial", os.ErrDeadlineExceeded), "firewall"},
-		"Timeout":     {false, context.DeadlineExceeded, "no answer in time"},
+		"Timeout":     {false, context.DeadlineExceeded, "request timed out"},
 		"Refused":     {false, op("dial", syscall.ECONNREFUSED), "connection refused"},
 		"NoRoute":     {false, op("dial", syscall.EHOSTUNREACH), "no route"},
 		"NoHTTP":      {false, errors.New(`net/http: HTTP/1.x transport connection broken: malformed HTTP response "SSH-2.0"`), "does not speak HTTP"},
-		"Closed":      {false, io.EOF, "wants https"},
+		"Closed":      {false, io.EOF, "requires https"},
 		"ClosedTLS":   {true, op("read", syscall.ECONNRESET), "client certificate"},
-		"Idle":        {false, errors.New("http: server closed idle connection"), "closed before an answer"},
+		"Idle":        {false, errors.New("http: server closed idle connection"), "closed without a response"},
 		"Other":       {false, errors.New("read 10.1.2.3:54321: something else"), "failed"},
 	}
 	for name, tc := range cases {

@@ -5,6 +5,7 @@
 package v1alpha1_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -24,6 +25,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/manifest"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -135,7 +137,31 @@ type check struct {
 // try creates an object in dry-run mode.
 func try(t *testing.T, u *unstructured.Unstructured, c check) {
 	t.Helper()
-	judge(t, kube.Create(t.Context(), u, client.DryRunAll), c)
+	offline := validateOffline(t, u)
+	err := kube.Create(t.Context(), u, client.DryRunAll)
+	judge(t, err, c)
+	if kind := u.GetKind(); (kind == v1alpha1.KeaReservationKind || kind == v1alpha1.KeaSubnetKind) && (offline == nil) != (err == nil) {
+		t.Errorf("%s\nprovider plan disagrees with the API server: %+v", c.reason, offline)
+	}
+}
+
+// validateOffline returns the problems that provider plan finds in an object without an API server.
+func validateOffline(t *testing.T, u *unstructured.Unstructured) []manifest.Problem {
+	t.Helper()
+	named := u.DeepCopy()
+	named.SetName("test")
+	text, err := named.MarshalJSON()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: bytes.NewReader(text)})
+	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
+		return invalid.Problems
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return nil
 }
 
 // judge compares the API server's response with the check. A rejection must consist of one

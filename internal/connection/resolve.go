@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // credentialsOf returns the server's own credentials, or else those of the whole spec.
@@ -85,10 +86,10 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		Shared:  spec.Hosts.Shared, DHCP4Only: spec.Hosts.DHCP4Only,
 		Persist:  spec.Hosts.Persist == v1alpha1.HostPersistenceConfigWrite,
 		Interval: spec.SnapshotInterval.Duration,
-		Memory:   servers.OwnMemory,
+		Memory:   snapshot.OwnMemory,
 	}
 	if r.namespace != "" {
-		cfg.Memory = servers.TenantMemory
+		cfg.Memory = snapshot.TenantMemory
 	}
 	r.used = map[string]Secrets{}
 	var all []Secrets

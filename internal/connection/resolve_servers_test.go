@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // TestResolveServers checks per-server overrides, and that an error in the second server's settings
@@ -89,7 +90,7 @@ func TestResolveServers(t *testing.T) {
 // ClusterProviderConfig's.
 func TestMemory(t *testing.T) {
 	t.Parallel()
-	for namespace, want := range map[string]int{"": servers.OwnMemory, "ns": servers.TenantMemory} {
+	for namespace, want := range map[string]int{"": snapshot.OwnMemory, "ns": snapshot.TenantMemory} {
 		cfg, _ := Resolve(&v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.example"}}}, namespace, Secrets{})
 		if cfg.Memory != want {
 			t.Errorf("in namespace %q it is %d bytes, want %d", namespace, cfg.Memory, want)

@@ -97,8 +97,8 @@ type Client struct {
 	// logins has at least one entry, which is empty if there is no authentication. accepted is the
 	// index of the last login that Kea did not reject.
 	logins    []Login
-	accepted  atomic.Int32
-	clock     clock
+	accepted  *atomic.Int32
+	clock     *clock
 	loginHint string
 	caHint    string
 	tlsNames  TLSNames
@@ -125,6 +125,8 @@ func NewClient(cfg Config) (*Client, error) {
 		https:     u.Scheme == "https",
 		family:    cfg.Family,
 		logins:    append([]Login{{cfg.Username, cfg.Password}}, cfg.OtherLogins...),
+		accepted:  new(atomic.Int32),
+		clock:     new(clock),
 		loginHint: cfg.LoginHint,
 		caHint:    cfg.CAHint,
 		tlsNames:  cfg.TLSNames,

@@ -18,5 +18,10 @@ var readCommands = map[string]bool{
 	"lease4-get": true, "lease4-get-page": true, "lease4-get-all": true, "lease4-get-by-hw-address": true,
 }
 
-// ReadOnly returns Config.ReadOnly.
-func (c *Client) ReadOnly() bool { return c.readOnly }
+// ReadOnly returns a client that behaves as if Config.ReadOnly were set. It shares the connections
+// and the accepted login with c.
+func (c *Client) ReadOnly() *Client {
+	view := *c
+	view.readOnly = true
+	return &view
+}

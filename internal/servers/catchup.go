@@ -6,41 +6,12 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
-
-// EnqueueOnReturn notifies the topics once the server is usable and has been read.
-func (s *Server) EnqueueOnReturn(topics ...mirror.Topic) {
-	s.notifyOnReturn(mirror.TopicsChanged(topics...))
-}
-
-// EnqueueWhenUsable enqueues resources during a snapshot. If the server is returning, they wait for
-// the end of the snapshot, because a reconcile would still get the error of the outage.
-func (s *Server) EnqueueWhenUsable(topics ...mirror.Topic) {
-	if s.CheckUsable() != nil {
-		s.EnqueueOnReturn(topics...)
-		return
-	}
-	s.Notify(mirror.TopicsChanged(topics...))
-}
-
-// notifyOnReturn is EnqueueOnReturn for any changes.
-func (s *Server) notifyOnReturn(c mirror.Changes) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.onReturn.Merge(c)
-}
-
-// takeOnReturn returns and clears the changes that notifyOnReturn has collected.
-func (s *Server) takeOnReturn() mirror.Changes {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	c := s.onReturn
-	s.onReturn = mirror.Changes{}
-	return c
-}
 
 // TrackUnavailable arranges for topics to be notified when a server that is now unavailable has been
 // read. It reports whether any server is unavailable, and whether all are. A caller can rely on being
@@ -65,10 +36,19 @@ func (set *Set) TrackUnavailable(topics ...mirror.Topic) (some, all bool) {
 // checks whether the next batch is due.
 const catchUpBeat = 100 * time.Millisecond
 
+// catchUp enqueues the devices of a returning server gradually. It belongs to the loop.
+type catchUp struct {
+	server *Server
+	// end stops the goroutine that running tracks. It is nil before the first catch-up.
+	end     context.CancelFunc
+	running sync.WaitGroup
+}
+
 // afterSnapshot notifies the changes that a snapshot found and the changes that waited for the
 // server. If the server has returned while another server kept serving, its devices are enqueued
 // gradually.
-func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Changes) {
+func (cu *catchUp) afterSnapshot(ctx context.Context, returned bool, c mirror.Changes) {
+	s := cu.server
 	c.Merge(s.takeOnReturn())
 	if !returned || !s.set.servesWithout(s) {
 		s.Notify(c)
@@ -97,13 +77,13 @@ func (s *Server) afterSnapshot(ctx context.Context, returned bool, c mirror.Chan
 	c.Servers = false
 	maps.DeleteFunc(c.Topics, func(t mirror.Topic, _ string) bool { return t.IsDevice() })
 	ctx, cancel := context.WithCancel(ctx)
-	if s.endCatchUp != nil {
-		s.endCatchUp() // The previous catch-up was interrupted; its remainder is notified now.
+	if cu.end != nil {
+		cu.end() // The previous catch-up was interrupted; its remainder is notified now.
 	}
-	s.endCatchUp = cancel
-	s.background.Go(func() {
+	cu.end = cancel
+	cu.running.Go(func() {
 		defer cancel()
-		s.catchUp(ctx, devices, c)
+		cu.enqueue(ctx, devices, c)
 	})
 }
 
@@ -112,21 +92,22 @@ func (set *Set) servesWithout(one *Server) bool {
 	return slices.ContainsFunc(set.All(), func(s *Server) bool { return s != one && s.CheckUsable() == nil })
 }
 
-// catchUp enqueues devices in batches and then notifies the last changes. Batches leave Kea at
+// enqueue enqueues devices in batches and then notifies the last changes. Batches leave Kea at
 // least half of its time for DHCP, and keep users' own changes from waiting in a long queue.
 //
 // If the context ends, because the server was removed or has returned again, all remaining devices
 // are enqueued at once. If the server becomes unusable, they are enqueued when it returns.
-func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirror.Changes) {
-	began, before := time.Now(), s.busy.Load()
+func (cu *catchUp) enqueue(ctx context.Context, devices []mirror.Topic, last mirror.Changes) {
+	s, busy := cu.server, &cu.server.admission.busy
+	began, before := time.Now(), busy.Load()
 	for n := 4; len(devices) > 0; {
-		portion, start := devices[:min(n, len(devices))], s.busy.Load()
+		portion, start := devices[:min(n, len(devices))], busy.Load()
 		s.Notify(mirror.TopicsChanged(portion...))
 		if devices = devices[len(portion):]; len(devices) == 0 {
 			break
 		}
 		// Wait at least one beat, and until the elapsed time is twice the time that Kea was busy.
-		for again := true; again; again = time.Since(began) < 2*time.Duration(s.busy.Load()-before) {
+		for again := true; again; again = time.Since(began) < 2*time.Duration(busy.Load()-before) {
 			if !sleep(ctx, catchUpBeat) {
 				last.Merge(mirror.TopicsChanged(devices...))
 				s.Notify(last)
@@ -143,8 +124,18 @@ func (s *Server) catchUp(ctx context.Context, devices []mirror.Topic, last mirro
 			}
 		}
 		// Size the next batch to keep Kea busy for half a beat, based on this batch.
-		fit := time.Duration(n) * catchUpBeat / 2 / time.Duration(max(1, s.busy.Load()-start))
-		n = max(1, min(2*n, pageSize, int(fit)))
+		fit := time.Duration(n) * catchUpBeat / 2 / time.Duration(max(1, busy.Load()-start))
+		n = max(1, min(2*n, snapshot.PageSize, int(fit)))
 	}
 	s.Notify(last)
+}
+
+// sleep waits for d, and returns false if the context ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

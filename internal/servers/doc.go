@@ -5,15 +5,34 @@
 // and limits the commands that callers send to them. It does not depend on Kubernetes.
 //
 //	                              ┌─────────────── Set ───────────────┐
-//	reservation/apply,            │ Mirror ◀── pages, single reads    │
+//	reservation/apply,            │ Mirror ◀── package snapshot       │
 //	subnet/apply                  │                                   │
 //	  Each, EachForWrite ────────▶│ Server.Client: three at a time    │──▶ Kea
 //	  Outcome, EnqueueOnReturn ──▶│ resources that wait for a server  │
 //	                              │                                   │
-//	                              │ Server.run, one loop per server:  │
+//	                              │ one loop per server:              │
 //	  Restorer ◀──────────────────│  heartbeat, probe, snapshot, save │──▶ Kea
 //	                              └────────────────┬──────────────────┘
 //	                                               └──▶ Config.Notify(mirror.Changes)
+//
+// [ReadOnce] returns a set without loops, whose clients cannot write, for the command line.
+//
+// # The parts of a Server
+//
+// Each part has one job and its own state:
+//
+//	loop             decides what is due, and sends heartbeats (loop.go, next.go)
+//	snapshots        runs the snapshot.Reader, and calls the restorers (snapshot.go)
+//	catchUp          enqueues the devices of a returning server gradually (catchup.go)
+//	identity         detects restarts and load balancers (identity.go)
+//	monitor          tracks health and status (monitor.go, health.go)
+//	admission        limits and refuses callers' commands (admission.go)
+//	leasePoller      polls the leases of waiting devices (leases.go)
+//	saver            records unsaved changes, and sends config-write (save.go, unsaved.go)
+//	notifier         notifies changes, at once or when the server returns (notifier.go)
+//	snapshot.Source  reads single objects
+//
+// Server embeds the parts that have methods for callers.
 //
 // # Callers and restorers
 //
@@ -23,7 +42,7 @@
 //
 // Each kind also supplies a [Restorer], which the loop calls during snapshots to repair the effects
 // of a Kea restart. A set without restorers changes nothing in Kea. (To find out whether Kea has a
-// hosts-database, any set may send a reservation-del for a reservation that cannot exist.)
+// hosts-database, a running set may send a reservation-del for a reservation that cannot exist.)
 //
 // # The loop
 //
@@ -61,11 +80,10 @@
 //
 // # Locking
 //
-//   - Lock.mu is taken before Set.mu and Server.mu.
-//   - Set.mu guards the list of servers, which Reconfigure replaces as a whole. It is taken before
-//     Server.mu and before the mirror's lock.
-//   - Server.mu guards the fields that callers and the loop share. The fields of loopState belong to
-//     the loop and need no lock. Settings are replaced atomically (Server.current).
+//   - Lock.mu is taken before Set.mu, and Set.mu before the locks of a server's parts and of the
+//     mirror. Set.mu guards the list of servers, which Reconfigure replaces as a whole.
+//   - saver.mu is taken before monitor.mu. No other lock of a part is held while another lock is
+//     taken.
+//   - Fields that belong to the loop need no lock. Settings are replaced atomically (Server.current).
 //   - No mutex is held while a command is sent, or while Config.Notify or a Restorer is called.
-//   - The mirror has its own lock, and is never called with Server.mu held.
 package servers

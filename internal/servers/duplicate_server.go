@@ -20,22 +20,16 @@ func (e *sameServerError) Error() string {
 // checkDistinct returns an error if an earlier server of the configuration is the same process.
 // Only the earlier server is used. A Kea that does not report its instance passes the check.
 func (s *Server) checkDistinct() error {
-	own := s.currentInstance()
+	own := s.identity.currentInstance()
 	if own == "" {
 		return nil
 	}
 	for _, other := range s.set.before(s) {
-		if other.currentInstance() == own {
+		if other.identity.currentInstance() == own {
 			return &sameServerError{first: other.Name}
 		}
 	}
 	return nil
-}
-
-func (s *Server) currentInstance() string {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.instance
 }
 
 // before returns the servers that precede s in the configuration.
@@ -68,8 +62,8 @@ func (s *Server) isSame(o *Server) bool {
 	if s.current.Load().endpoint == o.current.Load().endpoint {
 		return true
 	}
-	own := s.currentInstance()
-	return own != "" && own == o.currentInstance()
+	own := s.identity.currentInstance()
+	return own != "" && own == o.identity.currentInstance()
 }
 
 // endpointOf returns the host, port and path of a URL. URLs that differ only in the scheme name the

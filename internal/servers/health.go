@@ -3,12 +3,12 @@
 package servers
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // Health is the availability of a server. The zero value means that it has not answered yet.
@@ -106,14 +106,10 @@ func (h *health) read(now time.Time) {
 
 // Errors of a server that is unusable with its current configuration.
 var (
-	ErrNoDatabase       = errors.New("Kea has no hosts-database: configure hosts-database in Kea, or set hosts.storage to Auto or Memory")
-	ErrDatabaseReadOnly = errors.New("Kea's first hosts-database is read-only: set hosts.storage to Memory, or make the database writable in Kea's configuration")
-	errDatabaseUnclear  = errors.New("cannot determine whether Kea has a hosts-database, because libdhcp_host_cache.so answers like a database and Kea's configuration cannot be read: set hosts.storage to Memory or Database")
 	// errSeveralProcesses reports that the URL reaches several servers, each with its own
 	// reservations and subnets. The cause is a load balancer or a host name with several addresses.
 	errSeveralProcesses = errors.New("the URL reaches more than one kea-dhcp4 process, probably through a load balancer: list each Kea server with its own URL in spec.servers")
 	ErrSubnetsLost      = errors.New("Kea no longer has any subnets: its configuration may not have arrived yet; the subnets count as deleted unless they return within a minute")
-	ErrNoSubnets        = errors.New("Kea has just started and has no subnets: its configuration may not have arrived yet; an empty configuration is accepted a minute after the start")
 )
 
 // Errors of a server that is temporarily unavailable.
@@ -146,25 +142,10 @@ func IsUnavailable(err error) bool {
 	return errors.As(err, &unreachable) || errors.As(err, &notUsed)
 }
 
-// CheckUsable returns an error unless the mirror of the server is trusted.
-func (s *Server) CheckUsable() error {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if s.health.serves() {
-		return nil
-	}
-	return &notUsedError{server: s.Name, err: cmp.Or(s.status.Err, errNoAnswer)}
-}
-
-// CheckAnswers returns an error unless callers may send commands to the server.
-func (s *Server) CheckAnswers() error {
-	if err := s.CheckUsable(); err != nil {
-		return err
-	}
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	if s.health.state == Suspect {
-		return &notUsedError{server: s.Name, err: errSuspect}
-	}
-	return nil
-}
+// Names of package snapshot that callers use together with a Config or a ServerStatus.
+var (
+	ErrNoDatabase       = snapshot.ErrNoDatabase
+	ErrDatabaseReadOnly = snapshot.ErrDatabaseReadOnly
+	ErrNoSubnets        = snapshot.ErrNoSubnets
+	errDatabaseUnclear  = snapshot.ErrDatabaseUnclear
+)

@@ -4,7 +4,6 @@ package servers
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // A device's leases are needed while it waits for a lease, and when its leased address is reserved.
@@ -27,6 +27,30 @@ const (
 	lookupsPerPage = 5
 )
 
+// leasePoller keeps the leases in the mirror current for the devices that need them.
+type leasePoller struct {
+	name     string
+	settings func() *settings
+	mirror   *mirror.Mirror
+	source   *snapshot.Source
+	monitor  *monitor
+	// readOnce is set by ReadOnce, before the server is used.
+	readOnce bool
+
+	// lookups limits individual lease lookups. Beyond the limit, all leases are read in pages.
+	lookups  *rate.Limiter
+	awaiting awaitingLease
+	// checks belongs to the loop.
+	checks leaseChecks
+}
+
+func newLeasePoller(name string, current func() *settings, m *mirror.Mirror, source *snapshot.Source, health *monitor) *leasePoller {
+	return &leasePoller{
+		name: name, settings: current, mirror: m, source: source, monitor: health, lookups: newLookups(1),
+		awaiting: awaitingLease{added: make(chan struct{}, 1), devices: map[mirror.Key]bool{}},
+	}
+}
+
 // newLookups returns the limiter of lookups for a server with the given number of lease pages.
 func newLookups(pages int) *rate.Limiter {
 	lookups := max(pages, 1) * lookupsPerPage
@@ -35,73 +59,47 @@ func newLookups(pages int) *rate.Limiter {
 
 // RefreshLeases reads the leases of a device whose address is about to be reserved, unless they
 // were read recently.
-func (s *Server) RefreshLeases(ctx context.Context, id kea.Identifier) error {
-	if s.set.readOnce {
+func (p *leasePoller) RefreshLeases(ctx context.Context, id kea.Identifier) error {
+	if p.readOnce {
 		return nil // Nothing is reserved, so the leases of the snapshot are recent enough.
 	}
 	// Count every request, even if the leases are fresh: the rate predicts the requests that
 	// follow.
-	few := s.lookups.Allow()
-	fresh := func() bool { return s.mirror.AgeOfLeases(s.Name, id, time.Now()) < freshLease }
-	if fresh() || !few && s.readAllLeases(ctx) == nil && fresh() {
+	few := p.lookups.Allow()
+	fresh := func() bool { return p.mirror.AgeOfLeases(p.name, id, time.Now()) < freshLease }
+	if fresh() || !few && p.readAllLeases(ctx) == nil && fresh() {
 		return nil
 	}
-	return s.readLeasesOf(ctx, id)
+	return p.source.ReadLeasesOf(ctx, id)
 }
 
-// readLeasesOf reads the leases of one device.
-func (s *Server) readLeasesOf(ctx context.Context, id kea.Identifier) error {
-	asked := time.Now()
-	leases, err := s.Client().LeasesByHWAddress(ctx, id)
-	if err != nil {
-		return fmt.Errorf("cannot look up the lease of %s: %w", id, err)
+// readAllLeases reads all leases.
+func (p *leasePoller) readAllLeases(ctx context.Context) error {
+	pages, err := p.source.ReadLeases(ctx)
+	if err == nil {
+		p.limitLookups(pages)
 	}
-	s.Notify(s.mirror.PutLeasesOf(s.Name, id, leases, asked))
-	return nil
+	return err
 }
 
-// readAllLeases reads all leases. Concurrent callers share one read.
-func (s *Server) readAllLeases(ctx context.Context) error {
-	return s.once("leases", func() error {
-		all, limit := mirror.NewLeaseListing(time.Now()), s.current.Load().memory
-		err := s.pageLeases(ctx, func(page kea.LeasePage) error {
-			all.Add(page.Leases)
-			if all.Memory() > limit {
-				return errTooMuch(limit)
-			}
-			return nil
-		})
-		if err == nil {
-			s.Notify(s.mirror.PutLeases(s.Name, all))
-		}
-		return err
-	})
-}
-
-// pageLeases passes every page of leases to add, and stops at the first error.
-func (s *Server) pageLeases(ctx context.Context, add func(kea.LeasePage) error) error {
-	pages, began := 0, time.Now()
-	for page, err := range s.Client().LeasePages(ctx, pageSize) {
-		if err == nil {
-			err = add(page)
-		}
-		if err != nil {
-			return fmt.Errorf("cannot read leases: %w", err)
-		}
-		if err := pause(ctx, time.Since(began)); err != nil {
-			return err
-		}
-		pages, began = pages+1, time.Now()
-	}
+// limitLookups adapts the limit of lookups to the number of pages that all leases take.
+func (p *leasePoller) limitLookups(pages int) {
 	limit := newLookups(pages)
-	s.lookups.SetLimit(limit.Limit())
-	s.lookups.SetBurst(limit.Burst())
-	return nil
+	p.lookups.SetLimit(limit.Limit())
+	p.lookups.SetBurst(limit.Burst())
+}
+
+// snapshotRead records a snapshot, which contains all leases.
+func (p *leasePoller) snapshotRead(o snapshot.Outcome) {
+	if o.Settings.LeasesKnown {
+		p.limitLookups(o.LeasePages)
+	}
+	p.checks.ended = time.Now()
 }
 
 // AwaitLease records whether a device waits for a lease. The leases of waiting devices are checked
 // between snapshots.
-func (s *Server) AwaitLease(k mirror.Key, waits bool) { s.awaiting.set(k, waits) }
+func (p *leasePoller) AwaitLease(k mirror.Key, waits bool) { p.awaiting.set(k, waits) }
 
 // awaitingLease contains the devices that wait for a lease. It is safe for concurrent use.
 type awaitingLease struct {
@@ -179,26 +177,26 @@ func (c *leaseChecks) gap(interval time.Duration, isNew bool) time.Duration {
 }
 
 // nextLeaseCheck returns when the next check is due, and false if no check is needed.
-func (s *Server) nextLeaseCheck() (time.Time, bool) {
-	some, isNew := s.awaiting.state()
-	if !some || s.CheckUsable() != nil || s.Lacks(kea.HookLeaseCmds) {
+func (p *leasePoller) nextLeaseCheck() (time.Time, bool) {
+	some, isNew := p.awaiting.state()
+	if !some || p.monitor.CheckUsable() != nil || p.source.Lacks(kea.HookLeaseCmds) {
 		return time.Time{}, false
 	}
-	return s.leaseChecks.ended.Add(s.leaseChecks.gap(s.interval(), isNew)), true
+	return p.checks.ended.Add(p.checks.gap(p.settings().interval, isNew)), true
 }
 
 // checkLeases reads the leases of waiting devices if a check is due. It returns an error only if
 // Kea does not answer. After any error, the next check tries again.
-func (s *Server) checkLeases(ctx context.Context) error {
-	if next, ok := s.nextLeaseCheck(); !ok || time.Now().Before(next) {
+func (p *leasePoller) checkLeases(ctx context.Context) error {
+	if next, ok := p.nextLeaseCheck(); !ok || time.Now().Before(next) {
 		return nil
 	}
 	began := time.Now()
-	err := s.readAwaited(ctx)
+	err := p.readAwaited(ctx)
 	if err != nil {
-		s.leaseChecks.changed = nil // The next check reads the leases of all waiting devices.
+		p.checks.changed = nil // The next check reads the leases of all waiting devices.
 	}
-	s.leaseChecks.ended, s.leaseChecks.took = time.Now(), time.Since(began)
+	p.checks.ended, p.checks.took = time.Now(), time.Since(began)
 	if !IsUnavailable(err) {
 		return nil
 	}
@@ -207,9 +205,9 @@ func (s *Server) checkLeases(ctx context.Context) error {
 
 // readAwaited reads the leases of the waiting devices that are new, or whose subnet's leases have
 // changed.
-func (s *Server) readAwaited(ctx context.Context) error {
-	devices, last := s.awaiting.take(), s.leaseChecks.changed
-	changed, err := s.leasesChanged(ctx, devices)
+func (p *leasePoller) readAwaited(ctx context.Context) error {
+	devices, last := p.awaiting.take(), p.checks.changed
+	changed, err := p.leasesChanged(ctx, devices)
 	if err != nil {
 		return err
 	}
@@ -221,21 +219,21 @@ func (s *Server) readAwaited(ctx context.Context) error {
 		}
 		now := changed[k.SubnetID]
 		if !checked || now != last[k.SubnetID] {
-			s.leaseChecks.active = time.Now()
+			p.checks.active = time.Now()
 		} else if now != "" {
 			continue
 		}
 		due = append(due, k.ID)
 	}
-	s.leaseChecks.changed = changed
+	p.checks.changed = changed
 	// A device that was checked before counts a quarter. Such devices may be looked up repeatedly,
 	// and a lookup takes Kea much less time than a page.
-	if !s.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
-		return s.readAllLeases(ctx)
+	if !p.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
+		return p.readAllLeases(ctx)
 	}
 	slices.SortFunc(due, kea.Identifier.Compare) // A fixed order makes Kea's log easier to follow.
 	for _, id := range due {
-		if err := s.readLeasesOf(ctx, id); err != nil {
+		if err := p.source.ReadLeasesOf(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -245,31 +243,25 @@ func (s *Server) readAwaited(ctx context.Context) error {
 // leasesChanged returns the result of LeasesChanged for each subnet with waiting devices. A value
 // is "" if Kea does not report it, or if there are so many subnets that reading all leases is
 // cheaper.
-func (s *Server) leasesChanged(ctx context.Context, devices map[mirror.Key]bool) (map[uint32]string, error) {
+func (p *leasePoller) leasesChanged(ctx context.Context, devices map[mirror.Key]bool) (map[uint32]string, error) {
 	changed := map[uint32]string{}
 	for k := range devices {
-		if _, ok := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: k.SubnetID}); !ok {
-			s.awaiting.set(k, false) // Kea no longer has the subnet.
+		if _, ok := p.mirror.Resolve(p.name, kea.SubnetRef{ID: k.SubnetID}); !ok {
+			p.awaiting.set(k, false) // Kea no longer has the subnet.
 			delete(devices, k)
 			continue
 		}
 		changed[k.SubnetID] = ""
 	}
-	if len(changed) > s.lookups.Burst() {
+	if len(changed) > p.lookups.Burst() {
 		return changed, nil
 	}
 	for id := range changed {
-		c, err := s.Client().LeasesChanged(ctx, id)
+		c, err := p.settings().client.LeasesChanged(ctx, id)
 		if IsUnavailable(err) {
 			return nil, err
 		}
 		changed[id] = c // It is "" after an error.
 	}
 	return changed, nil
-}
-
-// once runs do once for all concurrent callers with the same name. All of them get its error.
-func (s *Server) once(name string, do func() error) error {
-	_, err, _ := s.shared.Do(name, func() (any, error) { return nil, do() })
-	return err
 }

@@ -3,8 +3,10 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -13,118 +15,165 @@ import (
 // refusalsInterval is how often changes that Kea refused are sent again.
 const refusalsInterval = time.Hour
 
-// run is the server's loop. It performs each action that is due, until the context ends.
-func (s *Server) run(ctx context.Context) {
+// loop schedules the work of one server: heartbeats, probes, snapshots, lease checks and saves.
+type loop struct {
+	server    *Server
+	snapshots *snapshots
+
+	// stop ends the loop. Set.mu guards it.
+	stop context.CancelFunc
+	// tickNow asks the loop for a tick before it is due.
+	tickNow chan struct{}
+	// probed is closed after the first attempt to read the server, successful or not.
+	probed chan struct{}
+	// rereads is set from a Reconfigure until the loop's next heartbeat.
+	rereads atomic.Bool
+
+	// The remaining fields belong to the loop's goroutine.
+	tick tick
+	// lastFullRead is when the latest probe began.
+	lastFullRead time.Time
+	// lastEnqueue is when the devices that wait for the server were last enqueued without a snapshot.
+	lastEnqueue time.Time
+	// refusalsTried is when refused changes were last retried because refusalsInterval had passed.
+	refusalsTried time.Time
+}
+
+func newLoop(s *Server) *loop {
+	return &loop{server: s, snapshots: newSnapshots(s), tickNow: make(chan struct{}, 1), probed: make(chan struct{})}
+}
+
+// run is the loop's goroutine. It performs each action that is due, until the context ends.
+func (l *loop) run(ctx context.Context) {
+	s := l.server
 	defer func() { s.Client().Close() }()
-	defer s.background.Wait()
+	defer l.snapshots.catchUp.running.Wait()
 	ctx = context.WithValue(ctx, loopKey{}, true)
-	defer s.saveLast(ctx)
-	defer s.setProbed()
+	defer s.saver.saveLast(ctx)
+	defer l.setProbed()
 	for ctx.Err() == nil {
-		switch what, until := s.state().next(time.Now()); what {
+		switch what, until := l.state().next(time.Now()); what {
 		case wait:
-			s.wait(ctx, until)
+			l.wait(ctx, until)
 		case checkLeases:
-			s.tick.overdue = s.checkLeases(ctx) != nil
+			l.tick.overdue = s.leasePoller.checkLeases(ctx) != nil
 		default:
-			s.advance(ctx, what)
+			l.advance(ctx, what)
 		}
 	}
 }
 
 // wait blocks until the given time, or until something may be due earlier.
-func (s *Server) wait(ctx context.Context, until time.Time) {
-	s.tick.phase = tickEnded
+func (l *loop) wait(ctx context.Context, until time.Time) {
+	l.tick.phase = tickEnded
 	select {
 	case <-time.After(time.Until(until)):
-	case <-s.awaiting.added:
-	case <-s.tickNow:
-		s.tick.requested = true
+	case <-l.server.leasePoller.awaiting.added:
+	case <-l.tickNow:
+		l.tick.requested = true
 	case <-ctx.Done():
 	}
 }
 
 // requestTick asks the loop for an early tick. Concurrent requests share one tick.
-func (s *Server) requestTick() {
+func (l *loop) requestTick() {
 	select {
-	case s.tickNow <- struct{}{}:
+	case l.tickNow <- struct{}{}:
 	default:
+	}
+}
+
+// requestFullRead makes the loop probe and read the server immediately, because its storage or its
+// credentials may have changed.
+func (l *loop) requestFullRead() {
+	l.rereads.Store(true)
+	l.requestTick()
+}
+
+// isProbed reports whether the first attempt to read the server has ended.
+func (l *loop) isProbed() bool {
+	select {
+	case <-l.probed:
+		return true
+	default:
+		return false
 	}
 }
 
 // setProbed ends the first attempt to read the server, even if the attempt failed. Listeners are
 // waiting for the server's status, and for the devices that were skipped meanwhile.
-func (s *Server) setProbed() {
-	if !s.isProbed() {
-		close(s.probed)
-		c := s.takeOnReturn()
+func (l *loop) setProbed() {
+	if !l.isProbed() {
+		close(l.probed)
+		c := l.server.takeOnReturn()
 		c.Servers = true
-		s.Notify(c)
+		l.server.Notify(c)
 	}
 }
 
 // advance performs one action of a tick, and updates the server's health with the result.
-func (s *Server) advance(ctx context.Context, what action) {
+func (l *loop) advance(ctx context.Context, what action) {
 	if what == heartbeat {
-		s.tick = tick{began: time.Now()}
+		l.tick = tick{began: time.Now()}
 	}
-	err := s.act(ctx, what)
+	err := l.act(ctx, what)
 	if ctx.Err() != nil {
 		return
 	}
-	s.tick.ended = time.Now()
+	l.tick.ended = time.Now()
 	switch {
 	case what == save:
-		s.tick.phase = tickEnded
+		l.tick.phase = tickEnded
 		return
-	case err != nil || s.snapshotFailed:
-		s.tick.took = 0 // An unanswered command did not keep Kea busy.
+	case err != nil || l.snapshots.failed:
+		l.tick.took = 0 // An unanswered command did not keep Kea busy.
 	default:
-		s.tick.took = s.tick.ended.Sub(s.tick.began)
+		l.tick.took = l.tick.ended.Sub(l.tick.began)
 	}
 	switch {
 	case err == nil && what == heartbeat:
-		s.tick.phase = tickAnswered
+		l.tick.phase = tickAnswered
 		return
 	case err == nil:
-		s.tick.phase = tickRead
+		l.tick.phase = tickRead
 	case errors.Is(err, errUnsteady):
-		s.tick.phase = tickEnded
-		s.updateStatus(func(st *ServerStatus) { st.Err = err })
+		l.tick.phase = tickEnded
+		l.server.monitor.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
-		s.tick.phase = tickEnded
-		s.failed(withoutCommand(err))
+		l.tick.phase = tickEnded
+		l.server.monitor.failed(withoutCommand(err))
 	}
-	s.setProbed()
+	l.setProbed()
 }
 
 // act performs one action of a tick. It returns an error if the server is unusable.
-func (s *Server) act(ctx context.Context, what action) error {
+func (l *loop) act(ctx context.Context, what action) error {
+	s := l.server
 	switch what {
 	case heartbeat:
-		return s.ask(ctx)
+		return l.ask(ctx)
 	case probeAndReadSnapshot:
-		s.lastFullRead = time.Now()
-		if err := s.probe(ctx); err != nil {
+		l.lastFullRead = time.Now()
+		if err := l.probe(ctx); err != nil {
 			return err
 		}
-		return s.takeSnapshot(ctx)
+		return l.snapshots.take(ctx)
 	case readSnapshot:
-		if err := s.checkSingleProcess(ctx, snapshotConnections); err != nil {
+		if err := s.identity.checkSingleProcess(ctx, snapshotConnections); err != nil {
 			return err
 		}
-		err := s.takeSnapshot(ctx)
-		if err == nil || s.snapshotFailed {
+		err := l.snapshots.take(ctx)
+		if err == nil || l.snapshots.failed {
 			return err
 		}
 		// A snapshot has many pages, so one failure may be transient. Trust the mirror for another
 		// tick.
-		s.snapshotFailed = true
+		l.snapshots.failed = true
 	case enqueue:
-		s.lastEnqueue = time.Now()
+		l.lastEnqueue = time.Now()
 		s.Notify(s.takeOnReturn())
 	case save:
-		s.save(ctx)
+		s.saver.save(ctx)
 	case wait, checkLeases: // These are not part of a tick.
 	}
 	return nil
@@ -132,40 +181,40 @@ func (s *Server) act(ctx context.Context, what action) error {
 
 // ask sends a heartbeat and determines whether the server must be probed again. It returns an error
 // if the server is unusable.
-func (s *Server) ask(ctx context.Context) error {
+func (l *loop) ask(ctx context.Context) error {
+	s := l.server
 	if err := s.current.Load().err; err != nil {
 		return err
 	}
-	restarted, err := s.heartbeat(ctx)
+	restarted, err := l.heartbeat(ctx)
 	if err == nil && s.mirror.LastSnapshot(s.Name).IsZero() {
 		// Send a second heartbeat before the first write, to detect a per-request load balancer.
-		_, err = s.heartbeat(ctx)
+		_, err = l.heartbeat(ctx)
 	}
 	if restarted {
-		s.inspection.due, s.inspection.database, s.memoryLost = true, nil, true
-		s.addressesUnique.Store(false) // The configuration may have changed.
-		s.retrySave()
+		l.snapshots.reader.Restarted()
+		s.saver.retrySave()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
 	if err != nil {
 		return err
 	}
-	if time.Since(s.refusalsTried) > refusalsInterval {
+	if time.Since(l.refusalsTried) > refusalsInterval {
 		// A command or a configuration backend may have fixed the cause without a reload.
-		s.refusalsTried = time.Now()
+		l.refusalsTried = time.Now()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
-	if s.answered() {
+	if s.monitor.answered(s.identity.balanced) {
 		return errUnsteady
 	}
 	if err := s.checkDistinct(); err != nil {
 		return err
 	}
-	rereads := s.rereads.Swap(false)
+	rereads := l.rereads.Swap(false)
 	if rereads {
-		s.inspection.due, s.inspection.database = true, nil // The account or the storage may have changed.
+		l.snapshots.reader.Reconfigured()
 	}
-	s.tick.changed = restarted || rereads
+	l.tick.changed = restarted || rereads
 	return nil
 }
 
@@ -178,15 +227,54 @@ func withoutCommand(err error) error {
 	return err
 }
 
-// answered records a successful heartbeat, and reports whether the server must answer for longer
-// before it is read. A server that was unusable although it answered stays Down.
-func (s *Server) answered() (unsteady bool) {
-	now := time.Now()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var unreachable *kea.UnreachableError
-	if s.health.state == Suspect || errors.As(s.status.Err, &unreachable) || errors.Is(s.status.Err, errSeveralProcesses) && !s.balanced {
-		s.health.answered(now)
+// heartbeat reads the server's status, and reports whether Kea has restarted or reloaded since the
+// previous heartbeat, which discards its unsaved changes. A failed command is retried once, because
+// the failure may be transient and an outage can enqueue 50,000 resources.
+func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
+	s := l.server
+	asked := time.Now()
+	st, err := s.Client().Status(ctx)
+	if _, ok := errors.AsType[*kea.UnreachableError](err); ok {
+		asked = time.Now()
+		st, err = s.Client().Status(ctx)
 	}
-	return s.health.unsteady(now, s.interval())
+	if err != nil {
+		return false, err
+	}
+	answered := time.Now()
+	l.snapshots.roundTrip = min(cmp.Or(l.snapshots.roundTrip, answered.Sub(asked)), answered.Sub(asked))
+	first := s.identity.process.asked.IsZero()
+	restarted, another := s.identity.observe(ctx, st, asked, answered)
+	s.saver.confirmSave(restarted)
+	haState := ""
+	if len(st.HA) > 0 {
+		haState = st.HA[0].State
+	}
+	s.monitor.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
+	if another {
+		return true, errSeveralProcesses
+	}
+	if restarted && !first {
+		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)
+	}
+	return restarted, nil
+}
+
+// probe identifies the Kea process and its capabilities. It sends no write command.
+func (l *loop) probe(ctx context.Context) error {
+	s := l.server
+	if err := s.identity.readInstance(ctx); err != nil {
+		return err
+	}
+	if err := s.checkDistinct(); err != nil {
+		return err
+	}
+	if err := s.identity.checkSingleProcess(ctx, probeConnections); err != nil {
+		return err
+	}
+	c, err := l.snapshots.reader.Probe(ctx)
+	if err == nil {
+		s.monitor.updateStatus(func(st *ServerStatus) { st.Version, st.MissingHooks = c.Version, c.MissingHooks })
+	}
+	return err
 }

@@ -119,20 +119,19 @@ func (s state) nextTick(now time.Time) time.Time {
 }
 
 // state returns the state of the server.
-func (s *Server) state() state {
+func (l *loop) state() state {
+	s := l.server
 	out := state{
-		tick: s.tick, usable: s.CheckUsable() == nil, interval: s.interval(), snapshotEvery: s.snapshotEvery(),
-		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: s.lastEnqueue, unsaved: s.nextSave(saveDelay),
+		tick: l.tick, usable: s.CheckUsable() == nil, interval: s.current.Load().interval, snapshotEvery: l.snapshots.every(),
+		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.saver.nextSave(saveDelay),
 	}
-	if at, waits := s.nextLeaseCheck(); waits {
+	if at, waits := s.leasePoller.nextLeaseCheck(); waits {
 		out.leases = at
 	}
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	out.waiting = !s.onReturn.Empty()
+	out.waiting = s.awaitsReturn()
 	var unreachable *kea.UnreachableError
-	if err := s.status.Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errUnsteady) {
-		out.refusedAt = s.lastFullRead
+	if err := s.currentStatus().Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errUnsteady) {
+		out.refusedAt = l.lastFullRead
 	}
 	return out
 }

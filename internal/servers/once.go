@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -22,6 +23,7 @@ type Progress func(server string, reservations, leases int)
 // invalid or the context ends.
 func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	c.Restorers, c.Notify, c.Servers = nil, nil, slices.Clone(c.Servers)
+	c.ConfigurationLimit = cmp.Or(c.ConfigurationLimit, snapshot.MaxConfigurationLimit)
 	for i := range c.Servers {
 		c.Servers[i].Kea.ReadOnly = true
 	}
@@ -29,17 +31,17 @@ func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	set.readOnce, set.progress = true, progress
 	ctx = context.WithValue(ctx, loopKey{}, true)
 	// Probe all servers first, so that two URLs of one process are detected in any order of answers.
 	probes := Each(set.All(), func(s *Server) error {
-		if err := s.ask(ctx); err != nil {
+		s.leasePoller.readOnce, s.loop.snapshots.progress = true, progress
+		if err := s.loop.ask(ctx); err != nil {
 			return err
 		}
-		return s.probe(ctx)
+		return s.loop.probe(ctx)
 	})
 	Each(set.All(), func(s *Server) error {
-		s.finishOnlyRead(ctx, probes[slices.Index(set.All(), s)].Err)
+		s.loop.readOnce(ctx, probes[slices.Index(set.All(), s)].Err)
 		return nil
 	})
 	if err := ctx.Err(); err != nil {
@@ -49,25 +51,22 @@ func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	return set, nil
 }
 
-// finishOnlyRead takes the snapshot of a probed server, and records the outcome in its status.
-func (s *Server) finishOnlyRead(ctx context.Context, err error) {
-	defer s.setProbed()
+// readOnce takes the snapshot of a server unless its probe has failed with err, and records the
+// outcome in the status.
+func (l *loop) readOnce(ctx context.Context, err error) {
+	s := l.server
+	defer l.setProbed()
 	if err == nil {
 		err = s.checkDistinct()
 	}
-	if err == nil {
-		err = s.takeSnapshot(ctx)
-	}
-	if err == nil {
+	if err != nil {
+		s.monitor.failed(withoutCommand(err))
 		return
 	}
-	s.failed(withoutCommand(err))
-	// The configuration of a server that answers can be checked although the server is unusable,
-	// for example because a hook library is missing.
-	if s.Capabilities().Version != "" && !IsUnavailable(err) && s.inspection.configuration == nil && s.inspection.err == nil {
-		c, err := s.Client().Configuration(ctx)
-		if s.inspection.err = err; err == nil {
-			s.inspection.configuration = &c
+	if err := l.snapshots.take(ctx); err != nil {
+		s.monitor.failed(withoutCommand(err))
+		if !IsUnavailable(err) {
+			l.snapshots.reader.ReadConfiguration(ctx)
 		}
 	}
 }
@@ -81,10 +80,4 @@ func (set *Set) Close() {
 
 // Result returns what has been learned about the server. Call it only on a set that ReadOnce
 // returned, or from the server's loop.
-func (s *Server) Result() snapshot.Result {
-	return snapshot.Result{
-		Capabilities: s.Capabilities(), Configuration: s.inspection.configuration, ConfigurationErr: s.inspection.err,
-		DatabaseUnknown: s.inspection.databaseUnknown, Unparsable: s.unreadable, UnreadableRows: s.unreadableRows,
-		ClockAhead: s.Client().ClockAhead(),
-	}
-}
+func (s *Server) Result() snapshot.Result { return s.loop.snapshots.reader.Result() }

@@ -37,8 +37,8 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 		if err != nil {
 			return nil, changes, err
 		}
-		s.onReturn.Everything = true
-		s.health.changed, s.status.Initial = true, false
+		s.notifyOnReturn(mirror.Changes{Everything: true})
+		s.monitor.addedLater()
 		next, added = append(next, s), append(added, s)
 	}
 	for i, sc := range c.Servers {
@@ -48,7 +48,7 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 		if err := next[i].configure(sc, c); err != nil {
 			return nil, changes, err
 		}
-		next[i].requestFullRead()
+		next[i].loop.requestFullRead()
 	}
 	var departed []Departure
 	for _, s := range set.servers {
@@ -87,18 +87,11 @@ func (set *Set) remaining(sc ServerConfig) *Server {
 // remove stops a server's loop and drops its mirror. It returns the changes that waited for the
 // server. The caller holds set.mu.
 func (set *Set) remove(s *Server) mirror.Changes {
-	if s.stop != nil {
-		s.stop()
+	if s.loop.stop != nil {
+		s.loop.stop()
 	}
 	set.Mirror.Drop(s.Name)
 	c := s.takeOnReturn()
 	c.Servers = true
 	return c
-}
-
-// requestFullRead makes the loop probe and read the server immediately, because its storage or its
-// credentials may have changed.
-func (s *Server) requestFullRead() {
-	s.rereads.Store(true)
-	s.requestTick()
 }

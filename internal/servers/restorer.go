@@ -51,9 +51,12 @@ func RestorerOf[T Restorer](s *Server) (T, bool) {
 	return none, false
 }
 
+// restorers are the restorers of one server.
+type restorers []Restorer
+
 // eachObserver calls notify for each restorer that follows Kea's configuration.
-func (s *Server) eachObserver(notify func(ConfigurationObserver)) {
-	for _, r := range s.restorers {
+func (all restorers) eachObserver(notify func(ConfigurationObserver)) {
+	for _, r := range all {
 		if o, ok := r.(ConfigurationObserver); ok {
 			notify(o)
 		}

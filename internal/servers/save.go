@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
@@ -22,8 +24,36 @@ const (
 	unsaveableDelay = 10 * time.Minute
 )
 
+// saver records the unsaved changes of a server, and saves them with config-write. Only the loop
+// saves.
+type saver struct {
+	name      string
+	settings  func() *settings
+	monitor   *monitor
+	log       logs.Logger
+	restorers restorers
+
+	mu      sync.RWMutex // guards unsaved, and changes of SaveErr that depend on it
+	unsaved unsaved
+}
+
+func newSaver(name string, current func() *settings, m *monitor, log logs.Logger) *saver {
+	s := &saver{name: name, settings: current, monitor: m, log: log}
+	s.unsaved.reset()
+	return s
+}
+
+// reset forgets the unsaved changes and the last error, because saving was turned off. The next
+// heartbeat announces the status.
+func (s *saver) reset() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unsaved.reset()
+	s.monitor.setStatus(func(st *ServerStatus) { st.SaveErr = nil })
+}
+
 // retrySave allows a failed save to be repeated immediately.
-func (s *Server) retrySave() {
+func (s *saver) retrySave() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unsaved.retryAt = time.Time{}
@@ -31,7 +61,7 @@ func (s *Server) retrySave() {
 
 // nextSave returns when the next save is due, given the delay after the latest change. It returns
 // the zero time if there is nothing to save.
-func (s *Server) nextSave(delay time.Duration) time.Time {
+func (s *saver) nextSave(delay time.Duration) time.Time {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	at := s.unsaved.since
@@ -45,7 +75,7 @@ func (s *Server) nextSave(delay time.Duration) time.Time {
 }
 
 // saveLast saves the remaining changes when the loop ends.
-func (s *Server) saveLast(ctx context.Context) {
+func (s *saver) saveLast(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveDelay)
 	defer cancel()
 	if at := s.nextSave(0); !at.IsZero() && !time.Now().Before(at) {
@@ -53,52 +83,51 @@ func (s *Server) saveLast(ctx context.Context) {
 	}
 }
 
-// saveUnrecorded schedules a save if a restorer needs one. The first save runs immediately, before
-// resources can use the server. They would otherwise all report that they are not persisted after
-// each start of the provider, and report the opposite a few seconds later.
-func (s *Server) saveUnrecorded(ctx context.Context) {
+// scheduleUnrecorded schedules a save if a restorer needs one, and reports whether it is the first
+// save. The first save must run immediately, before resources can use the server. They would
+// otherwise all report that they are not persisted after each start of the provider, and report the
+// opposite a few seconds later.
+func (s *saver) scheduleUnrecorded() (first bool) {
 	if !s.Persists() || !s.nextSave(0).IsZero() || !slices.ContainsFunc(s.restorers, Restorer.NeedsSave) {
-		return
+		return false
 	}
 	s.mu.Lock()
-	if s.Persists() {
-		s.unsaved.touch()
+	defer s.mu.Unlock()
+	if !s.Persists() {
+		return false
 	}
-	s.mu.Unlock()
-	if s.Persists() && !s.HasSaved() {
-		s.lastPage.Store(time.Now().UnixNano()) // The first snapshot is still making progress.
-		s.save(ctx)
-	}
+	s.unsaved.touch()
+	return !s.unsaved.savedOnce
 }
 
 // save tells Kea to write its configuration file, unless that would damage the file.
-func (s *Server) save(ctx context.Context) {
+func (s *saver) save(ctx context.Context) {
 	s.mu.RLock()
 	upTo := s.unsaved.sequence
 	s.mu.RUnlock()
-	delay := s.interval()
-	c, err := s.Client().Configuration(ctx)
+	delay := s.settings().interval
+	c, err := s.settings().client.Configuration(ctx)
 	if err != nil {
 		err = fmt.Errorf("cannot check whether saving would lose options: %w", err)
 	} else if err = checkSaveable(&c); err != nil {
 		delay = unsaveableDelay
 	} else {
-		err = s.Client().WriteConfig(ctx)
+		err = s.settings().client.WriteConfig(ctx)
 	}
-	s.updateStatus(func(st *ServerStatus) {
-		switch {
-		case !s.Persists(): // Saving was turned off meanwhile.
-			return
-		case err != nil:
+	s.mu.Lock()
+	if s.Persists() { // Saving may have been turned off meanwhile.
+		if err != nil {
 			s.unsaved.retryAt = time.Now().Add(delay)
-		default:
+		} else {
 			s.unsaved.saved(upTo)
 		}
-		st.SaveErr = err
-	})
+		s.monitor.setStatus(func(st *ServerStatus) { st.SaveErr = err })
+	}
+	s.mu.Unlock()
+	s.monitor.announce()
 	if err == nil {
-		s.set.log.Info("Saved Kea's configuration file", "server", s.Name)
-		s.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
+		s.log.Info("Saved Kea's configuration file", "server", s.name)
+		s.restorers.eachObserver(func(o ConfigurationObserver) { o.ConfigurationSaved(&c) })
 	}
 }
 
@@ -135,17 +164,17 @@ func checkSaveable(c *kea.Configuration) error {
 // reportUnsaveable reports that the configuration cannot be saved, or can be saved again, without
 // waiting for the next attempt. A server that writes reservations to a database may never need a
 // save, so the problem is only reported once it has unsaved changes.
-func (s *Server) reportUnsaveable(settings mirror.Settings) {
-	if !s.Persists() || s.inspection.configuration == nil {
+func (s *saver) reportUnsaveable(settings mirror.Settings) {
+	if !s.Persists() || settings.Configuration == nil {
 		return
 	}
-	err := checkSaveable(s.inspection.configuration)
-	_, reported := errors.AsType[*unsaveableError](s.currentStatus().SaveErr)
+	err := checkSaveable(settings.Configuration)
+	_, reported := errors.AsType[*unsaveableError](s.monitor.currentStatus().SaveErr)
 	switch {
 	case err != nil && (settings.Primary == kea.TargetMemory || !s.nextSave(0).IsZero()):
-		s.updateStatus(func(st *ServerStatus) { st.SaveErr = err })
+		s.monitor.updateStatus(func(st *ServerStatus) { st.SaveErr = err })
 	case err == nil && reported:
 		s.retrySave()
-		s.updateStatus(func(st *ServerStatus) { st.SaveErr = nil })
+		s.monitor.updateStatus(func(st *ServerStatus) { st.SaveErr = nil })
 	}
 }

@@ -15,17 +15,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // Storage selects where the servers store reservations.
-type Storage string
+type Storage = snapshot.Storage
 
 // Values of Storage.
 const (
-	// StorageAuto uses the hosts-database if the server has one, and memory otherwise.
-	StorageAuto     Storage = "Auto"
-	StorageMemory   Storage = "Memory"
-	StorageDatabase Storage = "Database"
+	StorageAuto     = snapshot.StorageAuto
+	StorageMemory   = snapshot.StorageMemory
+	StorageDatabase = snapshot.StorageDatabase
 )
 
 // ServerConfig is the name and the connection settings of a server.
@@ -51,8 +51,11 @@ type Config struct {
 	Persist bool
 	// Interval is the time between snapshots.
 	Interval time.Duration
-	// Memory is the size limit of one server's mirror, in bytes. 0 means OwnMemory.
+	// Memory is the size limit of one server's mirror, in bytes. 0 means snapshot.OwnMemory.
 	Memory int
+	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
+	// sent. 0 means snapshot.RoutineConfigurationLimit, or in ReadOnce snapshot.MaxConfigurationLimit.
+	ConfigurationLimit int
 	// Cluster is the cluster UID in ownership markers.
 	Cluster string
 	// Restorers create the restorers of each server, in the order in which they are called. A set
@@ -79,9 +82,6 @@ type Set struct {
 	notify   func(mirror.Changes)
 	log      logs.Logger
 	restores *logs.Summarizer
-	// readOnce is set for a set that ReadOnce created. progress is its argument.
-	readOnce bool
-	progress Progress
 	// begun is when the set was created.
 	begun time.Time
 
@@ -149,8 +149,8 @@ func (set *Set) checkOpen() error {
 // start starts a server's loop. The caller holds set.mu.
 func (set *Set) start(s *Server) {
 	ctx, stop := context.WithCancel(set.running)
-	s.stop = stop
-	set.loops.Go(func() { s.run(ctx) })
+	s.loop.stop = stop
+	set.loops.Go(func() { s.loop.run(ctx) })
 }
 
 // All returns the servers, in the order of the configuration.
@@ -172,7 +172,7 @@ func (set *Set) Servers() []ServerStatus {
 
 // Probed reports whether the first attempt to read every server has ended, successfully or not.
 func (set *Set) Probed() bool {
-	return !slices.ContainsFunc(set.All(), func(s *Server) bool { return !s.isProbed() })
+	return !slices.ContainsFunc(set.All(), func(s *Server) bool { return !s.loop.isProbed() })
 }
 
 // firstSnapshot is how long resources wait for the first snapshot, measured from the creation of
@@ -188,7 +188,7 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 		return 0
 	}
 	for _, s := range set.All() {
-		if !s.isProbed() {
+		if !s.loop.isProbed() {
 			s.EnqueueOnReturn(topics...)
 		}
 	}
@@ -201,8 +201,8 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 func (set *Set) untilTried() time.Duration {
 	left := time.Duration(0)
 	for _, s := range set.All() {
-		if !s.isProbed() {
-			heard := time.Unix(0, max(s.lastPage.Load(), set.begun.UnixNano()))
+		if !s.loop.isProbed() {
+			heard := time.Unix(0, max(s.loop.snapshots.lastPage.Load(), set.begun.UnixNano()))
 			left = max(left, time.Until(heard.Add(firstSnapshot)))
 		}
 	}
@@ -217,7 +217,7 @@ func (set *Set) AwaitTried(ctx context.Context) {
 	defer cancel()
 	for _, s := range set.All() {
 		select {
-		case <-s.probed:
+		case <-s.loop.probed:
 		case <-ctx.Done():
 			return
 		}

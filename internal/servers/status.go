@@ -3,16 +3,10 @@
 package servers
 
 import (
-	"errors"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
-
-	"golang.org/x/time/rate"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
 // ServerStatus is the status of a server, as its provider configuration reports it.
@@ -50,56 +44,6 @@ type ServerStatus struct {
 	SaveErr error
 }
 
-func (s *Server) currentStatus() ServerStatus {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.status
-}
-
-// newAnnouncements limits status announcements, because each causes a write to the API server and a
-// server may report something new all the time. The burst of ten covers any outage and recovery.
-// After that, one announcement is allowed every five seconds.
-func newAnnouncements() *rate.Limiter { return rate.NewLimiter(rate.Every(5*time.Second), 10) }
-
-// steady returns last if next differs from it only in the numbers of Kea's answer, such as times.
-// Otherwise it returns next.
-func steady(last, next error) error {
-	var rejected *kea.RejectedError
-	var malformed *kea.MalformedError
-	if (errors.As(next, &rejected) || errors.As(next, &malformed)) && letters(text(last)) == letters(text(next)) {
-		return last
-	}
-	return next
-}
-
-// letters returns the letters of a text.
-func letters(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) {
-			return r
-		}
-		return -1
-	}, s)
-}
-
-// updateStatus calls update with s.mu held, and announces the status if it differs from the last
-// announced status.
-func (s *Server) updateStatus(update func(*ServerStatus)) {
-	s.mu.Lock()
-	before := s.status
-	update(&s.status)
-	s.status.Err, s.status.SaveErr = steady(before.Err, s.status.Err), steady(before.SaveErr, s.status.SaveErr)
-	s.status.State, s.status.Since, s.status.Initial = reported(s.health.state), s.health.since, !s.health.changed
-	changed := !sameStatus(s.announced, s.status) && s.announcements.Allow()
-	if changed {
-		s.announced = s.status
-	}
-	s.mu.Unlock()
-	if changed {
-		s.Notify(mirror.Changes{Servers: true})
-	}
-}
-
 // sameStatus reports whether two statuses are equal. It ignores LastRead, which changes with every
 // snapshot.
 func sameStatus(a, b ServerStatus) bool {
@@ -122,32 +66,4 @@ func reported(h Health) Health {
 		return Up
 	}
 	return h
-}
-
-// failed records why the server is unusable. If the server changes between unreachable and
-// reachable but unusable, the resources that wait for it are enqueued. Other resources keep their
-// last observed state.
-func (s *Server) failed(err error) {
-	var before, now *kea.UnreachableError
-	var waited bool
-	s.updateStatus(func(st *ServerStatus) {
-		s.health.failed(time.Now(), s.interval())
-		waited = st.Err != nil && errors.As(st.Err, &before) != errors.As(err, &now)
-		st.Err = err
-	})
-	if waited {
-		s.Notify(s.takeOnReturn())
-	}
-}
-
-// recovered records a successful snapshot, and reports whether the server was unusable before.
-func (s *Server) recovered() (returned bool) {
-	lastRead, reservations := s.mirror.LastSnapshot(s.Name), s.mirror.Reservations(s.Name)
-	s.updateStatus(func(st *ServerStatus) {
-		returned = !s.health.serves()
-		s.health.read(time.Now())
-		st.Err = nil
-		st.LastRead, st.Reservations = lastRead, reservations
-	})
-	return returned
 }

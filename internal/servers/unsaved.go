@@ -71,7 +71,7 @@ func (u *unsaved) saved(upTo uint64) {
 
 // MarkUnsaved records that an object was written or deleted. removed is the owner of a deleted
 // object, and nil after any other write. Changes in a database need no saving and are ignored.
-func (s *Server) MarkUnsaved(place kea.Target, k mirror.Key, removed *ownership.Owner) {
+func (s *saver) MarkUnsaved(place kea.Target, k mirror.Key, removed *ownership.Owner) {
 	if place != kea.TargetMemory {
 		return
 	}
@@ -93,7 +93,7 @@ func (s *Server) MarkUnsaved(place kea.Target, k mirror.Key, removed *ownership.
 }
 
 // CancelRemoval records that an object is wanted again, so that it is not deleted after a restart.
-func (s *Server) CancelRemoval(k mirror.Key) {
+func (s *saver) CancelRemoval(k mirror.Key) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.unsaved.removals, k)
@@ -102,7 +102,7 @@ func (s *Server) CancelRemoval(k mirror.Key) {
 
 // UnsavedRemovals returns the deleted objects that Kea's configuration file may still contain, with
 // their owners.
-func (s *Server) UnsavedRemovals() map[mirror.Key]ownership.Owner {
+func (s *saver) UnsavedRemovals() map[mirror.Key]ownership.Owner {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	out := make(map[mirror.Key]ownership.Owner, len(s.unsaved.removals))
@@ -113,17 +113,17 @@ func (s *Server) UnsavedRemovals() map[mirror.Key]ownership.Owner {
 }
 
 // Persists reports whether changes are saved to Kea's configuration file.
-func (s *Server) Persists() bool { return s.current.Load().persist }
+func (s *saver) Persists() bool { return s.settings().persist }
 
 // HasSaved reports whether a save has succeeded since Config.Persist was set.
-func (s *Server) HasSaved() bool {
+func (s *saver) HasSaved() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.unsaved.savedOnce
 }
 
 // IsSaved reports whether a save has succeeded since the provider last wrote an object.
-func (s *Server) IsSaved(k mirror.Key) bool {
+func (s *saver) IsSaved(k mirror.Key) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	_, written := s.unsaved.writes[k]
@@ -132,7 +132,7 @@ func (s *Server) IsSaved(k mirror.Key) bool {
 
 // confirmSave is called after a heartbeat. If Kea restarted since the previous heartbeat, it may
 // have loaded the deleted objects just before config-write, so their removals are unsaved again.
-func (s *Server) confirmSave(restarted bool) {
+func (s *saver) confirmSave(restarted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if restarted {

@@ -3,7 +3,6 @@
 package servers
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -17,13 +16,14 @@ import (
 // warnings returns the Warnings of ServerStatus.
 func (s *Server) warnings(settings mirror.Settings) []string {
 	var out []string
-	if s.inspection.err != nil {
-		out = append(out, fmt.Sprintf("cannot check whether Kea is configured to ignore reservations: %v", s.inspection.err))
+	r := s.Result()
+	if r.ConfigurationErr != nil {
+		out = append(out, fmt.Sprintf("cannot check whether Kea is configured to ignore reservations: %v", r.ConfigurationErr))
 	}
 	if ahead := s.Client().ClockAhead(); ahead.Abs() > time.Minute {
 		out = append(out, fmt.Sprintf("the clock of Kea, or of a proxy in front of Kea, is %s: synchronize the clocks with NTP", differs(ahead)))
 	}
-	if c := s.inspection.configuration; c != nil && settings.Primary == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
+	if c := r.Configuration; c != nil && settings.Primary == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
 		out = append(out, "one of Kea's hosts-databases is read-only: Kea writes reservations only to the databases listed before it, and answers every change with an error; make the database writable, or remove it from hosts-databases")
 	}
 	if settings.Identifiers != nil && !slices.Contains(settings.Identifiers, "hw-address") {
@@ -42,16 +42,16 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 	if warning := haServerNameWarning(s.HA(), settings.Policies); warning != "" {
 		out = append(out, warning)
 	}
-	if c := s.inspection.configuration; c != nil && c.Backend && s.Persists() {
+	if c := r.Configuration; c != nil && c.Backend && s.Persists() {
 		out = append(out, "hosts.persist: ConfigWrite has no effect: "+errBackend.Error()+"; set hosts.persist to Never")
 	}
 	if s.sharedDatabase.Load() && !s.set.IsShared() {
 		out = append(out, "another server uses the same hosts-database: set hosts.shared to true, so that each reservation is written once")
 	}
-	if s.unreadable > 0 {
-		out = append(out, fmt.Sprintf("%d host reservations and leases cannot be parsed and are ignored: check that the URL points to a supported version of kea-dhcp4", s.unreadable))
+	if r.Unparsable > 0 {
+		out = append(out, fmt.Sprintf("%d host reservations and leases cannot be parsed and are ignored: check that the URL points to a supported version of kea-dhcp4", r.Unparsable))
 	}
-	if warning := s.rowsWarning(); warning != "" {
+	if warning := rowsWarning(r.UnreadableRows); warning != "" {
 		out = append(out, warning)
 	}
 	var missing []netip.Prefix
@@ -121,32 +121,21 @@ func differs(ahead time.Duration) string {
 	return fmt.Sprintf("about %d min %s the provider's", minutes, direction)
 }
 
-// noteUnreadable counts the unreadable hosts of a page.
-func (s *Server) noteUnreadable(errs []error) {
-	for _, err := range errs {
-		if row, ok := errors.AsType[*kea.UnreadableError](err); ok {
-			s.unreadableRows = append(s.unreadableRows, row)
-		} else {
-			s.unreadable++
-		}
-	}
-}
-
 // maxRows bounds how many rows a warning names.
 const maxRows = 10
 
 // rowsWarning names the rows of the hosts-database that Kea refuses to read, or returns "".
-func (s *Server) rowsWarning() string {
-	if len(s.unreadableRows) == 0 {
+func rowsWarning(rows []*kea.UnreadableError) string {
+	if len(rows) == 0 {
 		return ""
 	}
 	ids := make([]string, 0, maxRows)
-	for _, row := range s.unreadableRows[:min(len(s.unreadableRows), maxRows)] {
+	for _, row := range rows[:min(len(rows), maxRows)] {
 		ids = append(ids, row.Rows())
 	}
-	if len(s.unreadableRows) > maxRows {
+	if len(rows) > maxRows {
 		ids = append(ids, "…")
 	}
 	return fmt.Sprintf("Kea cannot read at least %d reservations in its hosts-database, and does not answer those clients: "+
-		"correct or delete the rows with host_id %s in the hosts table", len(s.unreadableRows), strings.Join(ids, ", "))
+		"correct or delete the rows with host_id %s in the hosts table", len(rows), strings.Join(ids, ", "))
 }

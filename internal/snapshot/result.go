@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package snapshot reads one Kea server. It cannot write.
 package snapshot
 
 import (
@@ -28,4 +27,13 @@ type Result struct {
 	UnreadableRows []*kea.UnreadableError
 	// ClockAhead is how far Kea's clock is ahead of the local clock.
 	ClockAhead time.Duration
+}
+
+// Result returns what the reader has learned so far.
+func (r *Reader) Result() Result {
+	return Result{
+		Capabilities: r.Capabilities(), Configuration: r.inspection.configuration, ConfigurationErr: r.inspection.err,
+		DatabaseUnknown: r.databaseUnknown, Unparsable: r.unparsable, UnreadableRows: r.unreadableRows,
+		ClockAhead: r.client().ClockAhead(),
+	}
 }

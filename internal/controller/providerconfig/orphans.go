@@ -30,6 +30,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 	subnetapply "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
@@ -293,6 +294,7 @@ func (out *Orphans) read(ctx context.Context, t *connection.Target,
 	reservationExists func(string, kea.Identifier) (bool, error), subnetExists func(string, netip.Prefix) (bool, error),
 ) error {
 	ref := t.Ref
+	t.Servers.ConfigurationLimit = snapshot.RoutineConfigurationLimit // Orphans are not worth a longer pause of DHCP.
 	set, err := t.Read(ctx, nil)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // storageNames maps Kea's operation-target values to their names in the API.
@@ -254,18 +255,18 @@ func reasonOf(err error) xpv2.ConditionReason {
 		secret       *connection.SecretError
 		forbidden    *kea.ForbiddenError
 		answer       *kea.LimitError
-		content      *servers.LimitError
+		content      *snapshot.LimitError
 	)
 	switch {
 	case errors.As(err, &forbidden):
 		return v1alpha1.ReasonHostNotAllowed
 	case errors.As(err, &secret):
 		return v1alpha1.ReasonSecretUnusable
-	case errors.Is(err, servers.ErrNoDatabase):
+	case errors.Is(err, snapshot.ErrNoDatabase):
 		return v1alpha1.ReasonNoHostDatabase
-	case errors.Is(err, servers.ErrDatabaseReadOnly):
+	case errors.Is(err, snapshot.ErrDatabaseReadOnly):
 		return v1alpha1.ReasonDatabaseReadOnly
-	case errors.Is(err, servers.ErrNoSubnets):
+	case errors.Is(err, snapshot.ErrNoSubnets):
 		return v1alpha1.ReasonNoSubnets
 	case errors.As(err, &unreachable):
 		return v1alpha1.ReasonUnreachable

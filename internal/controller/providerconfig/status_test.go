@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 func TestProblems(t *testing.T) {
@@ -36,9 +37,9 @@ func TestProblems(t *testing.T) {
 		"Unauthorized": {reason: "Wrong password.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
 		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
 		"Unsupported":  {reason: "A hook that nothing works without.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
-		"NoDatabase":   {reason: "A database is wanted.", change: failing(servers.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: servers.ErrNoDatabase.Error()},
-		"ReadOnly":     {reason: "A database that only others write.", change: failing(servers.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: servers.ErrDatabaseReadOnly.Error()},
-		"NoSubnets":    {reason: "A configuration that comes later.", change: failing(fmt.Errorf("cannot use it: %w", servers.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + servers.ErrNoSubnets.Error()},
+		"NoDatabase":   {reason: "A database is wanted.", change: failing(snapshot.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: snapshot.ErrNoDatabase.Error()},
+		"ReadOnly":     {reason: "A database that only others write.", change: failing(snapshot.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: snapshot.ErrDatabaseReadOnly.Error()},
+		"NoSubnets":    {reason: "A configuration that comes later.", change: failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + snapshot.ErrNoSubnets.Error()},
 		"SubnetsLost":  {reason: "The server is used all the same.", change: func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
 		"Limit":        {reason: "More than is read.", change: failing(&kea.LimitError{Command: "c", Reason: "no"}), want: v1alpha1.ReasonLimitExceeded, message: "cannot use the answer to c: no"},
 		"Long":         {reason: "A condition has a bounded size.", change: failing(errors.New(strings.Repeat("x\n", 5000))), want: v1alpha1.ReasonUnexpectedAnswer, message: strings.Repeat("x ", 2046) + "x…"},
@@ -153,9 +154,9 @@ func TestStatusOf(t *testing.T) {
 			ready: no(v1alpha1.ReasonUnreachable, "server kea1: "+downText), healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "0/1",
 		},
 		"AllDown": {
-			reason: "Each server is named; the first gives the reason.", statuses: []servers.ServerStatus{server("kea1", servers.Down, servers.ErrNoDatabase), server("kea2", servers.Down, down)},
-			ready:   no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+servers.ErrNoDatabase.Error()+"; server kea2: "+downText),
-			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+servers.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText), serving: "0/2",
+			reason: "Each server is named; the first gives the reason.", statuses: []servers.ServerStatus{server("kea1", servers.Down, snapshot.ErrNoDatabase), server("kea2", servers.Down, down)},
+			ready:   no(v1alpha1.ReasonNoHostDatabase, "server kea1: "+snapshot.ErrNoDatabase.Error()+"; server kea2: "+downText),
+			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+snapshot.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText), serving: "0/2",
 		},
 		"OnlyUnsaved": {
 			reason: "A server that serves with a problem, and no other.", statuses: []servers.ServerStatus{with(fine, unsaved)},

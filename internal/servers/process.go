@@ -3,9 +3,6 @@
 package servers
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -52,49 +49,3 @@ const clockSlack = time.Second
 
 // after reports whether s is certainly later than o by more than slack.
 func (s span) after(o span, slack time.Duration) bool { return s.earliest.After(o.latest.Add(slack)) }
-
-// heartbeat reads the server's status, and reports whether Kea has restarted or reloaded since the
-// previous heartbeat, which discards its unsaved changes. A failed command is retried once, because
-// the failure may be transient and an outage can enqueue 50,000 resources.
-func (s *Server) heartbeat(ctx context.Context) (restarted bool, err error) {
-	asked := time.Now()
-	st, err := s.Client().Status(ctx)
-	if _, ok := errors.AsType[*kea.UnreachableError](err); ok {
-		asked = time.Now()
-		st, err = s.Client().Status(ctx)
-	}
-	if err != nil {
-		return false, err
-	}
-	answered := time.Now()
-	s.roundTrip = min(cmp.Or(s.roundTrip, answered.Sub(asked)), answered.Sub(asked))
-	last, now := s.process, processOf(st, asked, answered)
-	restarted = now.pid != last.pid || now.boot.after(last.boot, 0) || asked.Add(-st.Reload-time.Second).After(last.reload)
-	another := now.isBeside(last) && !s.isSameProcess(ctx, now.pid)
-	s.process = now
-	s.confirmSave(restarted)
-	haState := ""
-	if len(st.HA) > 0 {
-		haState = st.HA[0].State
-	}
-	s.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
-	if another {
-		return true, errSeveralProcesses
-	}
-	if restarted && !last.asked.IsZero() {
-		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)
-	}
-	return restarted, nil
-}
-
-// isSameProcess reports whether the process that answers is the known process although its start
-// time seems to differ. That happens when Kea's clock is set, because Kea derives its uptime from
-// it.
-func (s *Server) isSameProcess(ctx context.Context, pid int) bool {
-	known := s.currentInstance()
-	if pid != s.process.pid || known == "" {
-		return false
-	}
-	instance, err := s.Client().Instance(ctx)
-	return err == nil && instance == known
-}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// callerCommands is the number of concurrent commands that callers may send to a server, in
+// addition to the loop's. Kea executes commands sequentially and serves no DHCP client meanwhile.
+// During bulk writes, a DHCPOFFER takes six times as long with a limit of eight as with three.
+const callerCommands = 3
+
+// loopKey marks the context of a server's loop, and readBackKey marks the context of a read-back.
+type (
+	loopKey     struct{}
+	readBackKey struct{}
+)
+
+// WithReadBack returns a context for the commands that determine the outcome of a write. They are
+// sent even if the write was not answered, because only the connection may have failed. After a
+// timeout they are not, because the server probably hangs.
+func WithReadBack(ctx context.Context, werr error) context.Context {
+	if errors.Is(werr, context.DeadlineExceeded) {
+		return ctx
+	}
+	return context.WithValue(ctx, readBackKey{}, true)
+}
+
+// admission decides which commands are sent to a server, and when.
+type admission struct {
+	name    string
+	monitor *monitor
+	// checkOpen returns an error once the set has stopped. requestTick asks for a heartbeat.
+	checkOpen   func() error
+	requestTick func()
+
+	// semaphore has one slot for each concurrent command of callers.
+	semaphore chan struct{}
+	// busy is the total duration of callers' commands, in nanoseconds. It overestimates Kea's work,
+	// because concurrent commands wait for each other.
+	busy atomic.Int64
+}
+
+func newAdmission(name string, m *monitor, checkOpen func() error, requestTick func()) *admission {
+	return &admission{name: name, monitor: m, checkOpen: checkOpen, requestTick: requestTick, semaphore: make(chan struct{}, callerCommands)}
+}
+
+// admit limits callers to callerCommands concurrent commands, and refuses their commands while the
+// server does not answer or after the set has stopped. It always admits the loop's commands.
+func (a *admission) admit(ctx context.Context) (done func(error), err error) {
+	if ctx.Value(loopKey{}) != nil {
+		return func(error) {}, nil
+	}
+	check := a.checkAdmits
+	if ctx.Value(readBackKey{}) != nil {
+		check = a.monitor.CheckUsable
+	}
+	if err := check(); err != nil {
+		return nil, err
+	}
+	select {
+	case a.semaphore <- struct{}{}:
+	case <-ctx.Done():
+		return nil, fmt.Errorf("gave up waiting for earlier commands to server %s: %w", a.name, ctx.Err())
+	}
+	if err := check(); err != nil {
+		<-a.semaphore
+		return nil, err
+	}
+	began := time.Now()
+	return func(err error) {
+		<-a.semaphore
+		_, unanswered := errors.AsType[*kea.UnreachableError](err)
+		if !unanswered {
+			a.busy.Add(int64(time.Since(began)))
+		}
+		if a.monitor.commandEnded(!unanswered) {
+			a.requestTick()
+		}
+	}, nil
+}
+
+// checkAdmits returns an error if callers may not send commands to the server.
+func (a *admission) checkAdmits() error {
+	if err := a.checkOpen(); err != nil {
+		return err
+	}
+	return a.monitor.CheckAnswers()
+}

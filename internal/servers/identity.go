@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Numbers of new connections that checkSingleProcess opens. A balancer that chooses randomly
+// between two servers passes a check of n connections with a probability of 2⁻ⁿ, and a round-robin
+// balancer never passes.
+const (
+	// snapshotConnections is for each snapshot, and finds a server that was added to a balancer.
+	snapshotConnections = 2
+	// probeConnections is for the probe that precedes the first write.
+	probeConnections = 8
+	// confirmConnections is for confirming a finding, and for accepting the URL again.
+	confirmConnections = 16
+)
+
+// identity tracks which kea-dhcp4 process a server's URL reaches. Only currentInstance is safe for
+// concurrent use; everything else belongs to the loop.
+type identity struct {
+	settings func() *settings
+	// instance is the result of the latest probe. It is "" if Kea does not report it.
+	instance atomic.Pointer[string]
+
+	// process answered the latest heartbeat.
+	process process
+	// balanced is set while new connections reach several kea-dhcp4 processes.
+	balanced bool
+}
+
+func (id *identity) currentInstance() string {
+	if instance := id.instance.Load(); instance != nil {
+		return *instance
+	}
+	return ""
+}
+
+// readInstance asks Kea for the value that distinguishes its process from all others.
+func (id *identity) readInstance(ctx context.Context) error {
+	instance, err := id.settings().client.Instance(ctx)
+	if err == nil {
+		id.instance.Store(&instance)
+	}
+	return err
+}
+
+// observe records the answer to a heartbeat. restarted means that Kea has restarted or reloaded
+// since the previous heartbeat, and another means that a second process has answered.
+func (id *identity) observe(ctx context.Context, st kea.Status, asked, answered time.Time) (restarted, another bool) {
+	last, now := id.process, processOf(st, asked, answered)
+	restarted = now.pid != last.pid || now.boot.after(last.boot, 0) || asked.Add(-st.Reload-time.Second).After(last.reload)
+	another = now.isBeside(last) && !id.isSameProcess(ctx, now.pid)
+	id.process = now
+	return restarted, another
+}
+
+// isSameProcess reports whether the process that answers is the known process although its start
+// time seems to differ. That happens when Kea's clock is set, because Kea derives its uptime from
+// it.
+func (id *identity) isSameProcess(ctx context.Context, pid int) bool {
+	known := id.currentInstance()
+	if pid != id.process.pid || known == "" {
+		return false
+	}
+	instance, err := id.settings().client.Instance(ctx)
+	return err == nil && instance == known
+}
+
+// checkSingleProcess returns errSeveralProcesses if new connections to the server's URL reach
+// different kea-dhcp4 processes. Heartbeats cannot detect a balancer that chooses a server per
+// connection, because they reuse one connection.
+func (id *identity) checkSingleProcess(ctx context.Context, connections int) error {
+	unpooled := id.settings().unpooled
+	if unpooled == nil {
+		return nil
+	}
+	if !id.balanced && !id.reachesSeveral(ctx, append(slices.Repeat([]*kea.Client{unpooled}, connections), id.settings().client)) {
+		return nil
+	}
+	// Confirm with new connections only. The first difference may have been a restart, or a
+	// kept-alive connection to a server that is being replaced.
+	if id.balanced = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections)); id.balanced {
+		return errSeveralProcesses
+	}
+	id.settings().client.Close() // Its connections may lead to a process that new connections no longer reach.
+	return nil
+}
+
+// reachesSeveral asks each client which process it reaches, and reports whether the answers differ.
+// It asks concurrently, so that a least-connections balancer also spreads the connections. Clients
+// that get no answer are ignored: detecting an outage is the heartbeat's job.
+func (id *identity) reachesSeveral(ctx context.Context, clients []*kea.Client) bool {
+	hasInstance := id.currentInstance() != ""
+	instances, processes := make([]string, len(clients)), make([]process, len(clients))
+	var wg sync.WaitGroup
+	for i, client := range clients {
+		wg.Go(func() {
+			if hasInstance {
+				instances[i], _ = client.Instance(ctx)
+				return
+			}
+			asked := time.Now()
+			if st, err := client.Status(ctx); err == nil {
+				processes[i] = processOf(st, asked, time.Now())
+			}
+		})
+	}
+	wg.Wait()
+	instances = slices.DeleteFunc(instances, func(instance string) bool { return instance == "" })
+	processes = slices.DeleteFunc(processes, func(p process) bool { return p.asked.IsZero() })
+	return len(slices.Compact(instances)) > 1 || slices.ContainsFunc(processes, func(p process) bool { return p.differs(processes[0]) })
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"cmp"
+	"errors"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/snapshot"
+)
+
+// monitor tracks the health and the status of a server, and announces changes of the status.
+type monitor struct {
+	name     string
+	settings func() *settings
+	notifier *notifier
+
+	mu     sync.RWMutex // guards the fields below
+	health health
+	status ServerStatus
+	// announced is the status that was last announced.
+	announced ServerStatus
+	// announcements limits status announcements, because each causes a write to the API server and
+	// a server may report something new all the time. The burst of ten covers any outage and
+	// recovery. After that, one announcement is allowed every five seconds.
+	announcements *rate.Limiter
+}
+
+func newMonitor(name string, current func() *settings, n *notifier) *monitor {
+	return &monitor{
+		name: name, settings: current, notifier: n,
+		status: ServerStatus{Name: name, Initial: true}, announced: ServerStatus{Name: name},
+		announcements: rate.NewLimiter(rate.Every(5*time.Second), 10),
+	}
+}
+
+// addedLater records that the server joined a running set, so that its status is never Initial.
+func (m *monitor) addedLater() {
+	m.setStatus(func(*ServerStatus) { m.health.changed = true })
+}
+
+// CheckUsable returns an error unless the mirror of the server is trusted.
+func (m *monitor) CheckUsable() error {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if m.health.serves() {
+		return nil
+	}
+	return &notUsedError{server: m.name, err: cmp.Or(m.status.Err, errNoAnswer)}
+}
+
+// CheckAnswers returns an error unless callers may send commands to the server.
+func (m *monitor) CheckAnswers() error {
+	if err := m.CheckUsable(); err != nil {
+		return err
+	}
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if m.health.state == Suspect {
+		return &notUsedError{server: m.name, err: errSuspect}
+	}
+	return nil
+}
+
+// EnqueueWhenUsable enqueues resources during a snapshot. If the server is returning, they wait for
+// the end of the snapshot, because a reconcile would still get the error of the outage.
+func (m *monitor) EnqueueWhenUsable(topics ...mirror.Topic) {
+	if m.CheckUsable() != nil {
+		m.notifier.EnqueueOnReturn(topics...)
+		return
+	}
+	m.notifier.Notify(mirror.TopicsChanged(topics...))
+}
+
+// HA returns the high-availability relationships of the server.
+func (m *monitor) HA() []kea.HAStatus { return m.currentStatus().HA }
+
+func (m *monitor) currentStatus() ServerStatus {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.status
+}
+
+// updateStatus calls update with m.mu held, and announces the status.
+func (m *monitor) updateStatus(update func(*ServerStatus)) {
+	m.setStatus(update)
+	m.announce()
+}
+
+// setStatus is updateStatus without the announcement, for a caller that holds a lock.
+func (m *monitor) setStatus(update func(*ServerStatus)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := m.status
+	update(&m.status)
+	m.status.Err, m.status.SaveErr = snapshot.Steady(before.Err, m.status.Err), snapshot.Steady(before.SaveErr, m.status.SaveErr)
+	m.status.State, m.status.Since, m.status.Initial = reported(m.health.state), m.health.since, !m.health.changed
+}
+
+// announce notifies the listener if the status differs from the last announced status.
+func (m *monitor) announce() {
+	m.mu.Lock()
+	changed := !sameStatus(m.announced, m.status) && m.announcements.Allow()
+	if changed {
+		m.announced = m.status
+	}
+	m.mu.Unlock()
+	if changed {
+		m.notifier.Notify(mirror.Changes{Servers: true})
+	}
+}
+
+// commandEnded records whether a caller's command was answered, and reports whether the server has
+// become Suspect.
+func (m *monitor) commandEnded(answered bool) (suspect bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if answered {
+		m.health.commandAnswered()
+		return false
+	}
+	return m.health.commandFailed()
+}
+
+// answered records a successful heartbeat, and reports whether the server must answer for longer
+// before it is read. A server that was unusable although it answered stays Down.
+// balanced means that new connections still reach several processes.
+func (m *monitor) answered(balanced bool) (unsteady bool) {
+	now := time.Now()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var unreachable *kea.UnreachableError
+	if m.health.state == Suspect || errors.As(m.status.Err, &unreachable) || errors.Is(m.status.Err, errSeveralProcesses) && !balanced {
+		m.health.answered(now)
+	}
+	return m.health.unsteady(now, m.settings().interval)
+}
+
+// failed records why the server is unusable. If the server changes between unreachable and
+// reachable but unusable, the resources that wait for it are enqueued. Other resources keep their
+// last observed state.
+func (m *monitor) failed(err error) {
+	var before, now *kea.UnreachableError
+	var waited bool
+	m.updateStatus(func(st *ServerStatus) {
+		m.health.failed(time.Now(), m.settings().interval)
+		waited = st.Err != nil && errors.As(st.Err, &before) != errors.As(err, &now)
+		st.Err = err
+	})
+	if waited {
+		m.notifier.Notify(m.notifier.takeOnReturn())
+	}
+}
+
+// recovered records a successful snapshot, and reports whether the server was unusable before.
+func (m *monitor) recovered(lastRead time.Time, reservations int) (returned bool) {
+	m.updateStatus(func(st *ServerStatus) {
+		returned = !m.health.serves()
+		m.health.read(time.Now())
+		st.Err = nil
+		st.LastRead, st.Reservations = lastRead, reservations
+	})
+	return returned
+}

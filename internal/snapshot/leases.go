@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package snapshot
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/mirror"
+)
+
+// ReadLeases reads all leases into the mirror, and returns the number of pages. Concurrent callers
+// share one read.
+func (s *Source) ReadLeases(ctx context.Context) (pages int, err error) {
+	n, err, _ := s.shared.Do("leases", func() (any, error) {
+		all, limit := mirror.NewLeaseListing(time.Now()), s.options().Memory
+		pages, err := s.pageLeases(ctx, func(page kea.LeasePage) error {
+			all.Add(page.Leases)
+			if all.Memory() > limit {
+				return errTooMuch(limit)
+			}
+			return nil
+		})
+		if err == nil {
+			s.notify(s.mirror.PutLeases(s.name, all))
+		}
+		return pages, err
+	})
+	return n.(int), err
+}
+
+// ReadLeasesOf reads the leases of one device into the mirror.
+func (s *Source) ReadLeasesOf(ctx context.Context, id kea.Identifier) error {
+	asked := time.Now()
+	leases, err := s.client().LeasesByHWAddress(ctx, id)
+	if err != nil {
+		return fmt.Errorf("cannot look up the lease of %s: %w", id, err)
+	}
+	s.notify(s.mirror.PutLeasesOf(s.name, id, leases, asked))
+	return nil
+}
+
+// pageLeases passes every page of leases to add, and stops at the first error.
+func (s *Source) pageLeases(ctx context.Context, add func(kea.LeasePage) error) (pages int, err error) {
+	began := time.Now()
+	for page, err := range s.client().LeasePages(ctx, PageSize) {
+		if err == nil {
+			err = add(page)
+		}
+		if err != nil {
+			return 0, fmt.Errorf("cannot read leases: %w", err)
+		}
+		if err := pause(ctx, time.Since(began)); err != nil {
+			return 0, err
+		}
+		pages, began = pages+1, time.Now()
+	}
+	return pages, nil
+}

@@ -45,9 +45,9 @@ type Access struct {
 	// +optional
 	ManageSubnets bool `json:"manageSubnets,omitempty"`
 
-	// Relays lists relay agent addresses that these KeaSubnets may use even if the address
-	// belongs to a subnet outside this entry. A KeaSubnet that uses such a relay receives
-	// its clients.
+	// Relays lists relay agent addresses that KeaSubnets in the selected namespaces may use even if
+	// the address belongs to a subnet outside this entry. A KeaSubnet that uses such a relay
+	// receives its clients.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
@@ -55,8 +55,8 @@ type Access struct {
 	// +kubebuilder:validation:items:XValidation:rule="isIP(self) && ip(self).family() == 4",message="a relay must be an IPv4 address: write for example 10.0.0.1"
 	Relays []string `json:"relays,omitempty"`
 
-	// Interfaces lists network interfaces of the Kea servers that these KeaSubnets may
-	// use. A KeaSubnet that uses an interface receives all clients attached to it.
+	// Interfaces lists network interfaces of the Kea servers that KeaSubnets in the selected
+	// namespaces may use. A KeaSubnet that uses an interface receives all clients attached to it.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
@@ -64,8 +64,8 @@ type Access struct {
 	// +kubebuilder:validation:items:MaxLength=128
 	Interfaces []string `json:"interfaces,omitempty"`
 
-	// SharedNetworks lists shared networks that these KeaSubnets may join even if the
-	// network contains subnets outside this entry. Clients of a shared network can get an
+	// SharedNetworks lists shared networks that KeaSubnets in the selected namespaces may join even
+	// if the network contains subnets outside this entry. Clients of a shared network can get an
 	// address from any of its subnets.
 	// +optional
 	// +listType=atomic

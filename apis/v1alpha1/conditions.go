@@ -26,9 +26,9 @@ const (
 // Reasons of the Warning condition. The reason is that of the first warning; the message
 // lists all warnings.
 const (
-	// ReasonUndefinedClass means that the resource names a client class that Kea does not
-	// define, or assigns too late to admit a client. Define the class in Kea, correct its
-	// name, or move it from the subnet to the pools.
+	// ReasonUndefinedClass means that the resource names a client class that Kea does not define,
+	// or the subnet is restricted to a class that Kea assigns only after it has selected a subnet.
+	// Define the class in Kea, correct its name, or move it from the subnet to the pools.
 	ReasonUndefinedClass xpv2.ConditionReason = "UndefinedClass"
 	// ReasonRouterAddress means that a router lies inside a pool or outside the subnet, or
 	// that a reservation uses a router's address. Change the router, the pool or the
@@ -100,8 +100,8 @@ const (
 	ReasonAddressNotInSubnet xpv2.ConditionReason = "AddressNotInSubnet"
 	// ReasonOwnedByAnother means that the object in Kea belongs to another resource. If that
 	// resource is in the same namespace, delete it, and this resource inherits the object.
-	// Otherwise, set the annotation kea.crossplane.io/adopt to "true", which requires an
-	// adoption policy of Any in spec.access.
+	// Otherwise, set the annotation kea.crossplane.io/adopt to "true". If spec.access is set, the
+	// annotation requires adopt: Any.
 	ReasonOwnedByAnother xpv2.ConditionReason = "OwnedByAnother"
 	// ReasonNotAllowed means that spec.access of the ClusterProviderConfig does not allow this
 	// namespace to use the subnet, to adopt the existing object, or to use a relay, interface or
@@ -177,9 +177,9 @@ const (
 // Reasons of a KeaSubnet's Ready condition, in addition to OwnedByAnother, NotAllowed,
 // HookMissing, OpaqueOption, IgnoredByKea and Refused, which it shares with KeaReservation.
 const (
-	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea
-	// would serve the clients of both from one of them. Choose another prefix, or remove the
-	// other subnet.
+	// ReasonSubnetOverlaps means that the prefix would overlap another subnet in Kea, and Kea would
+	// serve the clients of both from only one of the two subnets. Choose another prefix, or remove
+	// the other subnet.
 	ReasonSubnetOverlaps xpv2.ConditionReason = "SubnetOverlaps"
 	// ReasonSubnetIDsDiffer means that the subnet's ID differs between two servers, or between
 	// Kea and the spec. Give the subnet the same ID on all servers, and omit or correct
@@ -193,9 +193,9 @@ const (
 	// network to that server's configuration, or correct spec.forProvider.sharedNetworkName.
 	ReasonSharedNetworkNotFound xpv2.ConditionReason = "SharedNetworkNotFound"
 	// ReasonAwaitingServer means that the provider cannot reach one server of a working
-	// high-availability pair, and a subnet on only one server would be served by neither.
-	// Restore the connection, or add the missing partner to spec.servers. The provider also
-	// proceeds once the other server is in the partner-down state.
+	// high-availability pair and waits, because neither server would serve a subnet that exists on
+	// only one of them. Restore the connection, or add the missing partner to spec.servers. The
+	// provider also proceeds once the other server is in the partner-down state.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
 

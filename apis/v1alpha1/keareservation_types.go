@@ -49,8 +49,8 @@ type OptionData struct {
 	// Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
 	// in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
 	// csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
-	// up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
-	// option.
+	// up to 253 bytes of such data. If the text of a custom option contains a comma, set csvFormat
+	// to false and put the text in single quotes.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
@@ -97,17 +97,17 @@ type OptionData struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || self.ipAddress != string(cidr(self.subnet).masked().ip())",message="ipAddress must not be the network address of the subnet: choose a host address"
 // +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength() > 30 || (((int(self.ipAddress.split('.')[0]) * 256 + int(self.ipAddress.split('.')[1])) * 256 + int(self.ipAddress.split('.')[2])) * 256 + int(self.ipAddress.split('.')[3]) + 1) % [4294967296, 2147483648, 1073741824, 536870912, 268435456, 134217728, 67108864, 33554432, 16777216, 8388608, 4194304, 2097152, 1048576, 524288, 262144, 131072, 65536, 32768, 16384, 8192, 4096, 2048, 1024, 512, 256, 128, 64, 32, 16, 8, 4][cidr(self.subnet).prefixLength()] != 0",message="ipAddress must not be the broadcast address of the subnet: choose a host address"
 type KeaReservationParameters struct {
-	// Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24.
-	// Host bits are ignored. Set either subnet or subnetId. When the network is widened or
-	// narrowed, subnet can be changed to a prefix that contains the current prefix or ipAddress.
+	// Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24. Host
+	// bits are ignored. Set either subnet or subnetId. If the network is resized, you can change
+	// subnet. The new prefix must contain either the old prefix or the reserved address.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24"
 	Subnet string `json:"subnet,omitempty"`
 
-	// SubnetID is Kea's ID of the subnet, for example 1. Use it only if Kea does not load
-	// libdhcp_subnet_cmds.so, because the same prefix can have different IDs on different servers.
-	// Immutable.
+	// SubnetID is Kea's ID of the subnet, for example 1. Prefer subnet, because the same prefix can
+	// have different IDs on different servers. Use subnetId only if Kea does not load
+	// libdhcp_subnet_cmds.so. Immutable.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=4294967294

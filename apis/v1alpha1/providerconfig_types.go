@@ -70,9 +70,9 @@ type Hosts struct {
 	Shared bool `json:"shared"`
 
 	// DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
-	// contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
-	// the provider therefore changes a reservation without an ownership marker only if the
-	// KeaReservation has the annotation kea.crossplane.io/adopt.
+	// contain DHCPv6 data, which an update through kea-dhcp4 would erase. While dhcp4Only is false,
+	// changing a row that has no ownership marker therefore requires the annotation
+	// kea.crossplane.io/adopt on the KeaReservation.
 	// +optional
 	// +kubebuilder:default=false
 	DHCP4Only bool `json:"dhcp4Only"`
@@ -258,15 +258,16 @@ type SubnetTemplate struct {
 	// +optional
 	Pool *PoolTemplate `json:"pool,omitempty"`
 
-	// Router is the offset of the default gateway's address. The default is 1. Set 0 for no
-	// gateway.
+	// Router is the offset of the default gateway's address from the start of the network, or from
+	// its end if negative. The default is 1. Set 0 for no gateway.
 	// +optional
 	Router *int32 `json:"router,omitempty"`
 
 	// EvaluateAdditionalClasses lists the client classes that Kea evaluates for every device in the
 	// subnet, including devices with a reserved address outside the pool. The first matching class
-	// supplies the boot file. The default is [ipxeclients, biosclients, ueficlients].
-	// kea-operator's default, [biosclients, ueficlients, ipxeclients], is treated as this default.
+	// supplies the boot file. The default is [ipxeclients, biosclients, ueficlients]. If you set
+	// exactly kea-operator's default, [biosclients, ueficlients, ipxeclients], the provider moves
+	// ipxeclients to the front.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -284,10 +285,12 @@ type SubnetTemplate struct {
 
 // A PoolTemplate is an address range, given as offsets in the network.
 type PoolTemplate struct {
-	// First is the offset of the pool's first address, for example 4.
+	// First is the offset of the pool's first address from the start of the network, or from its
+	// end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.
 	First int32 `json:"first"`
 
-	// Last is the offset of the pool's last address (inclusive), for example -2.
+	// Last is the offset of the pool's last address (inclusive) from the start of the network, or
+	// from its end if negative. In 10.64.3.0/24, -2 is 10.64.3.254.
 	Last int32 `json:"last"`
 }
 

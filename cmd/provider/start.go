@@ -42,7 +42,7 @@ import (
 // startCommand runs the controllers. Flags shared with other Crossplane providers use the same
 // names.
 type startCommand struct {
-	Debug    bool   `env:"DEBUG" help:"Log every decision, not only changes and failures."`
+	Debug    bool   `env:"DEBUG" help:"Log every reconcile, not only changes and failures."`
 	LogLevel string `default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
 	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile."`
@@ -57,7 +57,7 @@ type startCommand struct {
 	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Reconcile only the provider configurations that match this label selector, and the resources that use them. The default is all. To shard the work, run several providers with different selectors; see docs/operations.md."`
 
 	EnableManagementPolicies bool          `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
-	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send every change of a host reservation to a change log service."`
+	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send the changes that KeaReservations and KeaSubnets make in Kea to a Crossplane change log service, usually a sidecar."`
 	ChangeLogsSocketPath     string        `name:"changelogs-socket-path" default:"/var/run/changelogs/changelogs.sock" env:"CHANGELOGS_SOCKET_PATH" help:"Unix socket that the change log service listens on."`
 	PollStateMetric          time.Duration `default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics that count ready and synced managed resources are updated."`
 
@@ -70,7 +70,7 @@ type startCommand struct {
 
 	Network networkFlags `embed:""`
 
-	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Reject NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. By default, both are assumed to use Kea."`
+	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
 	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
 	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
 	MaxRemovalPercent     int    `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`

@@ -35,11 +35,11 @@ var commandDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
 var (
 	orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphans",
-		Help: "Devices whose reservations in Kea carry the marker of a KeaReservation of this cluster that does not exist.",
+		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the KeaReservation does not exist.",
 	}, []string{labelConfig})
 	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphan_subnets",
-		Help: "Subnets in Kea that carry the marker of a KeaSubnet of this cluster that does not exist.",
+		Help: "Number of orphaned subnets: the ownership marker names this cluster, but the KeaSubnet does not exist.",
 	}, []string{labelConfig})
 )
 
@@ -76,9 +76,9 @@ var (
 	mirrorAgeDesc = prometheus.NewDesc("provider_kea_mirror_age_seconds",
 		"Time since the last snapshot of the server.", []string{labelConfig, labelServer}, nil)
 	reservationConditionsDesc = prometheus.NewDesc("provider_kea_keareservation_conditions",
-		"KeaReservations by condition. A missing condition other than Warning has the status Unknown. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
+		"Number of KeaReservations by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 	subnetConditionsDesc = prometheus.NewDesc("provider_kea_keasubnet_conditions",
-		"KeaSubnets by condition. A missing condition other than Warning has the status Unknown. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
+		"Number of KeaSubnets by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 )
 
 // conditionsDescs contains the conditions metric of each kind.

@@ -213,8 +213,8 @@ spec:
                             Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
                             in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
                             csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
-                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
-                            option.
+                            up to 253 bytes of such data. If the text of a custom option contains a comma, set csvFormat
+                            to false and put the text in single quotes.
                           maxLength: 4096
                           x-kubernetes-int-or-string: true
                         name:
@@ -286,9 +286,9 @@ spec:
                       rule: self.matches('^[^[:cntrl:]]*$')
                   subnet:
                     description: |-
-                      Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24.
-                      Host bits are ignored. Set either subnet or subnetId. When the network is widened or
-                      narrowed, subnet can be changed to a prefix that contains the current prefix or ipAddress.
+                      Subnet is the IPv4 prefix of the reservation's subnet in Kea, for example 10.123.0.0/24. Host
+                      bits are ignored. Set either subnet or subnetId. If the network is resized, you can change
+                      subnet. The new prefix must contain either the old prefix or the reserved address.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
@@ -297,9 +297,9 @@ spec:
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                   subnetId:
                     description: |-
-                      SubnetID is Kea's ID of the subnet, for example 1. Use it only if Kea does not load
-                      libdhcp_subnet_cmds.so, because the same prefix can have different IDs on different servers.
-                      Immutable.
+                      SubnetID is Kea's ID of the subnet, for example 1. Prefer subnet, because the same prefix can
+                      have different IDs on different servers. Use subnetId only if Kea does not load
+                      libdhcp_subnet_cmds.so. Immutable.
                     format: int64
                     maximum: 4294967294
                     minimum: 1

@@ -329,8 +329,8 @@ spec:
                             Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
                             in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
                             csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
-                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
-                            option.
+                            up to 253 bytes of such data. If the text of a custom option contains a comma, set csvFormat
+                            to false and put the text in single quotes.
                           maxLength: 4096
                           x-kubernetes-int-or-string: true
                         name:
@@ -491,8 +491,8 @@ spec:
                                   Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
                                   in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
                                   csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
-                                  up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
-                                  option.
+                                  up to 253 bytes of such data. If the text of a custom option contains a comma, set csvFormat
+                                  to false and put the text in single quotes.
                                 maxLength: 4096
                                 x-kubernetes-int-or-string: true
                               name:

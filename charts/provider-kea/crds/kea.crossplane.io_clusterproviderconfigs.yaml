@@ -92,8 +92,8 @@ spec:
                       type: string
                     interfaces:
                       description: |-
-                        Interfaces lists network interfaces of the Kea servers that these KeaSubnets may
-                        use. A KeaSubnet that uses an interface receives all clients attached to it.
+                        Interfaces lists network interfaces of the Kea servers that KeaSubnets in the selected
+                        namespaces may use. A KeaSubnet that uses an interface receives all clients attached to it.
                       items:
                         maxLength: 128
                         minLength: 1
@@ -165,9 +165,9 @@ spec:
                       type: object
                     relays:
                       description: |-
-                        Relays lists relay agent addresses that these KeaSubnets may use even if the address
-                        belongs to a subnet outside this entry. A KeaSubnet that uses such a relay receives
-                        its clients.
+                        Relays lists relay agent addresses that KeaSubnets in the selected namespaces may use even if
+                        the address belongs to a subnet outside this entry. A KeaSubnet that uses such a relay
+                        receives its clients.
                       items:
                         maxLength: 15
                         type: string
@@ -180,8 +180,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     sharedNetworks:
                       description: |-
-                        SharedNetworks lists shared networks that these KeaSubnets may join even if the
-                        network contains subnets outside this entry. Clients of a shared network can get an
+                        SharedNetworks lists shared networks that KeaSubnets in the selected namespaces may join even
+                        if the network contains subnets outside this entry. Clients of a shared network can get an
                         address from any of its subnets.
                       items:
                         maxLength: 128
@@ -290,9 +290,9 @@ spec:
                     default: false
                     description: |-
                       DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
-                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
-                      the provider therefore changes a reservation without an ownership marker only if the
-                      KeaReservation has the annotation kea.crossplane.io/adopt.
+                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. While dhcp4Only is false,
+                      changing a row that has no ownership marker therefore requires the annotation
+                      kea.crossplane.io/adopt on the KeaReservation.
                     type: boolean
                   persist:
                     default: Never
@@ -511,8 +511,9 @@ spec:
                     description: |-
                       EvaluateAdditionalClasses lists the client classes that Kea evaluates for every device in the
                       subnet, including devices with a reserved address outside the pool. The first matching class
-                      supplies the boot file. The default is [ipxeclients, biosclients, ueficlients].
-                      kea-operator's default, [biosclients, ueficlients, ipxeclients], is treated as this default.
+                      supplies the boot file. The default is [ipxeclients, biosclients, ueficlients]. If you set
+                      exactly kea-operator's default, [biosclients, ueficlients, ipxeclients], the provider moves
+                      ipxeclients to the front.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -564,8 +565,8 @@ spec:
                             Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
                             in "9000" and "true". Separate multiple values with commas, as in "10.0.0.2, 10.0.0.3". If
                             csvFormat is false, use hexadecimal digits or text in single quotes; a hosts database stores
-                            up to 253 bytes of such data. Use the quoted form for text that contains a comma in a custom
-                            option.
+                            up to 253 bytes of such data. If the text of a custom option contains a comma, set csvFormat
+                            to false and put the text in single quotes.
                           maxLength: 4096
                           x-kubernetes-int-or-string: true
                         name:
@@ -632,13 +633,15 @@ spec:
                       {first: 4, last: -2}.
                     properties:
                       first:
-                        description: First is the offset of the pool's first address,
-                          for example 4.
+                        description: |-
+                          First is the offset of the pool's first address from the start of the network, or from its
+                          end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.
                         format: int32
                         type: integer
                       last:
-                        description: Last is the offset of the pool's last address
-                          (inclusive), for example -2.
+                        description: |-
+                          Last is the offset of the pool's last address (inclusive) from the start of the network, or
+                          from its end if negative. In 10.64.3.0/24, -2 is 10.64.3.254.
                         format: int32
                         type: integer
                     required:
@@ -647,8 +650,8 @@ spec:
                     type: object
                   router:
                     description: |-
-                      Router is the offset of the default gateway's address. The default is 1. Set 0 for no
-                      gateway.
+                      Router is the offset of the default gateway's address from the start of the network, or from
+                      its end if negative. The default is 1. Set 0 for no gateway.
                     format: int32
                     type: integer
                   validLifetime:

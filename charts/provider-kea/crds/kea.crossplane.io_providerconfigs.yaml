@@ -131,9 +131,9 @@ spec:
                     default: false
                     description: |-
                       DHCP4Only declares that only kea-dhcp4 uses the hosts-database. Otherwise a row may also
-                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. If DHCP4Only is false,
-                      the provider therefore changes a reservation without an ownership marker only if the
-                      KeaReservation has the annotation kea.crossplane.io/adopt.
+                      contain DHCPv6 data, which an update through kea-dhcp4 would erase. While dhcp4Only is false,
+                      changing a row that has no ownership marker therefore requires the annotation
+                      kea.crossplane.io/adopt on the KeaReservation.
                     type: boolean
                   persist:
                     default: Never

@@ -20,8 +20,8 @@ const (
 	// address. Correct macAddress in spec.networkInterfaces.
 	reasonInvalidMAC event.Reason = "InvalidHardwareAddress"
 	// reasonDuplicate means that another NetworkConfiguration uses the same hardware address in the
-	// same subnet. Give each machine a unique address. Until then, the machine that has the
-	// reservation keeps it.
+	// same subnet. Give each machine a unique hardware address. Until then, the machine that has
+	// the reservation keeps it.
 	reasonDuplicate event.Reason = "DuplicateHardwareAddress"
 	// reasonForeign means that an unrelated KeaReservation has the name that the provider needs for
 	// this NetworkConfiguration. Delete that KeaReservation, or recreate it under another name.

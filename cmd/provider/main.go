@@ -20,6 +20,7 @@ type cli struct {
 	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
 
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
+	Doctor  doctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
 	Orphans orphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand `cmd:"" help:"Print the version and exit."`
 

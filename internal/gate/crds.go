@@ -213,3 +213,17 @@ func ToConnect(kinds ...CRD) Need {
 	n.Permissions = append(n.Permissions, MayWatch(Secrets)...)
 	return n
 }
+
+// ToManage returns the requirements of the controller of a managed resource.
+func ToManage(kind CRD) Need {
+	uses := ToConnect(ProviderConfigs, ClusterProviderConfigs)
+	return Need{CRDs: append([]CRD{kind}, uses.CRDs...), Permissions: append(MayWatch(kind.GroupResource()), uses.Permissions...)}
+}
+
+// Requirements for reading the cluster UID, and for following the labels of namespaces.
+var (
+	ToGetNamespaces   = Need{Permissions: []Permission{May("get", namespaces)}}
+	ToWatchNamespaces = Need{Permissions: MayWatch(namespaces)}
+
+	namespaces = schema.GroupResource{Resource: "namespaces"}
+)

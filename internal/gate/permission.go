@@ -53,6 +53,13 @@ func (p Permission) on() string {
 	return p.resource.String() + "/" + p.subresource
 }
 
+// String returns the verb and the resource.
+func (p Permission) String() string { return p.verb + " " + p.on() }
+
+func (p Permission) attributes() *authv1.ResourceAttributes {
+	return &authv1.ResourceAttributes{Verb: p.verb, Group: p.resource.Group, Resource: p.resource.Resource, Subresource: p.subresource}
+}
+
 // remedy tells a user how to obtain the permission. Crossplane's RBAC manager lets a provider watch
 // CRDs, use all verbs on Secrets, and use all verbs except delete on the kinds in its package.
 func (p Permission) remedy() string {
@@ -74,14 +81,7 @@ type access struct {
 
 // allowed reports whether the provider has a permission.
 func (a *access) allowed(ctx context.Context, p Permission) (bool, error) {
-	review := &authv1.SelfSubjectAccessReview{Spec: authv1.SelfSubjectAccessReviewSpec{
-		ResourceAttributes: &authv1.ResourceAttributes{
-			Verb:        p.verb,
-			Group:       p.resource.Group,
-			Resource:    p.resource.Resource,
-			Subresource: p.subresource,
-		},
-	}}
+	review := &authv1.SelfSubjectAccessReview{Spec: authv1.SelfSubjectAccessReviewSpec{ResourceAttributes: p.attributes()}}
 	got, err := a.reviews.Create(ctx, review, metav1.CreateOptions{})
 	if err != nil {
 		return false, fmt.Errorf("cannot check whether the provider may %s %s: %w", p.verb, p.on(), err)

@@ -4,7 +4,6 @@ package kea
 
 import (
 	"context"
-	stdjson "encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -29,9 +28,15 @@ type Configuration struct {
 	AddressesUnique bool
 	// Backend is whether Kea reads part of its configuration from a database (config-control).
 	Backend bool
-	Globals Globals
+	// VolatileLeases is whether Kea keeps its leases only in memory (memfile with persist: false).
+	VolatileLeases bool
+	Globals        Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]SubnetPolicy
+	// Outlines contains the outline of every subnet by ID.
+	Outlines map[uint32]Outline
+	// NetworkClasses contains the client classes of every shared network by name.
+	NetworkClasses map[string]ClassLists
 	// SubnetDigests contains the digest of every subnet by ID.
 	SubnetDigests map[uint32]SubnetDigest
 	// Selectors contains the subnets that have relay addresses or an interface, their own or their
@@ -110,6 +115,11 @@ type SubnetPolicy struct {
 	Pools []Pool
 }
 
+// IgnoresAddress reports whether reservations-out-of-pool makes Kea ignore a reserved address.
+func (p *SubnetPolicy) IgnoresAddress(a netip.Addr) bool {
+	return p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool Pool) bool { return pool.Contains(a) })
+}
+
 // ConfiguredOption is an option and its location in the configuration.
 type ConfiguredOption struct {
 	Option OptionData
@@ -149,6 +159,7 @@ func configLimits(command string) *json.Unmarshalers {
 		upTo[*wireNetwork](maxSubnets, command, "shared networks"),
 		upTo[*wirePool](maxPools, command, "pools"),
 		upTo[*wireClass](maxSubnets, command, "client classes"),
+		upTo[*className](maxClassNames, command, "references to client classes"),
 		upTo[*OptionDefinition](maxSubnets, command, "option definitions"),
 		upTo[*netip.Addr](maxPools, command, "relay addresses"),
 	)
@@ -171,6 +182,10 @@ type wireConfiguration struct {
 	Control        struct {
 		Databases []struct{} `json:"config-databases"`
 	} `json:"config-control"`
+	Leases struct {
+		Type    string `json:"type"`
+		Persist *bool  `json:"persist"`
+	} `json:"lease-database"`
 }
 
 // wireLevel contains the members that can be set globally, for a shared network and for a subnet.
@@ -183,6 +198,7 @@ type wireLevel struct {
 	Hosts     wireHosts    `json:"reservations"`
 	Context   haContext    `json:"user-context"`
 
+	MatchClientID *bool     `json:"match-client-id"`
 	Authoritative *bool     `json:"authoritative"`
 	Relay         wireRelay `json:"relay"`
 	Interface     string    `json:"interface"`
@@ -206,14 +222,15 @@ func (c haContext) name() string {
 type wireNetwork struct {
 	wireLevel
 	wireDefaults
+	wireClassLists
 
-	Name          string       `json:"name"`
-	ClientClasses []string     `json:"client-classes"`
-	Subnets       []wireSubnet `json:"subnet4"`
+	Name    string       `json:"name"`
+	Subnets []wireSubnet `json:"subnet4"`
 }
 
 type wireSubnet struct {
 	wireLevel
+	wireClassLists
 	Subnet
 
 	Pools []wirePool `json:"pools"`
@@ -222,9 +239,10 @@ type wireSubnet struct {
 }
 
 type wirePool struct {
-	Pool              Pool               `json:"pool"`
-	AdditionalClasses stdjson.RawMessage `json:"evaluate-additional-classes"`
-	Options           levelOptions       `json:"option-data"`
+	wireClassLists
+
+	Pool    Pool         `json:"pool"`
+	Options levelOptions `json:"option-data"`
 }
 
 type wireClass struct {
@@ -270,6 +288,7 @@ var defaultIdentifiers = []string{memberHWAddress, memberDUID, memberCircuitID, 
 func (w *wireConfiguration) configuration() (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
 	out.Backend = len(w.Control.Databases) > 0
+	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
 	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
 	out.Globals = Globals{
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,
@@ -301,6 +320,7 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 		out.addOpaque("class "+c.Name, c.Options)
 	}
 	out.SubnetDigests = w.digests()
+	out.addOutlines(w)
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil
 }
@@ -324,7 +344,7 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 			if policy.ReservationsOutOfPool {
 				policy.Pools = append(policy.Pools, p.Pool)
 			}
-			if len(p.AdditionalClasses) > len("[]") {
+			if len(p.Additional) > 0 {
 				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
 			}
 			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)

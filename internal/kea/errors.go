@@ -42,13 +42,17 @@ func (e *UnsupportedError) Error() string {
 // LoadHook returns the remedy for a server that lacks a hook library's commands. The server may
 // also be too old, or may hide the commands from the account (libdhcp_rbac).
 func LoadHook(hook, version string) string {
-	if major, err := strconv.Atoi(strings.SplitN(version, ".", 2)[0]); err == nil && major < oldestMajor {
+	if IsTooOld(version) {
 		return fmt.Sprintf("this is Kea %s: upgrade to 3.0 or newer", version)
 	}
 	return fmt.Sprintf("load %s in hooks-libraries of kea-dhcp4, or allow the account its commands", hook)
 }
 
-const oldestMajor = 3
+// IsTooOld reports whether a version is older than Kea 3.0. It returns false for an unknown version.
+func IsTooOld(version string) bool {
+	major, err := strconv.Atoi(strings.SplitN(version, ".", 2)[0])
+	return err == nil && major < 3
+}
 
 // RejectedError means that Kea refused a command (result code 1, or 4 or 5 in newer versions).
 // Duplicates, invalid values and a lost database connection all produce this error, and the text

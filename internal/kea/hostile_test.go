@@ -64,6 +64,7 @@ func TestHostile(t *testing.T) {
 		"Subnets":       {"More than there can be.", repeat(arguments+`"subnets": [{"id": 1, "subnet": "10.0.0.0/8"}`, `,{"id":1,"subnet":"10.0.0.0/8"}`), "Subnets", "more than 100000 subnets"},
 		"ConfigSubnets": {"That nothing is right about.", repeat(arguments+`"Dhcp4": {"subnet4": [{}`, ",{}"), "Configuration", "more than 100000 subnets"},
 		"ConfigPools":   {"Of one subnet.", repeat(arguments+`"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/8", "pools": [{"pool":"10.0.0.0/9"}`, `,{"pool":"10.0.0.0/9"}`), "Configuration", "more than 200000 pools"},
+		"ConfigClasses": {"Of one shared network.", repeat(arguments+`"Dhcp4": {"shared-networks": [{"client-classes": [""`, `,""`), "Configuration", "more than 1000000 references"},
 		"ConfigHosts":   {"They are not kept.", repeat(arguments+`"Dhcp4": {"reservations": [{}`, `,{"hostname": "`+strings.Repeat("x", 4000)+`"}`), "Configuration", "larger than 64 MiB"},
 		"Blanks":        {"After the answer.", repeat(`[{"result": 0, "arguments": []}]`, " "), "Probe", "larger than 256 KiB"},
 		"Deep":          {"Nested without an end.", repeat(arguments+`"x": [`, "["), "Subnets", "not valid Kea JSON"},

@@ -33,6 +33,8 @@ const (
 	// maxSubnets limits the subnets of a server, and maxPools the total number of their pools.
 	maxSubnets = 100_000
 	maxPools   = 2 * maxSubnets
+	// maxClassNames limits the total number of client classes that subnets and pools name.
+	maxClassNames = 10 * maxSubnets
 	// maxHolders limits the hosts that share one IP address, which requires ip-reservations-unique:
 	// false. maxOwned limits the hosts, and the leases, of one hardware address.
 	maxHolders = 64

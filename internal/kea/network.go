@@ -70,7 +70,7 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 	}
 	w := &answer.Networks[0]
 	out := SharedNetwork{
-		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.ClientClasses,
+		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.lists().Admitted,
 		HAServerName: w.Context.name(), Defaults: w.defaults(),
 	}
 	for i := range w.Subnets {

@@ -26,6 +26,16 @@ func (c *Client) reason(err error) string {
 	return "the connection failed: check the URL and the network"
 }
 
+// IsTLSFailure reports whether Kea is unreachable because the TLS handshake failed.
+func IsTLSFailure(err error) bool {
+	unreachable, ok := errors.AsType[*UnreachableError](err)
+	if !ok || unreachable.cause == nil {
+		return false
+	}
+	var c Client // Its settings affect only the wording.
+	return c.certificateReason(unreachable.cause) != "" || c.tlsReason(unreachable.cause) != ""
+}
+
 func proxyReason(err error) string {
 	var op *net.OpError
 	if errors.As(err, &op) && op.Op == "proxyconnect" {

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
@@ -55,7 +54,7 @@ func NewNamespaces(mgr ctrl.Manager, g *gate.Gate) *Namespaces {
 	n := &Namespaces{cache: mgr.GetCache(), reader: mgr.GetAPIReader()}
 	g.AddOnce(gate.Part{
 		Name: "labels of namespaces",
-		Need: gate.Need{Permissions: gate.MayWatch(schema.GroupResource{Resource: "namespaces"})},
+		Need: gate.ToWatchNamespaces,
 		Run:  func(ctx context.Context, _ gate.CRDs) error { return n.fill(ctx) },
 	})
 	return n

@@ -64,13 +64,9 @@ func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
 func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister[T], of Kind[T]) *Controller[T] {
 	out, k, trackUsage := &Controller[T]{}, of.untyped(), Register(o.Usage, of)
 	o.Usage.lacks = g.Lacks
-	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
 	g.AddOnce(gate.Part{
 		Name: k.gvk.Kind + "s",
-		Need: gate.Need{
-			CRDs:        append([]gate.CRD{k.crd}, uses.CRDs...),
-			Permissions: append(gate.MayWatch(k.crd.GroupResource()), uses.Permissions...),
-		},
+		Need: gate.ToManage(k.crd),
 		Run: func(ctx context.Context, _ gate.CRDs) error {
 			// The steps that can fail come first and are retried, because the API server takes a moment
 			// to serve a new kind.

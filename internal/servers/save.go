@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
 
 const (
@@ -137,27 +137,16 @@ type unsaveableError struct{ reason string }
 // Error states the damage and the remedy.
 func (e *unsaveableError) Error() string { return "config-write is skipped because " + e.reason }
 
-// errBackend reports that Kea has a configuration backend. config-write copies the backend's
-// subnets into the file (TestConfigurationBackend in package kea).
-var errBackend = &unsaveableError{"Kea has a configuration backend (config-control): " +
-	"its subnets would be copied into the file, and would return after they are deleted from the database"}
-
 // checkSaveable returns an *unsaveableError if config-write would damage the file. config-write
 // writes the result of config-get, which lacks the content of opaque options.
 func checkSaveable(c *kea.Configuration) error {
 	if c.Backend {
-		return errBackend
+		return &unsaveableError{findings.BackendNotSaved}
 	}
 	if len(c.OpaqueOptions) == 0 {
 		return nil
 	}
-	const maxName = 128
-	options := make([]string, 0, len(c.OpaqueOptions))
-	for _, o := range c.OpaqueOptions {
-		options = append(options, kea.Printable(kea.OptionName(o.Option), maxName)+" of "+o.Where)
-	}
-	slices.Sort(options)
-	return &unsaveableError{"it would erase the content of " + firstFew(slices.Compact(options), strings.Compare) +
+	return &unsaveableError{"it would erase the content of " + findings.FirstFew(findings.OpaqueOptions(c)) +
 		", which Kea does not return: remove the option from Kea's configuration"}
 }
 

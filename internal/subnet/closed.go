@@ -10,8 +10,7 @@ import (
 )
 
 const (
-	// closedClass is a client class that Kea does not define, so no client belongs to it.
-	closedClass = "provider-kea-closed"
+	closedClass = kea.ClosedClass
 	// openClassesKey is the list in the marker that stores the client classes of a closed subnet.
 	openClassesKey = "open-client-classes"
 )

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
 
 // A Warning describes a setting that Kea has accepted but that is unlikely to work as intended.
@@ -61,46 +62,16 @@ func (s *situation) classWarnings(v *View) []Warning {
 	if v.Configuration == nil || IsClosed(*v.Config) {
 		return nil
 	}
-	globals := v.Configuration.Globals
+	outline := v.Config.Outline()
+	outline.SharedNetwork = v.network(s.desired)
 	var out []Warning
-	// check reports the unusable classes of a list, and whether the list has no usable class.
-	check := func(classes []string, admits bool, effect string) bool {
-		before := len(out)
-		for _, class := range classes {
-			problem := "is not defined"
-			if admits && globals.Classes[class].OnlyAdditional {
-				problem = "has only-in-additional-list"
-			} else if globals.Defines(class) {
-				continue
-			}
-			out = append(out, Warning{Reason: reasonUndefinedClass, Message: fmt.Sprintf(
-				"client class %q %s on server %s, so %s: correct the name, or the class in Kea", class, problem, v.Server, effect)})
+	for _, c := range findings.UnusableClasses(v.Configuration.Globals, outline, v.Networks[outline.SharedNetwork].ClientClasses) {
+		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea", c.Class, c.Problem, v.Server, c.Effect)
+		if c.Late {
+			message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
+				"set the class on the pools instead", c.Class)
 		}
-		return len(classes) > 0 && len(out)-before == len(classes)
-	}
-	// A reservation can assign a class before the subnet is chosen only with an early lookup or
-	// within a shared network. The same goes for the classes KNOWN and UNKNOWN.
-	network := v.network(s.desired)
-	early := globals.EarlyLookup || network != ""
-	usable := slices.DeleteFunc(slices.Clone(v.Config.ClientClasses), func(class string) bool {
-		late := !early && (class == "KNOWN" || class == "UNKNOWN")
-		if late {
-			out = append(out, Warning{Reason: reasonUndefinedClass, Message: fmt.Sprintf(
-				"Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: set the class on the pools instead", class)})
-		}
-		return late
-	})
-	if check(usable, true, "it admits no client to the subnet") || len(usable) == 0 && len(out) > 0 {
-		out[0].Ineffective = !early
-	}
-	if check(v.Networks[network].ClientClasses, true, fmt.Sprintf("it admits no client to shared network %q", network)) {
-		out[len(out)-1].Ineffective = !globals.EarlyLookup
-	}
-	const noSettings = "clients get no settings from it"
-	check(v.Config.AdditionalClasses, false, noSettings)
-	for _, p := range v.Config.Pools {
-		check(p.ClientClasses, true, fmt.Sprintf("it admits to pool %s only clients whose reservation names it", p.Range))
-		check(p.AdditionalClasses, false, noSettings)
+		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message, Ineffective: c.ServesNobody})
 	}
 	return out
 }
@@ -197,15 +168,12 @@ func (s *situation) bootWarnings(v *View) []Warning {
 	return nil
 }
 
-// nestingWarnings reports an enclosing subnet that receives this subnet's clients. Kea selects the
-// matching subnet with the lowest ID, not the one with the longest prefix.
+// nestingWarnings reports an enclosing subnet that receives this subnet's clients.
 func (s *situation) nestingWarnings(v *View) []Warning {
-	own := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface}
-	if !own.IsZero() || v.network(s.desired) != "" {
-		return nil
-	}
+	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix, SharedNetwork: v.network(s.desired)}
+	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface}
 	for _, other := range v.Subnets {
-		if other.ID < v.Config.ID && other.Prefix.Bits() <= v.Config.Prefix.Bits() && other.Prefix.Overlaps(v.Config.Prefix) {
+		if findings.Hides(other, own, selector) {
 			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(
 				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
 					"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other))}}

@@ -16,7 +16,6 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -68,7 +67,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 		})
 	}
 	// This permission blocks no part, because the reconcilers retry until it is granted.
-	g.AlsoReport(gate.Need{Permissions: []gate.Permission{gate.May("get", schema.GroupResource{Resource: "namespaces"})}})
+	g.AlsoReport(gate.ToGetNamespaces)
 }
 
 // openers is the number of provider configurations per kind that are opened concurrently. Opening

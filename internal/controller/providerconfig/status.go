@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/snapshot"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
 
 // storageNames maps Kea's operation-target values to their names in the API.
@@ -151,7 +152,7 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 }
 
 // plainLogin is the warning for a server that receives the password unencrypted.
-const plainLogin = "the password is sent unencrypted over HTTP: enable TLS in Kea, and start the URL with https://"
+var plainLogin = findings.PlainPassword.String()
 
 // warnOfPlainLogins adds plainLogin to the warnings of the servers that it applies to.
 func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {

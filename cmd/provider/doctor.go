@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	extclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/vitistack/provider-kea/internal/controller/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/doctor"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+)
+
+// doctorCommand checks whether the provider will work with Kea servers, and with a cluster.
+type doctorCommand struct {
+	Target targetFlags `embed:""`
+	Output outputFlags `embed:""`
+
+	ServiceAccount string `placeholder:"NAMESPACE/NAME" help:"ServiceAccount of the provider, whose permissions are checked. Implies a cluster. The default is every ServiceAccount named provider-kea."`
+}
+
+// Run prints the report.
+func (c *doctorCommand) Run(ctx context.Context) error {
+	account, err := c.account()
+	if err != nil {
+		return err
+	}
+	use := clusterIfNamed
+	if c.ServiceAccount != "" {
+		use = clusterAlways
+	}
+	t, err := c.Target.resolve(ctx, use)
+	if err != nil {
+		return err
+	}
+	set, err := readTarget(ctx, t)
+	if err != nil {
+		return err
+	}
+	defer set.Close()
+	var cluster []findings.Finding
+	if t.Kube != nil {
+		if cluster, err = checkCluster(ctx, account); err != nil {
+			return err
+		}
+	}
+	report := doctor.NewReport(doctor.Servers(t, set), cluster)
+	if c.Output.isJSON() {
+		err = printJSON(os.Stdout, report)
+	} else if err = report.Print(os.Stdout); t.Kube == nil {
+		notef("No cluster was checked. Add --kubeconfig FILE to check its CRDs and permissions.")
+	}
+	switch {
+	case err != nil:
+		return err
+	case report.Result == doctor.Incomplete:
+		return statusIncomplete
+	case report.Result == doctor.Failed:
+		return statusFindings
+	default:
+		return nil
+	}
+}
+
+// account returns the ServiceAccount in the flag, or the zero value.
+func (c *doctorCommand) account() (types.NamespacedName, error) {
+	namespace, name, _ := strings.Cut(c.ServiceAccount, "/")
+	if c.ServiceAccount != "" && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return types.NamespacedName{}, fmt.Errorf("cannot use --service-account %q: write <namespace>/<name>", c.ServiceAccount)
+	}
+	return types.NamespacedName{Namespace: namespace, Name: name}, nil
+}
+
+func checkCluster(ctx context.Context, account types.NamespacedName) ([]findings.Finding, error) {
+	cfg, err := loadRESTConfig()
+	if err != nil {
+		return nil, err
+	}
+	cfg.Timeout = 30 * time.Second
+	c := doctor.Cluster{Account: account, Needs: append([]gate.Need{
+		gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs), gate.ToManage(gate.KeaReservations), gate.ToManage(gate.KeaSubnets),
+		gate.ToGetNamespaces, gate.ToWatchNamespaces,
+	}, networkconfiguration.Needs()...)}
+	if c.Kube, err = kubernetes.NewForConfig(cfg); err == nil {
+		c.CRDs, err = extclient.NewForConfig(cfg)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot create a Kubernetes API client: %w", err)
+	}
+	return c.Check(ctx), nil
+}

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/vitistack/provider-kea/internal/doctor"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+const doctorArguments = "TEST_DOCTOR_ARGUMENTS"
+
+// TestDoctorProcess is the program that runDoctor starts. Reusing the test binary saves a build.
+func TestDoctorProcess(t *testing.T) {
+	arguments, ok := os.LookupEnv(doctorArguments)
+	if !ok {
+		t.Skip("only runDoctor runs this test")
+	}
+	os.Args = append([]string{"provider", "doctor"}, strings.Split(arguments, "\n")...)
+	main()
+	os.Exit(0)
+}
+
+// runDoctor runs the command, checks its exit status, and returns its standard output and error.
+func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
+	t.Helper()
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out, notes strings.Builder
+	cmd := exec.Command(program, "-test.run=^TestDoctorProcess$")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), &out, &notes
+	cmd.Env = []string{"HOME=" + cmd.Dir, doctorArguments + "=" + strings.Join(arguments, "\n")}
+	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
+		t.Fatalf("doctor %q: want exit status %d, got %v\n%s%s", arguments, status, err, &out, &notes)
+	}
+	t.Logf("doctor %q:\n%s%s", arguments, &out, &notes)
+	return out.String(), notes.String()
+}
+
+// doctorFinds runs the command with -o json, and checks the codes of its errors. It returns the
+// first finding of each code.
+func doctorFinds(t *testing.T, status int, errors string, arguments ...string) map[string]findings.Finding {
+	t.Helper()
+	stdout, _ := runDoctor(t, status, append([]string{"-o", "json"}, arguments...)...)
+	var report doctor.Report
+	if err := json.Unmarshal([]byte(stdout), &report); err != nil {
+		t.Fatal(err)
+	}
+	byCode := map[string]findings.Finding{}
+	var got []string
+	for _, f := range report.Findings {
+		if f.Severity == findings.Error {
+			got = append(got, f.Code)
+		}
+		if _, seen := byCode[f.Code]; !seen {
+			byCode[f.Code] = f
+		}
+	}
+	if strings.Join(got, " ") != errors {
+		t.Errorf("want the errors %q, got %q", errors, got)
+	}
+	return byCode
+}
+
+func expectFinding(t *testing.T, f findings.Finding, severity findings.Severity, parts ...string) {
+	t.Helper()
+	for _, part := range append(parts, "") {
+		if f.Severity != severity || !strings.Contains(fmt.Sprint(f.Message, f.Items, f.Paste), part) {
+			t.Errorf("want %s with %q, got %#v", severity, part, f)
+		}
+	}
+}
+
+// TestDoctorMistakes plants three mistakes, and repairs one with the command that doctor prints.
+func TestDoctorMistakes(t *testing.T) {
+	t.Parallel()
+	database := testenv.StartPostgres(t)
+	database.Exec(t, "INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp4_subnet_id, ipv4_address) VALUES "+
+		"(decode('020000000001', 'hex'), 0, 1, '10.1.0.50'::inet - '0.0.0.0'), (decode('020000000002', 'hex'), 0, 1, '10.1.0.50'::inet - '0.0.0.0')")
+	server := testenv.StartKea(t, testenv.KeaOptions{
+		Postgres: database,
+		Extra:    map[string]any{"match-client-id": false, "client-classes": []any{map[string]any{"name": "phones"}}},
+		Subnets: []testenv.Subnet{
+			{ID: 1, Prefix: "10.1.0.0/16", Pools: []string{"10.1.0.100 - 10.1.0.200"}},
+			{ID: 2, Prefix: "10.1.5.0/24"},
+			{ID: 3, Prefix: "10.2.0.0/24", Extra: map[string]any{"client-classes": []string{"phone"}}},
+		},
+	})
+	text, notes := runDoctor(t, 1, "--kea-url", server.URL)
+	for _, part := range append(findings.Codes(), "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
+		if !strings.Contains(text, part) {
+			t.Errorf("the report lacks %q", part)
+		}
+	}
+	if !strings.Contains(notes, "No cluster was checked") {
+		t.Errorf("the notes do not mention the cluster: %q", notes)
+	}
+	found := doctorFinds(t, 1, "overlapping-subnets undefined-classes duplicate-addresses", "--kea-url", server.URL)
+	expectFinding(t, found["storage"], findings.OK, "hosts-database")
+	expectFinding(t, found["duplicate-addresses"], findings.Error, "10.1.0.50", "02:00:00:00:00:01", "02:00:00:00:00:02")
+	if out, err := exec.Command("sh", "-c", found["duplicate-addresses"].Paste).CombinedOutput(); err != nil {
+		t.Fatalf("the remedy failed: %v\n%s", err, out)
+	}
+	database.Exec(t, "INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp4_subnet_id) VALUES (decode('ab', 'hex'), 1, 1)")
+	found = doctorFinds(t, 1, "overlapping-subnets undefined-classes unreadable-rows", "--kea-url", server.URL)
+	if rows := database.Exec(t, found["unreadable-rows"].Paste); !strings.Contains(rows, `\xab`) {
+		t.Errorf("the remedy does not select the unreadable row: %q", rows)
+	}
+}
+
+func TestDoctorWithoutHooks(t *testing.T) {
+	t.Parallel()
+	server := testenv.StartKea(t, testenv.KeaOptions{Hooks: []string{}, Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.0.0.0/8"}, {ID: 2, Prefix: "10.1.0.0/24"}}})
+	found := doctorFinds(t, 1, "hooks overlapping-subnets", "--kea-url", server.URL)
+	expectFinding(t, found["hooks"], findings.Error, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds)
+	expectFinding(t, found["duplicate-addresses"], findings.Skipped, testenv.HookHostCmds)
+	expectFinding(t, found["match-client-id"], findings.Warning)
+}
+
+func TestDoctorConnection(t *testing.T) {
+	t.Parallel()
+	var subnets []testenv.Subnet
+	for i := range 7 {
+		subnets = append(subnets, testenv.Subnet{ID: i + 1, Prefix: fmt.Sprintf("10.%d.0.0/24", i)})
+	}
+	server := testenv.StartKea(t, testenv.KeaOptions{Username: "admin", Password: "right-s3cret", Subnets: subnets})
+	login := func(password string, urls ...string) []string {
+		file := filepath.Join(t.TempDir(), "password")
+		if err := os.WriteFile(file, []byte(password), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		arguments := []string{"--username", "admin", "--password-file", file}
+		for _, u := range urls {
+			arguments = append(arguments, "--kea-url", u)
+		}
+		return arguments
+	}
+	text, _ := runDoctor(t, 0, login("right-s3cret", server.URL)...)
+	wrong, notes := runDoctor(t, 2, login("wrong-s3cret", server.URL)...)
+	if !strings.Contains(text, "10.4.0.0/24 and 2 more") || !strings.Contains(wrong, "ERROR    login") || strings.Contains(text+wrong+notes, "s3cret") {
+		t.Error("want a shortened list, a login error and no password in the reports")
+	}
+	if got := doctorFinds(t, 0, "", login("right-s3cret", server.URL)...)["match-client-id"].Items; len(got) != len(subnets) {
+		t.Errorf("want all subnets in the JSON, got %q", got)
+	}
+	doctorFinds(t, 2, "tls", login("right-s3cret", strings.Replace(server.URL, "http:", "https:", 1))...)
+	doctorFinds(t, 2, "connection", login("right-s3cret", server.URL, server.URL+"/again")...)
+	if _, notes := runDoctor(t, 2, "--kea-url", server.URL, "--service-account", "provider-kea"); !strings.Contains(notes, "<namespace>/<name>") {
+		t.Errorf("want a usage error, got %q", notes)
+	}
+}
+
+func TestDoctorPair(t *testing.T) {
+	t.Parallel()
+	reserved := testenv.DefaultSubnet()
+	reserved.Reservations = []map[string]any{{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.50"}}
+	pair := testenv.StartKeaPair(t, testenv.HotStandby,
+		testenv.KeaOptions{Subnets: []testenv.Subnet{reserved, {ID: 2, Prefix: "10.2.0.0/24"}, {ID: 3, Prefix: "10.3.0.0/24"}}},
+		testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}})
+	both := []string{"--kea-url", pair[0].URL, "--kea-url", pair[1].URL}
+	found := doctorFinds(t, 1, "subnets-differ subnet-ids-differ reservations-differ", both...)
+	for code, want := range map[string]string{"subnets-differ": "10.3.0.0/24", "reservations-differ": "10.123.0.50"} {
+		if out, err := exec.Command("sh", "-c", found[code].Paste).CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
+			t.Errorf("the remedy of %s does not print %s: %v\n%s", code, want, err, out)
+		}
+	}
+	expectFinding(t, doctorFinds(t, 1, "ha-partner", both[:2]...)["subnets-differ"], findings.Skipped, "kea2")
+	pair[1].Kill()
+	found = doctorFinds(t, 2, "connection", both...)
+	expectFinding(t, found["version"], findings.OK)
+	expectFinding(t, found["reservations-differ"], findings.Skipped, "kea2")
+}
+
+func TestDoctorCluster(t *testing.T) {
+	t.Parallel()
+	plane, server := testenv.StartControlPlane(t), testenv.StartKea(t, testenv.KeaOptions{})
+	addUser := func(user envtest.User) (*envtest.AuthenticatedUser, []string) {
+		added, err := plane.Env.AddUser(user, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		kubeconfig, _ := added.KubeConfig()
+		file := filepath.Join(t.TempDir(), "kubeconfig")
+		if err := os.WriteFile(file, kubeconfig, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return added, []string{"--kea-url", server.URL, "--kubeconfig", file}
+	}
+	admin, asAdmin := addUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}})
+	found := doctorFinds(t, 1, "crds crds crds", asAdmin...)
+	expectFinding(t, found["permissions"], findings.Skipped, "no ServiceAccount")
+
+	cli, err := admin.Kubectl()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, arguments := range [][]string{
+		{"apply", "--server-side", "-k", filepath.Join(testenv.Root(), "cluster", "standalone")},
+		{"wait", "--for=condition=Established", "customresourcedefinitions", "--all"},
+		{"auth", "can-i", "watch", "secrets", "--all-namespaces", "--as=system:serviceaccount:provider-kea:provider-kea"},
+	} {
+		testenv.Eventually(t, "kubectl "+arguments[0], func(context.Context) error {
+			if _, stderr, err := cli.Run(arguments...); err != nil {
+				said, _ := io.ReadAll(stderr)
+				return fmt.Errorf("%w: %s", err, said)
+			}
+			return nil
+		})
+	}
+	_, asProvider := addUser(envtest.User{Name: "system:serviceaccount:provider-kea:provider-kea"})
+	for _, arguments := range [][]string{asAdmin, asProvider} {
+		expectFinding(t, doctorFinds(t, 0, "", arguments...)["permissions"], findings.OK, "provider-kea/provider-kea")
+	}
+	found = doctorFinds(t, 1, "permissions", append(asAdmin, "--service-account", "default/other")...)
+	expectFinding(t, found["permissions"], findings.Error, "watch secrets", "delete keareservations.kea.crossplane.io")
+
+	// A provider configuration also determines the storage, and may refer to a missing Secret.
+	config := filepath.Join(t.TempDir(), "config.yaml")
+	if err := os.WriteFile(config, fmt.Appendf(nil, `{apiVersion: kea.crossplane.io/v1alpha1, kind: ClusterProviderConfig, metadata: {name: lab}, spec: {
+  hosts: {storage: Database}, credentials: {source: None}, servers: [{name: open, url: "%[1]s"},
+  {name: locked, url: "%[1]s/locked", credentials: {source: Secret, secretRef: {namespace: default, name: absent}}}]}}`, server.URL), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, stderr, err := cli.Run("apply", "-f", config); err != nil {
+		t.Fatalf("%v: %s", err, stderr)
+	}
+	found = doctorFinds(t, 2, "storage connection", append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)...)
+	expectFinding(t, found["storage"], findings.Error, "no hosts-database")
+	expectFinding(t, found["crds"], findings.OK)
+}

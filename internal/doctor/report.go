@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package doctor builds and prints the report of the doctor command. Package findings contains the
+// checks of the Kea servers, and cluster.go those of the cluster.
+package doctor
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+)
+
+// A Result is the overall outcome of the checks.
+type Result string
+
+// Results.
+const (
+	// Passed means that every check ran and found no error.
+	Passed Result = "passed"
+	// Failed means that every server was read and a check found an error.
+	Failed Result = "failed"
+	// Incomplete means that a server could not be read, or that a check could not run and no check
+	// found an error.
+	Incomplete Result = "incomplete"
+)
+
+// A Report contains the findings of all checks. Its JSON form is the output for scripts.
+type Report struct {
+	Result   Result             `json:"result"`
+	Summary  Summary            `json:"summary"`
+	Findings []findings.Finding `json:"findings"`
+}
+
+// Summary counts the findings by severity.
+type Summary struct {
+	Error   int `json:"error"`
+	Warning int `json:"warning"`
+	Info    int `json:"info"`
+	OK      int `json:"ok"`
+	Skipped int `json:"skipped"`
+}
+
+// Servers returns the input of the checks for a target and the set that its Read method returned.
+func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
+	spec := &t.Spec.ProviderConfigSpec
+	var out []*findings.Server
+	for _, server := range set.All() {
+		s := server.ForChecks()
+		s.Persist = t.Servers.Persist
+		c := t.Servers.Servers[slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })]
+		s.URL, s.HasLogin = c.Kea.URL, c.Kea.Username != ""
+		s.PlainPassword = slices.ContainsFunc(spec.Servers, func(o v1alpha1.Server) bool {
+			return o.Name == s.Name && t.Network.SendsPasswordInClear(spec, &o)
+		})
+		out = append(out, s)
+	}
+	return out
+}
+
+// NewReport checks the servers, and appends the findings about the cluster.
+func NewReport(read []*findings.Server, cluster []findings.Finding) Report {
+	r := Report{Findings: append(findings.Check(read), cluster...)}
+	counts := map[findings.Severity]int{}
+	for _, f := range r.Findings {
+		counts[f.Severity]++
+	}
+	r.Summary = Summary{counts[findings.Error], counts[findings.Warning], counts[findings.Info], counts[findings.OK], counts[findings.Skipped]}
+	switch {
+	case slices.ContainsFunc(read, func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
+		r.Result = Incomplete
+	case r.Summary.Error > 0:
+		r.Result = Failed
+	case r.Summary.Skipped > 0:
+		r.Result = Incomplete
+	default:
+		r.Result = Passed
+	}
+	return r
+}
+
+// Print writes the report for people: a line for each finding, followed by its first items and its
+// remedy.
+func (r Report) Print(to io.Writer) error {
+	w := bufio.NewWriter(to)
+	line := func(format string, args ...any) {
+		// Flush returns the first error of any write.
+		_, _ = w.WriteString(kea.Printable(fmt.Sprintf(format, args...), kea.MaxMessage) + "\n")
+	}
+	const indent = "           "
+	section := ""
+	for _, f := range r.Findings {
+		if title := sectionOf(f); title != section {
+			if section != "" {
+				line("")
+			}
+			section = title
+			line("%s", title)
+		}
+		line("  %-8s %-21s %s", label(f.Severity), f.Code, f.Message)
+		if !f.NamesItems {
+			for _, item := range f.Items[:min(len(f.Items), findings.MaxNamed)] {
+				line(indent+"- %s", item)
+			}
+			if more := len(f.Items) - findings.MaxNamed; more > 0 {
+				line(indent+"- and %d more; -o json lists all", more)
+			}
+		}
+		if f.Remedy != "" {
+			line(indent+"Remedy: %s", f.Remedy)
+		}
+		if f.Paste != "" {
+			line(indent+"  %s", f.Paste)
+		}
+	}
+	line("")
+	s := r.Summary
+	line("Result: %s (%s, %s, %d info, %d ok, %d skipped)", r.Result,
+		findings.Count(s.Error, "error"), findings.Count(s.Warning, "warning"), s.Info, s.OK, s.Skipped)
+	if err := w.Flush(); err != nil {
+		return fmt.Errorf("cannot print the results: %w", err)
+	}
+	return nil
+}
+
+func sectionOf(f findings.Finding) string {
+	switch {
+	case f.Server != "":
+		return "Server " + f.Server
+	case slices.Contains(ClusterCodes, f.Code):
+		return "Cluster"
+	default:
+		return "All servers"
+	}
+}
+
+// label makes problems stand out without color.
+func label(s findings.Severity) string {
+	if s == findings.Error || s == findings.Warning {
+		return strings.ToUpper(string(s))
+	}
+	return string(s)
+}

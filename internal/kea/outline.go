@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+// ClosedClass is a client class that Kea does not define. The provider restricts a subnet to this
+// class while the subnet must not serve clients yet.
+const ClosedClass = "provider-kea-closed"
+
+// An Outline contains the settings of a subnet that decide which clients get which addresses.
+type Outline struct {
+	ClassLists
+	// SharedNetwork is the name of the subnet's shared network, or empty.
+	SharedNetwork string
+	// MatchClientID is match-client-id, the subnet's own or the inherited value.
+	MatchClientID bool
+	Pools         []PoolOutline
+}
+
+// A PoolOutline is a pool with its client classes.
+type PoolOutline struct {
+	ClassLists
+	Range Pool
+}
+
+// ClassLists contains the client classes that a shared network, a subnet or a pool names.
+type ClassLists struct {
+	// Admitted is client-classes. An empty list admits all clients.
+	Admitted []string
+	// Additional is evaluate-additional-classes.
+	Additional []string
+}
+
+// Outline returns the subnet's pools and client classes. It sets no inherited value.
+func (s SubnetConfig) Outline() Outline {
+	out := Outline{ClassLists: ClassLists{s.ClientClasses, s.AdditionalClasses}}
+	for _, p := range s.Pools {
+		out.Pools = append(out.Pools, PoolOutline{ClassLists{p.ClientClasses, p.AdditionalClasses}, p.Range})
+	}
+	return out
+}
+
+// className is a separate type so that configLimits can count class names.
+type className string
+
+// wireClassLists is ClassLists as Kea writes it.
+type wireClassLists struct {
+	Admitted   []className `json:"client-classes"`
+	Additional []className `json:"evaluate-additional-classes"`
+}
+
+func (w *wireClassLists) lists() ClassLists {
+	convert := func(names []className) (out []string) {
+		for _, name := range names {
+			out = append(out, string(name))
+		}
+		return out
+	}
+	return ClassLists{convert(w.Admitted), convert(w.Additional)}
+}
+
+// outline returns the outline of a subnet. network is its shared network, or the zero value.
+func (w *wireSubnet) outline(network *wireNetwork, globalMatchClientID *bool) Outline {
+	out := Outline{ClassLists: w.lists(), SharedNetwork: Printable(network.Name, maxName), MatchClientID: true}
+	for _, match := range []*bool{globalMatchClientID, network.MatchClientID, w.MatchClientID} {
+		if match != nil {
+			out.MatchClientID = *match
+		}
+	}
+	for i := range w.Pools {
+		out.Pools = append(out.Pools, PoolOutline{w.Pools[i].lists(), w.Pools[i].Pool})
+	}
+	return out
+}
+
+// addOutlines adds the outlines of all subnets, and the client classes of the shared networks.
+func (c *Configuration) addOutlines(w *wireConfiguration) {
+	c.Outlines, c.NetworkClasses = map[uint32]Outline{}, map[string]ClassLists{}
+	add := func(network *wireNetwork) {
+		for i := range network.Subnets {
+			c.Outlines[network.Subnets[i].ID] = network.Subnets[i].outline(network, w.MatchClientID)
+		}
+	}
+	add(&wireNetwork{Subnets: w.Subnets})
+	for i := range w.Networks {
+		add(&w.Networks[i])
+		c.NetworkClasses[Printable(w.Networks[i].Name, maxName)] = w.Networks[i].lists()
+	}
+}
+
+// SubnetList returns the subnets as subnet4-list would, in no particular order.
+func (c *Configuration) SubnetList() []Subnet {
+	out := make([]Subnet, 0, len(c.Subnets))
+	for id, p := range c.Subnets {
+		out = append(out, Subnet{ID: id, Prefix: p.Prefix, SharedNetwork: c.Outlines[id].SharedNetwork})
+	}
+	return out
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea_test
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestOutlines checks against the real Kea how config-get reports classes, match-client-id and the
+// lease database.
+func TestOutlines(t *testing.T) {
+	t.Parallel()
+	classes := func(admitted, additional string) map[string]any {
+		return map[string]any{"client-classes": []string{admitted}, "evaluate-additional-classes": []string{additional}}
+	}
+	pool, network, subnet := classes("p", "pa"), classes("n", "na"), classes("s", "sa")
+	pool["pool"], network["match-client-id"] = "10.1.0.10-10.1.0.19", true
+	subnet["pools"] = []any{pool}
+	server := testenv.StartKea(t, testenv.KeaOptions{
+		Extra:          map[string]any{"match-client-id": false},
+		SharedNetworks: map[string]map[string]any{"floor": network},
+		Subnets: []testenv.Subnet{
+			{ID: 1, Prefix: "10.1.0.0/24", Extra: subnet},
+			{ID: 2, Prefix: "10.2.0.0/24", SharedNetwork: "floor"},
+			{ID: 3, Prefix: "10.3.0.0/24", SharedNetwork: "floor", Extra: map[string]any{"match-client-id": false}},
+		},
+	})
+	c, err := kea.NewClient(kea.Config{URL: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	got, err := c.Configuration(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	lists := func(admitted, additional string) kea.ClassLists {
+		return kea.ClassLists{Admitted: []string{admitted}, Additional: []string{additional}}
+	}
+	want := kea.Configuration{
+		VolatileLeases: true, NetworkClasses: map[string]kea.ClassLists{"floor": lists("n", "na")},
+		Outlines: map[uint32]kea.Outline{
+			1: {ClassLists: lists("s", "sa"), Pools: []kea.PoolOutline{
+				{ClassLists: lists("p", "pa"), Range: kea.Pool{First: netip.MustParseAddr("10.1.0.10"), Last: netip.MustParseAddr("10.1.0.19")}},
+			}},
+			2: {SharedNetwork: "floor", MatchClientID: true},
+			3: {SharedNetwork: "floor"},
+		},
+	}
+	got = kea.Configuration{VolatileLeases: got.VolatileLeases, NetworkClasses: got.NetworkClasses, Outlines: got.Outlines}
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}

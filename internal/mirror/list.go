@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// AllHosts returns the reservations in each store of a server, sorted by subnet ID and identifier.
+// It returns nil if the server has no snapshot.
+func (m *Mirror) AllHosts(name string) map[kea.Target][]kea.Host {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return nil
+	}
+	out := map[kea.Target][]kea.Host{}
+	for place, st := range s.stores {
+		list := make([]kea.Host, 0, len(st.byKey))
+		for _, e := range st.byKey {
+			list = append(list, e.Host)
+		}
+		slices.SortFunc(list, func(a, b kea.Host) int {
+			return cmp.Or(cmp.Compare(a.SubnetID, b.SubnetID), a.Identifier.Compare(b.Identifier))
+		})
+		out[place] = list
+	}
+	return out
+}
+
+// AllLeases returns the active and the declined leases of a server, in no particular order.
+func (m *Mirror) AllLeases(name string) []kea.Lease {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok || s.leases == nil {
+		return nil
+	}
+	return slices.AppendSeq(make([]kea.Lease, 0, len(s.leases.byAddress)), maps.Values(s.leases.byAddress))
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A need returns the reason why a check cannot run on a server, or "".
+type need func(*Server) string
+
+// A check examines one server.
+type check struct {
+	code  string
+	needs []need
+	run   func(*Server) []Finding
+	// success is the message if run returns nothing.
+	success string
+	// inStatus makes Warnings run the check. The check must be cheap, its messages must not change
+	// while Kea's configuration stays the same, and Kea's defaults must pass it. It can use only
+	// the fields that Warnings documents.
+	inStatus bool
+}
+
+// A comparison examines two servers that should have the same content.
+type comparison struct {
+	code    string
+	needs   []need
+	run     func(pair) []Finding
+	success string
+}
+
+var checks = []check{
+	{code: "connection", run: checkConnection},
+	{code: "tls", run: checkTLS},
+	{code: "login", run: checkLogin},
+	{code: "version", needs: []need{answer}, run: checkVersion},
+	{code: "hooks", needs: []need{answer}, run: checkHooks, success: "host_cmds, subnet_cmds and lease_cmds are loaded"},
+	{code: "configuration", needs: []need{answer}, run: checkConfiguration, inStatus: true, success: "the configuration is readable"},
+	{code: "snapshot", needs: []need{answer}, run: checkSnapshot},
+	{code: "clock", needs: []need{answer}, run: checkClock, inStatus: true, success: "the clocks differ by less than a minute"},
+	{code: "storage", needs: []need{answer, storage}, run: checkStorage, inStatus: true},
+	{code: "restart", needs: []need{answer, configuration}, run: checkRestart},
+	{code: "reservation-settings", needs: []need{answer, configuration}, run: checkReservationSettings, inStatus: true,
+		success: "Kea looks up reservations by hardware address in every subnet"},
+	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, run: checkIgnoredReservations,
+		success: "no setting makes Kea ignore an existing reservation"},
+	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID,
+		success: "Kea identifies clients by hardware address in every subnet"},
+	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, success: "no subnets overlap"},
+	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses,
+		success: "shared networks, subnets and pools name only usable client classes"},
+	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, run: checkPools, success: "every pool is less than 90% full"},
+	{code: "duplicate-addresses", needs: []need{answer, hosts}, run: checkDuplicates, success: "no address is reserved for two clients"},
+	{code: "ha-state", needs: []need{answer}, run: checkHAState, success: notHA},
+	{code: "ha-server-name", needs: []need{answer, configuration}, run: checkHAServerName, inStatus: true,
+		success: "no subnet lacks an ha-server-name that it needs"},
+	{code: "unreadable-rows", needs: []need{answer, hosts}, run: checkUnreadable, inStatus: true, success: "every reservation is readable"},
+}
+
+const codePartner = "ha-partner"
+
+var comparisons = []comparison{
+	{"subnets-differ", []need{answer, subnets}, compareSubnets, "the servers have the same subnets"},
+	{"subnet-ids-differ", []need{answer, subnets}, compareSubnetIDs, "each subnet has the same ID on all servers"},
+	{"pools-differ", []need{answer, configuration, subnets}, comparePools, "no pools differ between high-availability partners"},
+	{"reservations-differ", []need{answer, subnets, hosts}, compareReservations, "the servers have the same reservations"},
+}
+
+// Codes returns the codes of all checks, in the order in which Check reports them.
+func Codes() []string {
+	var out []string
+	for _, c := range checks {
+		out = append(out, c.code)
+	}
+	out = append(out, codePartner)
+	for _, c := range comparisons {
+		out = append(out, c.code)
+	}
+	return out
+}
+
+// Check runs all checks. It returns at least one finding for each check of each server, followed by
+// at least one finding for each check of the servers together.
+func Check(servers []*Server) []Finding {
+	var out []Finding
+	for _, s := range servers {
+		for _, c := range checks {
+			if reason := unmet(c.needs, s); reason != "" {
+				out = append(out, labeled(c.code, s.Name, report(Skipped, "%s", reason))...)
+			} else {
+				out = append(out, labeled(c.code, s.Name, orPassed(c.run(s), c.success))...)
+			}
+		}
+	}
+	out = append(out, labeled(codePartner, "", checkPartners(servers))...)
+	for _, c := range comparisons {
+		out = append(out, labeled(c.code, "", c.runOn(servers))...)
+	}
+	return out
+}
+
+// Warnings returns the problems that a provider configuration reports in its status. It uses only
+// Persist, Shared, HA, ClockAhead, Configuration, ConfigurationErr, Storage, SharesDatabase,
+// UnreadableRows and Unparsable.
+func Warnings(s *Server) []string {
+	var out []string
+	for _, c := range checks {
+		if !c.inStatus || unmet(c.needs, s) != "" {
+			continue
+		}
+		for _, f := range c.run(s) {
+			if f.Severity == Warning || f.Severity == Error {
+				out = append(out, f.String())
+			}
+		}
+	}
+	return out
+}
+
+func (c comparison) runOn(servers []*Server) []Finding {
+	var out []Finding
+	for _, s := range servers {
+		if reason := unmet(c.needs, s); reason != "" && (len(servers) > 1 || s.Err != nil) {
+			out = append(out, report(Skipped, "%s: %s", s.Name, reason)...)
+		}
+	}
+	if missing := missingPartners(servers); len(out) == 0 && len(missing) > 0 {
+		out = report(Skipped, "the partner %s was not given", FirstFew(missing))
+	}
+	readable := slices.DeleteFunc(slices.Clone(servers), func(s *Server) bool { return unmet(c.needs, s) != "" })
+	for _, p := range pairsOf(readable) {
+		out = append(out, c.run(p)...)
+	}
+	if len(servers) == 1 {
+		return orPassed(out, "there is only one server")
+	}
+	return orPassed(out, c.success)
+}
+
+func labeled(code, server string, found []Finding) []Finding {
+	for i := range found {
+		found[i].Code, found[i].Server = code, server
+	}
+	return found
+}
+
+func orPassed(found []Finding, success string) []Finding {
+	if len(found) == 0 {
+		return report(OK, "%s", success)
+	}
+	return found
+}
+
+func unmet(needs []need, s *Server) string {
+	for _, n := range needs {
+		if reason := n(s); reason != "" {
+			return reason
+		}
+	}
+	return ""
+}
+
+const notRead = "the server could not be read"
+
+func answer(s *Server) string {
+	if s.Err != nil {
+		return notRead
+	}
+	return ""
+}
+
+func configuration(s *Server) string {
+	if s.Configuration == nil {
+		return "the configuration could not be read"
+	}
+	return ""
+}
+
+func storage(s *Server) string {
+	if s.Storage == "" && s.StorageErr == nil {
+		return "the storage of reservations could not be determined"
+	}
+	return ""
+}
+
+func subnets(s *Server) string { return unreadable("subnets", s.SubnetsErr) }
+func hosts(s *Server) string   { return unreadable("reservations", s.HostsErr) }
+func leases(s *Server) string  { return unreadable("leases", s.LeasesErr) }
+
+func unreadable(objects string, err error) string {
+	if err == nil {
+		return ""
+	}
+	if unsupported, ok := errors.AsType[*kea.UnsupportedError](err); ok && unsupported.Hook != "" {
+		return "the " + objects + " cannot be read without " + unsupported.Hook
+	}
+	return "the " + objects + " could not be read: " + err.Error()
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// An UnusableClass is a reference to a client class that Kea assigns to no client in time.
+type UnusableClass struct {
+	Class string
+	// Problem and Effect complete the sentence "client class X <problem>, so <effect>".
+	Problem, Effect string
+	// ServesNobody is set for one class of a list that keeps all clients out of the subnet.
+	ServesNobody bool
+	// Late means that the class would work on a pool.
+	Late bool
+	// guardsPool means that the class works for the clients whose reservation names it.
+	guardsPool bool
+}
+
+const noSettings = "clients get no settings from it"
+
+// UnusableClasses returns the unusable client classes that a subnet and its pools name. network is
+// client-classes of the subnet's shared network.
+func UnusableClasses(globals kea.Globals, subnet kea.Outline, network []string) []UnusableClass {
+	const noClient = "it admits no client to the subnet"
+	// A reservation can assign a class before the subnet is selected only with an early lookup or
+	// within a shared network. The same applies to the classes KNOWN and UNKNOWN.
+	early := globals.EarlyLookup || subnet.SharedNetwork != ""
+	var out []UnusableClass
+	for _, class := range subnet.Admitted {
+		if !early && (class == "KNOWN" || class == "UNKNOWN") {
+			out = append(out, UnusableClass{
+				Class: class, Late: true, Problem: "is assigned only after Kea has selected a subnet", Effect: noClient + " and belongs on the pools",
+			})
+		}
+	}
+	out = append(out, unusable(globals, subnet.Admitted, true, noClient)...)
+	if len(out) > 0 && len(out) == len(subnet.Admitted) {
+		out[0].ServesNobody = !early
+	}
+	if len(network) > 0 {
+		found := unusable(globals, network, true, fmt.Sprintf("it admits no client to shared network %q", subnet.SharedNetwork))
+		if len(found) == len(network) {
+			found[len(found)-1].ServesNobody = !globals.EarlyLookup
+		}
+		out = append(out, found...)
+	}
+	out = append(out, unusable(globals, subnet.Additional, false, noSettings)...)
+	for _, p := range subnet.Pools {
+		if len(p.Admitted) > 0 {
+			effect := fmt.Sprintf("it admits to pool %s only clients whose reservation names it", p.Range)
+			for _, c := range unusable(globals, p.Admitted, true, effect) {
+				c.guardsPool = true
+				out = append(out, c)
+			}
+		}
+		out = append(out, unusable(globals, p.Additional, false, noSettings)...)
+	}
+	return out
+}
+
+// unusable returns the unusable classes of a list. admits is whether the list is client-classes.
+func unusable(globals kea.Globals, classes []string, admits bool, effect string) []UnusableClass {
+	var out []UnusableClass
+	for _, class := range classes {
+		if admits && globals.Classes[class].OnlyAdditional {
+			out = append(out, UnusableClass{Class: class, Problem: "has only-in-additional-list", Effect: effect})
+		} else if !globals.Defines(class) {
+			out = append(out, UnusableClass{Class: class, Problem: "is not defined", Effect: effect})
+		}
+	}
+	return out
+}
+
+func checkClasses(s *Server) []Finding {
+	c := s.Configuration
+	assigned := sync.OnceValue(func() map[string]bool {
+		classes := map[string]bool{}
+		for _, h := range s.allHosts() {
+			for _, class := range h.Reservation().ClientClasses {
+				classes[class] = true
+			}
+		}
+		return classes
+	})
+	bySeverity := map[Severity]*Finding{
+		Error:   {Severity: Error, Message: "a subnet serves no client, because it admits only unusable client classes"},
+		Warning: {Severity: Warning, Message: "the configuration names client classes that have no effect"},
+	}
+	add := func(where string, classes []UnusableClass) {
+		for _, class := range classes {
+			if class.guardsPool && assigned()[class.Class] {
+				continue
+			}
+			f := bySeverity[Warning]
+			if class.ServesNobody {
+				f = bySeverity[Error]
+			}
+			f.Items = append(f.Items, fmt.Sprintf("%s: client class %q %s, so %s", where, printable(class.Class), class.Problem, class.Effect))
+			if f.Paste == "" && !c.Globals.Defines(class.Class) {
+				f.Paste = fmt.Sprintf(`{"name": %s, "test": "EXPRESSION"}`, quote(class.Class))
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.NetworkClasses)) {
+		add("shared network "+name, unusable(c.Globals, c.NetworkClasses[name].Additional, false, noSettings))
+	}
+	var out []Finding
+	for _, sub := range s.sortedSubnets() {
+		if outline := c.Outlines[sub.ID]; !slices.Contains(outline.Admitted, kea.ClosedClass) {
+			add(sub.Prefix.String(), UnusableClasses(c.Globals, outline, c.NetworkClasses[outline.SharedNetwork].Admitted))
+			continue
+		}
+		out = append(out, Finding{
+			Severity: Warning, Message: fmt.Sprintf("%s serves no client, because the provider keeps it closed until the load-balancing partner has it", sub.Prefix),
+			Remedy: "check the conditions of its KeaSubnet", Paste: "kubectl get keasubnets --all-namespaces",
+		})
+	}
+	for _, severity := range []Severity{Error, Warning} {
+		f := bySeverity[severity]
+		f.Remedy = "correct the name, or define the class in client-classes of kea-dhcp4.conf"
+		out = append(out, listing(f.Items, "reference", *f)...)
+	}
+	return out
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// PlainPassword is the finding for a server that receives the password unencrypted.
+var PlainPassword = Finding{
+	Severity: Warning,
+	Message:  "the password is sent unencrypted over HTTP",
+	Remedy:   "enable TLS in Kea, and start the URL with https://",
+	Paste: `"socket-type": "https", "trust-anchor": "/etc/kea/ca.crt", "cert-file": "/etc/kea/tls.crt", ` +
+		`"key-file": "/etc/kea/tls.key", "cert-required": false`,
+}
+
+func isUnauthorized(err error) bool {
+	_, unauthorized := errors.AsType[*kea.UnauthorizedError](err)
+	return unauthorized
+}
+
+func checkConnection(s *Server) []Finding {
+	if s.Err == nil || kea.IsTLSFailure(s.Err) || isUnauthorized(s.Err) {
+		return report(OK, "%s accepts connections", s.URL)
+	}
+	_, unreachable := errors.AsType[*kea.UnreachableError](s.Err)
+	if _, malformed := errors.AsType[*kea.MalformedError](s.Err); !unreachable && !malformed {
+		return report(Error, "%v", s.Err)
+	}
+	return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the URL from this machine", Paste: s.curl("version-get", "")}}
+}
+
+func checkTLS(s *Server) []Finding {
+	u, err := url.Parse(s.URL)
+	switch {
+	case err == nil && kea.IsTLSFailure(s.Err):
+		address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443"))
+		return []Finding{{
+			Severity: Error, Message: s.Err.Error(), Remedy: "show the handshake and the certificate",
+			Paste: "openssl s_client -connect " + ShellQuote(address) + " </dev/null",
+		}}
+	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
+		return report(Skipped, notRead)
+	case u.Scheme == "https":
+		return report(OK, "the connection is encrypted")
+	case s.PlainPassword:
+		return []Finding{PlainPassword}
+	default:
+		return report(Info, "the connection is not encrypted")
+	}
+}
+
+func checkLogin(s *Server) []Finding {
+	switch {
+	case isUnauthorized(s.Err):
+		return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the credentials; curl asks for the password", Paste: s.curl("version-get", "")}}
+	case s.Err != nil:
+		return report(Skipped, notRead)
+	case s.HasLogin:
+		return report(OK, "Kea accepts the credentials")
+	default:
+		return report(Info, "Kea accepts commands without a password")
+	}
+}
+
+func checkVersion(s *Server) []Finding {
+	if kea.IsTooOld(s.Capabilities.Version) {
+		return []Finding{{Severity: Error, Message: "Kea " + s.Capabilities.Version + " is not supported", Remedy: "upgrade to Kea 3.0 or newer"}}
+	}
+	return report(OK, "Kea %s", s.Capabilities.Version)
+}
+
+// withoutHook describes the effect of each missing hook library.
+var withoutHook = map[string]string{
+	kea.HookHostCmds:   "the provider cannot use the server",
+	kea.HookSubnetCmds: "KeaSubnets do not work, and KeaReservations must set subnetId",
+	kea.HookLeaseCmds:  "KeaReservations must set ipAddress, and report no leases",
+}
+
+func checkHooks(s *Server) []Finding {
+	var items, libraries []string
+	for _, hook := range s.Capabilities.MissingHooks {
+		items = append(items, "without "+hook+", "+withoutHook[hook])
+		libraries = append(libraries, fmt.Sprintf(`{"library": %q}`, hook))
+	}
+	out := listing(items, "hook", Finding{
+		Severity: Error, Message: "required hook libraries are not loaded",
+		Remedy: "add them to hooks-libraries in kea-dhcp4.conf and reload Kea; if they are loaded, allow the account their commands",
+		Paste:  strings.Join(libraries, ", "),
+	})
+	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {
+		out = append(out, Finding{
+			Severity: Warning, Message: kea.HookHostCache + " is loaded, so updates in the hosts-database fail after Kea restarts",
+			Remedy: "remove the library from hooks-libraries unless another hook library needs it",
+		})
+	}
+	return out
+}
+
+func checkConfiguration(s *Server) []Finding {
+	switch {
+	case s.ConfigurationErr != nil:
+		return report(Warning, "cannot check whether Kea is configured to ignore reservations: %v", s.ConfigurationErr)
+	case s.Configuration == nil:
+		return report(Skipped, "the configuration was not read")
+	default:
+		return nil
+	}
+}
+
+// checkClock rounds to minutes, because the seconds vary between answers.
+func checkClock(s *Server) []Finding {
+	if s.ClockAhead.Abs() <= time.Minute {
+		return nil
+	}
+	direction := "ahead of"
+	if s.ClockAhead < 0 {
+		direction = "behind"
+	}
+	return []Finding{{
+		Severity: Warning,
+		Message: fmt.Sprintf("the clock of Kea, or of a proxy in front of Kea, is about %d min %s the provider's",
+			s.ClockAhead.Abs().Round(time.Minute)/time.Minute, direction),
+		Remedy: "synchronize the clocks with NTP", Paste: "timedatectl set-ntp true",
+	}}
+}
+
+func checkSnapshot(s *Server) []Finding {
+	switch {
+	case s.SnapshotErr != nil:
+		return report(Error, "%v", s.SnapshotErr)
+	case s.HostsErr != nil:
+		return report(Skipped, "%s", hosts(s))
+	}
+	read := Count(len(s.Hosts[kea.TargetMemory])+len(s.Hosts[kea.TargetDatabase]), "reservation")
+	if s.SubnetsErr == nil {
+		read = Count(len(s.Subnets), "subnet") + ", " + read
+	}
+	if s.LeasesErr == nil {
+		read += ", " + Count(len(s.Leases), "lease")
+	}
+	return report(OK, "read %s", read)
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package findings checks what was read from Kea servers for settings and data that harm clients or
+// the provider. It does no I/O and has no clock.
+//
+// Check runs every check for the doctor command. Warnings runs the subset that a provider
+// configuration reports in its status. checks.go lists the checks with their codes.
+package findings
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Severity is the outcome of a check.
+type Severity string
+
+// Severities.
+const (
+	// OK means that the check ran and found no problem.
+	OK Severity = "ok"
+	// Info describes behavior that is worth knowing and needs no action.
+	Info Severity = "info"
+	// Warning describes a problem that may affect clients.
+	Warning Severity = "warning"
+	// Error describes a problem that affects clients or prevents the provider from working.
+	Error Severity = "error"
+	// Skipped means that the check could not run.
+	Skipped Severity = "skipped"
+)
+
+// A Finding is one result of a check.
+type Finding struct {
+	// Code identifies the check. Scripts rely on it, so it never changes.
+	Code string `json:"code"`
+	// Server is empty for a check that does not concern a single server.
+	Server   string   `json:"server,omitempty"`
+	Severity Severity `json:"severity"`
+	Message  string   `json:"message"`
+	// Items is the complete list of the objects concerned.
+	Items []string `json:"items,omitempty"`
+	// NamesItems is whether Message already names the first items.
+	NamesItems bool `json:"-"`
+	// Remedy is the next step. It is empty if Message quotes an error that contains the next step.
+	Remedy string `json:"remedy,omitempty"`
+	// Paste is a shell command, an SQL statement or a part of a configuration for the remedy.
+	Paste string `json:"paste,omitempty"`
+}
+
+// String returns the message and the remedy.
+func (f Finding) String() string {
+	if f.Remedy == "" {
+		return f.Message
+	}
+	return f.Message + ": " + f.Remedy
+}
+
+// MaxNamed is the number of items that a text for people names.
+const MaxNamed = 5
+
+// FirstFew joins the first MaxNamed items, and adds the number of remaining items.
+func FirstFew(items []string) string {
+	text := strings.Join(items[:min(len(items), MaxNamed)], ", ")
+	if more := len(items) - MaxNamed; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
+
+// Count returns a number with its noun, such as "1 subnet" or "2 addresses".
+func Count(n int, noun string) string {
+	switch {
+	case n == 1:
+		return "1 " + noun
+	case strings.HasSuffix(noun, "s"):
+		return fmt.Sprintf("%d %ses", n, noun)
+	default:
+		return fmt.Sprintf("%d %ss", n, noun)
+	}
+}
+
+// ShellQuote returns text as one word for a POSIX shell.
+func ShellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+func report(severity Severity, format string, args ...any) []Finding {
+	return []Finding{{Severity: severity, Message: fmt.Sprintf(format, args...)}}
+}
+
+// naming returns f with the items, and with the first items in place of the message's %s. It
+// returns nothing if there are no items.
+func naming(items []string, f Finding) []Finding {
+	if len(items) == 0 {
+		return nil
+	}
+	f.Message, f.Items, f.NamesItems = strings.Replace(f.Message, "%s", FirstFew(items), 1), items, true
+	return []Finding{f}
+}
+
+// listing returns f with the items, and with their number after the message. It returns nothing if
+// there are no items.
+func listing(items []string, noun string, f Finding) []Finding {
+	if len(items) == 0 {
+		return nil
+	}
+	f.Message, f.Items = fmt.Sprintf("%s (%s)", f.Message, Count(len(items), noun)), items
+	return []Finding{f}
+}
+
+// printable sanitizes a name from Kea.
+func printable(text string) string {
+	const maxName = 256
+	return kea.Printable(text, maxName)
+}

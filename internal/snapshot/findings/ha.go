@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+const notHA = "high availability is not configured"
+
+// checkHAState judges each relationship by the server's own state (Kea ARM, "Server States").
+func checkHAState(s *Server) []Finding {
+	var out []Finding
+	for _, r := range s.HA {
+		f := Finding{Severity: Warning, Message: fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State), Paste: s.curl("status-get", "")}
+		switch {
+		case r.State == "terminated":
+			f.Severity = Error
+			f.Message += ", so the servers no longer exchange leases"
+			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers"
+			f.Paste = s.curl("ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
+		case r.State == "partner-down":
+			f.Message += ", so it serves all clients alone"
+			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
+		case r.PeerInterrupted:
+			f.Message += " and has lost contact with " + r.PeerName
+			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"
+		case slices.Contains([]string{"hot-standby", "load-balancing", "passive-backup", "backup"}, r.State):
+			f.Severity, f.Paste = OK, ""
+		default:
+			f.Message += ", which is not normal operation"
+			f.Remedy = "unless maintenance is in progress, check Kea's log if the state lasts longer than a minute"
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// checkHAServerName finds subnets that lack an ha-server-name. Once any subnet has the name, a
+// returning server synchronizes only the leases of the subnets that have it.
+func checkHAServerName(s *Server) []Finding {
+	if len(s.HA) == 0 {
+		return report(OK, notHA)
+	}
+	if len(s.HA) == 1 && !s.Configuration.MixesHAServerNames() {
+		return nil
+	}
+	without := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName == "" })
+	if len(s.HA) > 1 {
+		return naming(without, Finding{
+			Severity: Error, Message: "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",
+			Remedy: "set ha-server-name (haServerName in a KeaSubnet) on every subnet", Paste: `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
+		})
+	}
+	with := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName != "" })
+	return naming(without, Finding{
+		Severity: Error,
+		Message: "ha-server-name is set for " + FirstFew(with) + " but not for %s, so after an outage the server does not fetch the leases of " +
+			"subnets without the name from its partner, and assigns addresses that are already in use",
+		Remedy: "set ha-server-name (haServerName in a KeaSubnet) on every subnet or on none",
+		Paste:  fmt.Sprintf(`"user-context": {"ha-server-name": %s}`, quote(s.HA[0].ServerName)),
+	})
+}
+
+// relationWith returns the server's relationship with a partner.
+func (s *Server) relationWith(partner *Server) (kea.HAStatus, bool) {
+	for _, r := range s.HA {
+		if r.PeerName != "" && partner.isNamed(r.PeerName) {
+			return r, true
+		}
+	}
+	return kea.HAStatus{}, false
+}
+
+func (s *Server) isNamed(name string) bool {
+	return slices.ContainsFunc(s.HA, func(r kea.HAStatus) bool { return r.ServerName == name })
+}
+
+func checkPartners(servers []*Server) []Finding {
+	// A server that could not be read may be the missing partner.
+	if i := slices.IndexFunc(servers, func(s *Server) bool { return s.Err != nil }); i >= 0 {
+		return report(Skipped, "%s: %s", servers[i].Name, notRead)
+	}
+	return orPassed(naming(missingPartners(servers), Finding{
+		Severity: Error, Message: "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
+		Remedy: "add the URL of the partner's control socket with another --kea-url, or to spec.servers",
+	}), "no high-availability partner is missing")
+}
+
+// missingPartners returns the sorted names of the partners that are not among the servers.
+func missingPartners(servers []*Server) []string {
+	var out []string
+	for _, s := range servers {
+		for _, r := range s.HA {
+			if r.PeerName != "" && !slices.ContainsFunc(servers, func(o *Server) bool { return o.isNamed(r.PeerName) }) {
+				out = append(out, r.PeerName)
+			}
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Parts of Kea's configuration that make Kea honor reservations.
+const (
+	pasteInSubnet  = `"reservations-in-subnet": true`
+	pasteOutOfPool = `"reservations-out-of-pool": false`
+)
+
+// checkReservationSettings finds the settings that make Kea ignore the provider's reservations
+// (Kea ARM, "Fine-Tuning DHCPv4 Host Reservation").
+func checkReservationSettings(s *Server) []Finding {
+	var out []Finding
+	if !s.looksUp(kea.TypeHWAddress) {
+		out = append(out, Finding{
+			Severity: Error, Message: "host-reservation-identifiers does not include hw-address, so Kea ignores all of the provider's reservations",
+			Remedy: "add hw-address in Kea's configuration", Paste: s.identifiersWith(kea.TypeHWAddress),
+		})
+	}
+	notInSubnet := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return !p.ReservationsInSubnet })
+	outOfPool := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool {
+		return p.ReservationsInSubnet && p.ReservationsOutOfPool && len(p.Pools) > 0
+	})
+	return slices.Concat(out, naming(notInSubnet, Finding{
+		Severity: Warning, Message: "reservations-in-subnet is false for %s, so Kea ignores reservations there",
+		Remedy: "set it to true in Kea's configuration", Paste: pasteInSubnet,
+	}), naming(outOfPool, Finding{
+		Severity: Warning, Message: "reservations-out-of-pool is true for %s, so Kea ignores reservations of addresses inside pools there",
+		Remedy: "set it to false in Kea's configuration, or reserve addresses outside the pools", Paste: pasteOutOfPool,
+	}))
+}
+
+func (s *Server) looksUp(t kea.IdentifierType) bool {
+	return slices.Contains(s.Configuration.Identifiers, t.String())
+}
+
+// identifiersWith returns the setting host-reservation-identifiers with more types.
+func (s *Server) identifiersWith(types ...kea.IdentifierType) string {
+	names := slices.Clone(s.Configuration.Identifiers)
+	for _, t := range types {
+		names = append(names, t.String())
+	}
+	return `"host-reservation-identifiers": ` + quote(names)
+}
+
+// quote returns a value as JSON.
+func quote[T string | []string](value T) string {
+	text, _ := json.Marshal(value) // Strings always have an encoding.
+	return kea.Printable(string(text), kea.MaxMessage)
+}
+
+// checkIgnoredReservations lists the existing reservations that have no effect.
+func checkIgnoredReservations(s *Server) []Finding {
+	var byType, notInSubnet, inPool, global, stray []string
+	types := map[kea.IdentifierType]bool{}
+	usesGlobal := len(s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.ReservationsGlobal })) > 0
+	for _, h := range s.allHosts() {
+		p, exists := s.Configuration.Subnets[h.SubnetID]
+		switch {
+		case !s.looksUp(h.Identifier.Type):
+			byType, types[h.Identifier.Type] = append(byType, describe(h)), true
+		case h.SubnetID == 0:
+			if !usesGlobal && !s.Configuration.Globals.EarlyLookup {
+				global = append(global, describe(h))
+			}
+		case !exists:
+			stray = append(stray, describe(h))
+		case !p.ReservationsInSubnet:
+			notInSubnet = append(notInSubnet, describe(h))
+		case p.IgnoresAddress(h.IPAddress):
+			inPool = append(inPool, describe(h))
+		}
+	}
+	ignored := func(items []string, reason, remedy, paste string) []Finding {
+		return listing(items, "reservation", Finding{Severity: Error, Message: "Kea ignores reservations because " + reason, Remedy: remedy, Paste: paste})
+	}
+	return slices.Concat(
+		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in kea-dhcp4.conf",
+			s.identifiersWith(slices.Sorted(maps.Keys(types))...)),
+		ignored(notInSubnet, "reservations-in-subnet is false", "set it to true for their subnets in kea-dhcp4.conf", pasteInSubnet),
+		ignored(inPool, "reservations-out-of-pool is true and their addresses are inside a pool",
+			"set it to false for their subnets in kea-dhcp4.conf", pasteOutOfPool),
+		ignored(global, "they are global and reservations-global is false in every subnet",
+			"set it to true in kea-dhcp4.conf", `"reservations-global": true`),
+		listing(stray, "reservation", Finding{
+			Severity: Warning, Message: "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
+			Remedy: "delete the reservations unless another server uses the same hosts-database and has these subnets",
+		}),
+	)
+}
+
+func checkMatchClientID(s *Server) []Finding {
+	return naming(s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.Outlines[id].MatchClientID }), Finding{
+		Severity: Warning,
+		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
+			"may not get its reserved address after a network boot",
+		Remedy: "set it to false in kea-dhcp4.conf, globally or for these subnets", Paste: `"match-client-id": false`,
+	})
+}
+
+// A holder is a reservation of an address.
+type holder struct {
+	*kea.Host
+	store kea.Target
+}
+
+// checkDuplicates finds addresses that are reserved for several clients. Kea checks a new
+// reservation only against the same store, and two servers that share a database can race.
+func checkDuplicates(s *Server) []Finding {
+	type key struct {
+		subnetID uint32
+		address  netip.Addr
+	}
+	holders := map[key][]holder{}
+	var duplicated []key
+	for store, h := range s.allHosts() {
+		k := key{h.SubnetID, h.IPAddress}
+		// A client's reservation in memory hides the same client's row in the database.
+		if !h.IPAddress.IsValid() || len(holders[k]) > 0 && holders[k][0].Identifier == h.Identifier {
+			continue
+		}
+		if holders[k] = append(holders[k], holder{h, store}); len(holders[k]) == 2 {
+			duplicated = append(duplicated, k)
+		}
+	}
+	if len(duplicated) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(duplicated, func(a, b key) int { return a.address.Compare(b.address) })
+	var items []string
+	for _, k := range duplicated {
+		var names []string
+		for _, h := range holders[k] {
+			names = append(names, fmt.Sprintf("%s (%s)", printable(h.Identifier.String()), h.store))
+		}
+		items = append(items, fmt.Sprintf("%s in %s: %s", k.address, scope(k.subnetID), strings.Join(names, ", ")))
+	}
+	if c := s.Configuration; c != nil && !c.AddressesUnique {
+		return listing(items, "address", Finding{
+			Severity: Info, Message: "several clients share a reserved address, which ip-reservations-unique: false allows; only one at a time gets it",
+		})
+	}
+	// The provider would restore a reservation that it owns, so suggest another one.
+	first := holders[duplicated[0]]
+	h := first[len(first)-1]
+	if isOwned(h.Host) {
+		h = first[0]
+	}
+	return listing(items, "address", Finding{
+		Severity: Error, Message: "an address is reserved for several clients; if both rows are in the hosts-database, Kea refuses both clients",
+		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s", printable(h.Identifier.String())),
+		Paste:  s.curl("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
+	})
+}

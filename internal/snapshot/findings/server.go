@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A Server contains what was read from one Kea server, and how the provider uses that server. Each
+// error is the reason why the fields before it are unknown.
+type Server struct {
+	Name, URL string
+	// HasLogin is whether a username and a password are sent, and PlainPassword whether they cross
+	// a network unencrypted.
+	HasLogin, PlainPassword bool
+	// Persist is whether the provider saves Kea's configuration file. Shared is hosts.shared.
+	Persist, Shared bool
+
+	Capabilities kea.Capabilities
+	HA           []kea.HAStatus
+	ClockAhead   time.Duration
+	// Err is set if the server could not be read at all.
+	Err error
+
+	Configuration    *kea.Configuration
+	ConfigurationErr error
+
+	// Storage is where the provider writes reservations. StorageErr is why it cannot write them.
+	Storage    kea.Target
+	StorageErr error
+	// SharesDatabase is whether another server is known to use the same hosts-database.
+	SharesDatabase bool
+
+	// SnapshotErr is set if Kea answers, but the snapshot failed for a reason other than the hook
+	// libraries or the storage.
+	SnapshotErr error
+
+	Subnets    []kea.Subnet
+	SubnetsErr error
+
+	// Hosts contains the reservations of each store.
+	Hosts map[kea.Target][]kea.Host
+	// UnreadableRows lists the rows that Kea cannot read. Unparsable is the number of reservations
+	// and leases that the provider cannot parse.
+	UnreadableRows []*kea.UnreadableError
+	Unparsable     int
+	HostsErr       error
+
+	// Leases contains the leases at the time ReadAt.
+	Leases    []kea.Lease
+	ReadAt    time.Time
+	LeasesErr error
+}
+
+// allHosts iterates over the reservations in the order in which Kea looks them up.
+func (s *Server) allHosts() iter.Seq2[kea.Target, *kea.Host] {
+	return func(yield func(kea.Target, *kea.Host) bool) {
+		for _, store := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+			for i := range s.Hosts[store] {
+				if !yield(store, &s.Hosts[store][i]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// subnetsWith returns the sorted prefixes of the configured subnets that match.
+func (s *Server) subnetsWith(matches func(id uint32, p kea.SubnetPolicy) bool) []string {
+	var prefixes []netip.Prefix
+	for id, p := range s.Configuration.Subnets {
+		if matches(id, p) {
+			prefixes = append(prefixes, p.Prefix)
+		}
+	}
+	return SortedPrefixes(prefixes)
+}
+
+// SortedPrefixes sorts prefixes and returns them as text.
+func SortedPrefixes(prefixes []netip.Prefix) []string {
+	slices.SortFunc(prefixes, netip.Prefix.Compare)
+	out := make([]string, len(prefixes))
+	for i, p := range prefixes {
+		out[i] = p.String()
+	}
+	return out
+}
+
+// sortedSubnets returns the subnets sorted by address. A subnet precedes the subnets inside it.
+func (s *Server) sortedSubnets() []kea.Subnet {
+	return slices.SortedFunc(slices.Values(s.Subnets), func(a, b kea.Subnet) int {
+		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), cmp.Compare(a.Prefix.Bits(), b.Prefix.Bits()), cmp.Compare(a.ID, b.ID))
+	})
+}
+
+// curl returns a shell command that sends a command to the server. arguments is JSON, or empty.
+// curl prompts for the password.
+func (s *Server) curl(command, arguments string) string {
+	body := fmt.Sprintf(`{"command": %q, "service": ["dhcp4"]}`, command)
+	if arguments != "" {
+		body = fmt.Sprintf(`{"command": %q, "service": ["dhcp4"], "arguments": %s}`, command, arguments)
+	}
+	login := ""
+	if s.HasLogin || isUnauthorized(s.Err) {
+		login = `--user "${KEA_BASIC_AUTH_USERNAME:?set it to the user name}" `
+	}
+	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(body), ShellQuote(s.URL))
+}
+
+// describe names a reservation.
+func describe(h *kea.Host) string {
+	text := printable(h.Identifier.String())
+	if h.IPAddress.IsValid() {
+		text += " with " + h.IPAddress.String()
+	}
+	return text + " in " + scope(h.SubnetID)
+}
+
+func scope(subnetID uint32) string {
+	if subnetID == 0 {
+		return "the global reservations"
+	}
+	return fmt.Sprintf("subnet-id %d", subnetID)
+}
+
+// selector returns the JSON members that identify a reservation in a command.
+func selector(h *kea.Host) string {
+	return fmt.Sprintf(`"subnet-id": %d, "identifier-type": %q, "identifier": %s`, h.SubnetID, h.Identifier.Type, quote(h.Identifier.Value))
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// BackendNotSaved explains why the provider does not send config-write to a Kea with a
+// configuration backend (TestConfigurationBackend in package kea).
+const BackendNotSaved = "Kea has a configuration backend (config-control): " +
+	"its subnets would be copied into the file, and would return after they are deleted from the database"
+
+func checkStorage(s *Server) []Finding {
+	if s.StorageErr != nil {
+		return report(Error, "%v", s.StorageErr)
+	}
+	var out []Finding
+	c := s.Configuration
+	if c != nil && s.Storage == kea.TargetDatabase && slices.ContainsFunc(c.HostDatabases, func(d kea.HostDatabase) bool { return d.ReadOnly }) {
+		out = append(out, Finding{
+			Severity: Error, Message: "one of Kea's hosts-databases is read-only",
+			Remedy: "Kea writes reservations only to the databases listed before it, and answers every change with an error; " +
+				"make the database writable, or remove it from hosts-databases",
+			Paste: `"readonly": false`,
+		})
+	}
+	if c != nil && c.Backend && s.Persist {
+		out = append(out, Finding{
+			Severity: Warning, Message: "hosts.persist: ConfigWrite has no effect, because " + BackendNotSaved,
+			Remedy: "set hosts.persist to Never", Paste: "hosts: {persist: Never}",
+		})
+	}
+	if s.SharesDatabase && !s.Shared {
+		out = append(out, Finding{
+			Severity: Warning, Message: "another server uses the same hosts-database",
+			Remedy: "set hosts.shared to true, so that each reservation is written once", Paste: "hosts: {shared: true}",
+		})
+	}
+	if s.Storage == kea.TargetDatabase {
+		return orPassed(out, "the provider writes reservations to the hosts-database")
+	}
+	return orPassed(out, "the provider writes reservations to Kea's memory")
+}
+
+// checkRestart reports what a restart of Kea would lose. Kea does not reveal which objects its
+// configuration file contains, so the check considers only the provider's objects.
+func checkRestart(s *Server) []Finding {
+	c := s.Configuration
+	var out []Finding
+	if c.VolatileLeases {
+		out = append(out, Finding{
+			Severity: Warning, Message: "a restart loses all leases, because lease-database has persist: false",
+			Remedy: "store the leases in a file", Paste: `"lease-database": {"type": "memfile", "persist": true}`,
+		})
+	}
+	unsaveable := naming(OpaqueOptions(c), Finding{
+		Severity: Info, Message: "hosts.persist: ConfigWrite cannot save the configuration, because config-write would erase the content of %s",
+		Remedy: "define the option with type binary in option-def, or remove it from Kea's configuration",
+	})
+	saveable := len(unsaveable) == 0 && !c.Backend
+	if s.Persist && saveable {
+		return orPassed(out, "the provider saves its changes with config-write, which needs a writable configuration file")
+	}
+	if s.Persist && len(unsaveable) > 0 {
+		unsaveable[0].Severity = Warning
+	}
+	objects := "subnets and reservations"
+	if s.Storage == kea.TargetDatabase || s.Storage == "" && len(c.HostDatabases) > 0 {
+		objects = "subnets"
+	}
+	lost := Finding{Severity: Info, Message: "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them"}
+	if lost.Items = ownedInMemory(s); len(lost.Items) > 0 {
+		lost.Severity = Warning
+		lost.Message += fmt.Sprintf(" (%s now)", Count(len(lost.Items), "object"))
+	}
+	if saveable {
+		lost.Remedy = "to keep them, let the provider rewrite Kea's configuration file; add this to the spec of the provider configuration"
+		lost.Paste = "hosts: {persist: ConfigWrite}"
+	}
+	return slices.Concat(out, []Finding{lost}, unsaveable)
+}
+
+// OpaqueOptions returns the sorted names and locations of the options whose content config-write
+// would erase.
+func OpaqueOptions(c *kea.Configuration) []string {
+	options := make([]string, 0, len(c.OpaqueOptions))
+	for _, o := range c.OpaqueOptions {
+		options = append(options, printable(kea.OptionName(o.Option))+" of "+o.Where)
+	}
+	slices.Sort(options)
+	return slices.Compact(options)
+}
+
+// ownedInMemory describes the subnets and the reservations in memory that have an ownership marker.
+func ownedInMemory(s *Server) []string {
+	var out []string
+	for _, prefix := range s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.SubnetDigests[id].Marked }) {
+		out = append(out, "subnet "+prefix)
+	}
+	for i := range s.Hosts[kea.TargetMemory] {
+		if h := &s.Hosts[kea.TargetMemory][i]; isOwned(h) {
+			out = append(out, describe(h))
+		}
+	}
+	return out
+}
+
+func isOwned(h *kea.Host) bool {
+	_, owned := ownership.MarkOf(h.UserContext())
+	return owned
+}
+
+// checkUnreadable keeps the number of unparsable entries out of the message, because that number
+// changes with the leases.
+func checkUnreadable(s *Server) []Finding {
+	var out []Finding
+	if s.Unparsable > 0 {
+		out = append(out, Finding{
+			Severity: Warning, Message: "some host reservations or leases cannot be parsed and are ignored",
+			Items:  []string{Count(s.Unparsable, "item")},
+			Remedy: "check that the URL points to a supported version of kea-dhcp4",
+		})
+	}
+	if len(s.UnreadableRows) == 0 {
+		return out
+	}
+	var rows, conditions []string
+	for _, row := range s.UnreadableRows {
+		rows = append(rows, row.Rows())
+		conditions = append(conditions, fmt.Sprintf("host_id BETWEEN %d AND %d", row.First, row.Last))
+	}
+	return append(out, Finding{
+		Severity: Error, Items: rows, NamesItems: true,
+		Message: fmt.Sprintf("Kea cannot read at least %s in its hosts-database, and does not answer those clients", Count(len(rows), "reservation")),
+		Remedy:  fmt.Sprintf("correct or delete the rows with host_id %s in the hosts table", FirstFew(rows)),
+		Paste:   "SELECT * FROM hosts WHERE " + strings.Join(conditions[:min(len(conditions), MaxNamed)], " OR ") + ";",
+	})
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Hides reports whether Kea selects outer for the clients of inner. Kea selects the matching subnet
+// with the lowest ID, not the one with the longest prefix. selector is the selector of inner.
+func Hides(outer, inner kea.Subnet, selector kea.Selector) bool {
+	return selector.IsZero() && inner.SharedNetwork == "" &&
+		outer.ID < inner.ID && outer.Prefix.Bits() <= inner.Prefix.Bits() && outer.Prefix.Overlaps(inner.Prefix)
+}
+
+func checkOverlaps(s *Server) []Finding {
+	var hidden, nested []string
+	// enclosing contains the subnets around the current one. Their IDs descend, because a subnet
+	// inside one with a lower ID cannot be the lowest match for any address.
+	var enclosing []kea.Subnet
+	for _, inner := range s.sortedSubnets() {
+		for len(enclosing) > 0 && !enclosing[len(enclosing)-1].Prefix.Overlaps(inner.Prefix) {
+			enclosing = enclosing[:len(enclosing)-1]
+		}
+		if len(enclosing) > 0 {
+			outer := enclosing[len(enclosing)-1]
+			item := fmt.Sprintf("%s (subnet-id %d) is inside %s (subnet-id %d)", inner.Prefix, inner.ID, outer.Prefix, outer.ID)
+			// A subnet with client classes passes the other clients on to the next match.
+			if c := s.Configuration; c != nil && Hides(outer, inner, c.Selectors[inner.ID]) && len(c.Outlines[outer.ID].Admitted) == 0 {
+				hidden = append(hidden, item)
+			} else {
+				nested = append(nested, item)
+			}
+			if outer.ID < inner.ID {
+				continue
+			}
+		}
+		enclosing = append(enclosing, inner)
+	}
+	return slices.Concat(listing(hidden, "subnet", Finding{
+		Severity: Error, Message: "a subnet serves no client, because Kea selects an enclosing subnet with a lower ID",
+		Remedy: "remove one of the subnets, or list the inner subnet's relay agents in that subnet", Paste: `"relay": {"ip-addresses": ["RELAY_ADDRESS"]}`,
+	}), listing(nested, "subnet", Finding{
+		Severity: Warning, Message: "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",
+		Remedy: "check that the overlap is intended, and that the outer subnet's pools exclude the inner subnet",
+	}))
+}
+
+// fullPercent is the usage at which a pool is reported.
+const fullPercent = 90
+
+// checkPools counts an address as used if it is leased, declined or reserved.
+func checkPools(s *Server) []Finding {
+	leased, used := usedAddresses(s)
+	// Clients of a shared network can get an address from any of its subnets.
+	type network struct {
+		name     string
+		subnetID uint32
+	}
+	type crowded struct {
+		network network
+		text    string
+	}
+	var pools []crowded
+	hasFree := map[network]bool{}
+	for _, sub := range s.sortedSubnets() {
+		outline := s.Configuration.Outlines[sub.ID]
+		n := network{name: outline.SharedNetwork}
+		if n.name == "" {
+			n.subnetID = sub.ID
+		}
+		for _, p := range outline.Pools {
+			size, taken := poolSize(p.Range), countIn(used[sub.ID], p.Range)
+			hasFree[n] = hasFree[n] || taken < size
+			if taken*100 >= size*fullPercent {
+				pools = append(pools, crowded{n, fmt.Sprintf("pool %s of %s: %d of %d addresses are used, %d of them leased",
+					p.Range, sub.Prefix, taken, size, countIn(leased[sub.ID], p.Range))})
+			}
+		}
+	}
+	var exhausted, nearly []string
+	for _, p := range pools {
+		if hasFree[p.network] {
+			nearly = append(nearly, p.text)
+		} else {
+			exhausted = append(exhausted, p.text)
+		}
+	}
+	const remedy = "enlarge the pool, add a pool, or shorten valid-lifetime"
+	return slices.Concat(
+		listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
+		listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", fullPercent), Remedy: remedy}),
+	)
+}
+
+// usedAddresses returns the leased or declined addresses, and those together with the reserved
+// addresses. The lists are sorted, have no duplicates, and are indexed by subnet ID.
+func usedAddresses(s *Server) (leased, used map[uint32][]netip.Addr) {
+	leased, used = map[uint32][]netip.Addr{}, map[uint32][]netip.Addr{}
+	for _, l := range s.Leases {
+		end, _ := l.Expires()
+		if l.Active(s.ReadAt) || l.State == kea.LeaseStateDeclined && end.After(s.ReadAt) {
+			leased[l.SubnetID], used[l.SubnetID] = append(leased[l.SubnetID], l.IPAddress), append(used[l.SubnetID], l.IPAddress)
+		}
+	}
+	for _, h := range s.allHosts() {
+		if p := s.Configuration.Subnets[h.SubnetID]; h.IPAddress.IsValid() && p.ReservationsInSubnet && !p.IgnoresAddress(h.IPAddress) {
+			used[h.SubnetID] = append(used[h.SubnetID], h.IPAddress)
+		}
+	}
+	for _, bySubnet := range []map[uint32][]netip.Addr{leased, used} {
+		for id, addresses := range bySubnet {
+			slices.SortFunc(addresses, netip.Addr.Compare)
+			bySubnet[id] = slices.Compact(addresses)
+		}
+	}
+	return leased, used
+}
+
+func poolSize(p kea.Pool) int64 {
+	number := func(a netip.Addr) (n int64) {
+		for _, b := range a.AsSlice() {
+			n = n<<8 | int64(b)
+		}
+		return n
+	}
+	return number(p.Last) - number(p.First) + 1
+}
+
+func countIn(sorted []netip.Addr, p kea.Pool) int64 {
+	from, _ := slices.BinarySearchFunc(sorted, p.First, netip.Addr.Compare)
+	to, found := slices.BinarySearchFunc(sorted, p.Last, netip.Addr.Compare)
+	if found {
+		to++
+	}
+	return int64(to - from)
+}

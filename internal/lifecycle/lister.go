@@ -24,6 +24,11 @@ import (
 // syncLimit is the timeout for filling a cache. The caller then tries again.
 const syncLimit = 2 * time.Minute
 
+// A Finder looks up resources by their external key. The results must not be modified.
+type Finder[T Resource] interface {
+	With(externalKey mirror.Topic) []T
+}
+
 // A Lister looks up the resources of a kind in the manager's cache. The results belong to the cache
 // and must not be modified. A Lister finds nothing until Fill has returned. It is safe for
 // concurrent use.

@@ -67,12 +67,15 @@ func (c *trackedClient[T]) Observe(ctx context.Context, mg T) (managed.ExternalO
 		return o, c.state.track(err)
 	}
 	policy := managed.NewManagementPoliciesResolver(c.policiesEnabled, mg.GetManagementPolicies())
-	creates := !o.ResourceExists && policy.ShouldCreate()
-	updates := o.ResourceExists && !o.ResourceUpToDate && policy.ShouldUpdate()
-	if creates || updates {
+	if creates, updates := nextWrite(o, policy); creates || updates {
 		c.prepareWrite(mg)
 	}
 	return o, nil
+}
+
+// nextWrite reports whether the managed reconciler calls Create or Update after an observation.
+func nextWrite(o managed.ExternalObservation, policy managed.ManagementPoliciesChecker) (creates, updates bool) {
+	return !o.ResourceExists && policy.ShouldCreate(), o.ResourceExists && !o.ResourceUpToDate && policy.ShouldUpdate()
 }
 
 // prepareWrite makes the finalizer's patch record that the resource may have an object in Kea. An

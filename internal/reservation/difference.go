@@ -74,6 +74,18 @@ func differences(observed, want kea.Reservation) []Difference {
 	return out
 }
 
+// FieldDifferences lists the fields that writing want changes, except for the ownership marker. old
+// is nil if the reservation is new.
+func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desired) []Difference {
+	var observed kea.Reservation
+	if old != nil {
+		observed = *old
+		observed.OptionData = option.WithoutSuboptions(old.OptionData, desired.OptionData)
+	}
+	observed.UserContext, want.UserContext = nil, nil
+	return differences(observed, want)
+}
+
 // onlyMark reports whether nothing except the ownership marker differs.
 func onlyMark(all []Difference) bool {
 	return !slices.ContainsFunc(all, func(d Difference) bool { return d.Field != fieldMark })

@@ -23,7 +23,7 @@ import (
 )
 
 // Kind describes KeaReservations to package lifecycle. all lists every KeaReservation.
-func Kind(sets *connection.Sets, all *lifecycle.Lister[*v1alpha1.KeaReservation]) lifecycle.Kind[*v1alpha1.KeaReservation] {
+func Kind(sets *connection.Sets, all lifecycle.Finder[*v1alpha1.KeaReservation]) lifecycle.Kind[*v1alpha1.KeaReservation] {
 	return (&shared{sets: sets, all: all}).kind()
 }
 

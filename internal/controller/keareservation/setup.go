@@ -19,7 +19,7 @@ import (
 // shared is the state that the external clients of all KeaReservations share.
 type shared struct {
 	sets   *connection.Sets
-	all    *lifecycle.Lister[*v1alpha1.KeaReservation]
+	all    lifecycle.Finder[*v1alpha1.KeaReservation]
 	remade atomic.Pointer[func(*v1alpha1.KeaReservation) bool]
 }
 

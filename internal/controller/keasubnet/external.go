@@ -25,7 +25,7 @@ type connector struct {
 	openScope lifecycle.ScopeOpener
 	recorder  event.Recorder
 	sets      *connection.Sets
-	subnets   *lifecycle.Lister[*v1alpha1.KeaSubnet]
+	subnets   lifecycle.Finder[*v1alpha1.KeaSubnet]
 }
 
 // Connect returns a client for the Kea servers of the resource's ProviderConfig.

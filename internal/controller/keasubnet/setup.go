@@ -30,7 +30,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, lister *lifecycl
 }
 
 // Kind describes KeaSubnets to package lifecycle. all lists every KeaSubnet.
-func Kind(sets *connection.Sets, all *lifecycle.Lister[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
+func Kind(sets *connection.Sets, all lifecycle.Finder[*v1alpha1.KeaSubnet]) lifecycle.Kind[*v1alpha1.KeaSubnet] {
 	return lifecycle.Kind[*v1alpha1.KeaSubnet]{
 		CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind,
 		New:     func() *v1alpha1.KeaSubnet { return &v1alpha1.KeaSubnet{} },

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -46,6 +47,9 @@ func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired)
 }
 
 func (e *executor) reserve(ctx context.Context) (warnings []string, err error) {
+	if run := dryrun.From(ctx); run != nil {
+		return e.simulate(&run.Write)
+	}
 	for attempt := range attempts {
 		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -80,6 +81,9 @@ func (e *executor) forgetRefusals(state reservation.State, views []reservation.V
 // reads the reservation only if something blocks the add. Refresh sends no command for a resource
 // that may not use its subnet.
 func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired, adds bool) error {
+	if dryrun.From(ctx) != nil {
+		return nil // A dry run has just taken its snapshot.
+	}
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
 	if err != nil {

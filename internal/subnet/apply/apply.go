@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -75,6 +76,9 @@ const attempts = 3
 // whether the resource took over an existing subnet.
 func Ensure(ctx context.Context, set *servers.Set, desired subnet.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
+	if run := dryrun.From(ctx); run != nil {
+		return e.simulate(ctx, run)
+	}
 	defer func() { e.notify() }()
 	err = changeSubnets(set, func() (err error) {
 		for range attempts {
@@ -101,10 +105,18 @@ func (e *executor) ensure(ctx context.Context) (adopted bool, _ error) {
 		// The previous owner must report the takeover, or finish its deletion.
 		e.changes.Merge(mirror.Changes{Topics: map[mirror.Topic]string{e.topic(): e.desired.Cause()}})
 	}
-	if err == nil && p.State != subnet.Served && p.State != subnet.Pending {
-		err = &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
+	if err == nil {
+		err = blocked(p)
 	}
 	return adopted, err
+}
+
+// blocked returns why a plan does not apply the spec, or nil if it does.
+func blocked(p subnet.Plan) error {
+	if p.State == subnet.Served || p.State == subnet.Pending {
+		return nil
+	}
+	return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
 }
 
 // notify announces the changes. Reservations that wait for the subnet are enqueued only now, when

@@ -66,7 +66,7 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, 
 	}
 	own, found := subnet.Find(v.Subnets, e.desired)
 	if found {
-		c, err := s.Client().SubnetConfig(ctx, own.ID)
+		c, err := readSubnet(ctx, s, own.ID)
 		switch {
 		case errors.Is(err, kea.ErrNotFound):
 			v.Subnets = slices.DeleteFunc(slices.Clone(v.Subnets), func(s kea.Subnet) bool { return s.ID == own.ID })

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/manifest"
+	"github.com/vitistack/provider-kea/internal/plan"
+)
+
+// planCommand shows what the provider would change in Kea.
+type planCommand struct {
+	Filename  []string `short:"f" sep:"none" placeholder:"FILE|DIR|-" required:"" help:"File or directory with manifests, or - for standard input. Repeat the flag for several."`
+	Recursive bool     `short:"R" help:"Also read the subdirectories of a directory."`
+	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the manifests that do not set one. The default is the namespace of the kubeconfig context if a cluster is used, and otherwise default."`
+
+	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
+
+	Target targetFlags `embed:""`
+	Output outputFlags `embed:""`
+}
+
+// Run prints the plan.
+func (c *planCommand) Run(ctx context.Context) error {
+	limitGarbage()
+	t, err := c.Target.resolve(ctx, clusterIfNamed)
+	if err != nil {
+		return err
+	}
+	o := plan.Options{Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
+	if t.Kube != nil {
+		if o.Cluster, err = plan.ReadCluster(ctx, t); err != nil {
+			return err
+		}
+	}
+	report, err := c.planFiles(ctx, t, o)
+	if err != nil {
+		return err
+	}
+	return c.print(report)
+}
+
+// planFiles reads the files before Kea, so that invalid input costs Kea nothing.
+func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+	manifests, err := c.readFiles(o.Cluster)
+	if err != nil {
+		return nil, err
+	}
+	if o.Servers, err = readTarget(ctx, t); err != nil {
+		return nil, err
+	}
+	defer o.Servers.Close()
+	line := newProgressLine()
+	defer line.clear()
+	line.show("Planning")
+	return plan.Files(ctx, o, manifests)
+}
+
+// maxProblems limits the problems that are printed, because one mistake in a template can repeat
+// in every document.
+const maxProblems = 50
+
+// readFiles reads the manifests, and prints their problems.
+func (c *planCommand) readFiles(cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
+	o := manifest.Options{Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
+	if cluster != nil {
+		o.Stored = cluster.Stored
+		if o.Namespace, err = contextNamespace(c.Namespace); err != nil {
+			return manifests, err
+		}
+	}
+	line := newProgressLine()
+	line.show("Reading the manifests")
+	manifests, err = manifest.Read(c.Filename, o)
+	line.clear()
+	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
+		for _, p := range invalid.Problems[:min(len(invalid.Problems), maxProblems)] {
+			notef("%s", kea.Printable(p.String(), kea.MaxMessage))
+		}
+	}
+	return manifests, err
+}
+
+func (c *planCommand) print(report *plan.Report) (err error) {
+	for _, note := range report.Notes {
+		notef("%s", note)
+	}
+	if c.Output.isJSON() {
+		err = printJSON(os.Stdout, report)
+	} else {
+		err = report.Print(os.Stdout)
+	}
+	switch {
+	case err != nil:
+		return err
+	case !report.Complete:
+		return statusIncomplete
+	case report.HasChanges():
+		return statusFindings
+	default:
+		return nil
+	}
+}
+
+// contextNamespace returns the configured namespace, or else that of the kubeconfig context.
+func contextNamespace(configured string) (string, error) {
+	if configured != "" {
+		return configured, nil
+	}
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = kubeconfigPath()
+	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
+	if err != nil {
+		return "", fmt.Errorf("cannot determine the namespace of the manifests (set --namespace): %w", err)
+	}
+	return namespace, nil
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// ErrPaused is returned for a resource that the provider does not reconcile.
+var ErrPaused = errors.New("reconciliation is paused")
+
+// SpecError reports that the reconciler rejects a resource before it reads Kea.
+type SpecError struct{ Err error }
+
+// Error returns the text of the error.
+func (e *SpecError) Error() string { return e.Err.Error() }
+
+// An Outcome is the result of ReconcileOnce, in addition to the resource's status.
+type Outcome struct {
+	// Adopted is true if the resource took over an object in Kea.
+	Adopted bool
+	// Warnings are the messages of the warning events.
+	Warnings []string
+}
+
+// ReconcileOnce calls a kind's external client in the same order as the managed reconciler, but
+// without an API server: the results stay in mg, which must not be deleted. It writes to Kea unless
+// the context carries a dry run. policiesEnabled is Options.ManagementPolicies.
+func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
+	policy := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies())
+	if meta.IsPaused(mg) || policy.IsPaused() {
+		return out, ErrPaused
+	}
+	if policy.Validate() != nil { // Its message lists the policies in random order.
+		return out, &SpecError{unsupportedPolicies(mg.GetManagementPolicies(), policiesEnabled)}
+	}
+	if err := k.SetExternalName(mg); err != nil {
+		return out, &SpecError{err}
+	}
+	scope := Scope{Servers: set, Grant: grant, CheckNew: func() error { return nil }, Admits: func(Resource) bool { return true }}
+	open := func(context.Context, Resource) (Scope, error) { return scope, nil }
+	external, err := k.Connector(open, outcomeRecorder{&out}).Connect(ctx, mg)
+	if err != nil {
+		return out, &SpecError{err}
+	}
+	o, err := external.Observe(ctx, mg)
+	if err == nil {
+		switch creates, updates := nextWrite(o, policy); {
+		case creates:
+			_, err = external.Create(ctx, mg)
+		case updates:
+			_, err = external.Update(ctx, mg)
+		}
+	}
+	return out, errors.Join(err, external.Disconnect(ctx))
+}
+
+func unsupportedPolicies(policies xpv2.ManagementPolicies, enabled bool) error {
+	if !enabled {
+		return fmt.Errorf("spec.managementPolicies is %v, but management policies are disabled: remove the field, or set --enable-management-policies", policies)
+	}
+	return fmt.Errorf(`crossplane-runtime does not support spec.managementPolicies %v: use another combination, such as ["*"] or ["Observe"]`, policies)
+}
+
+// outcomeRecorder collects the events of one reconcile.
+type outcomeRecorder struct{ *Outcome }
+
+// Event implements event.Recorder.
+func (r outcomeRecorder) Event(_ runtime.Object, e event.Event) {
+	r.Adopted = r.Adopted || e.Reason == reasonAdopted
+	if e.Type == event.TypeWarning {
+		r.Warnings = append(r.Warnings, e.Message)
+	}
+}
+
+// WithAnnotations implements event.Recorder.
+func (r outcomeRecorder) WithAnnotations(...string) event.Recorder { return r }

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// claims are the values that only one resource can have in Kea.
+type claims struct {
+	subnetID int64
+	// prefix is set for a KeaSubnet. device and address are set for a KeaReservation.
+	prefix  netip.Prefix
+	device  kea.Identifier
+	address netip.Addr
+}
+
+// claimsOf returns the values that a reconciled resource has or asks for.
+func claimsOf(r lifecycle.Resource) (c claims) {
+	switch r := r.(type) {
+	case *v1alpha1.KeaSubnet:
+		c.prefix, c.subnetID = prefixOf(r), ptr.Deref(cmp.Or(r.Spec.ForProvider.SubnetID, r.Status.AtProvider.SubnetID), 0)
+	case *v1alpha1.KeaReservation:
+		spec, status := r.Spec.ForProvider, r.Status.AtProvider
+		c.subnetID = ptr.Deref(status.SubnetID, 0)
+		c.device, _ = kea.ParseHWAddress(spec.HWAddress)
+		c.address, _ = netip.ParseAddr(cmp.Or(spec.IPAddress, status.IPAddress, ptr.Deref(status.Lease, v1alpha1.Lease{}).IPAddress))
+	}
+	return c
+}
+
+// linkConflicts adds to each blocked entry the planned resource that is in its way, so that the
+// report names both files. The controllers have already decided that there is a conflict.
+func linkConflicts(items []*item) {
+	if !slices.ContainsFunc(items, func(it *item) bool { return it.entry.Action == Blocked }) {
+		return
+	}
+	byAddress := func(c claims) claims { return claims{subnetID: c.subnetID, address: c.address} }
+	byObject := func(c claims) claims {
+		if c.prefix.IsValid() {
+			return claims{prefix: c.prefix}
+		}
+		return claims{subnetID: c.subnetID, device: c.device}
+	}
+	holders, subnets := map[claims]*item{}, []*item(nil)
+	for _, it := range items {
+		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
+			continue
+		}
+		holders[byObject(it.claims)] = it
+		if it.claims.prefix.IsValid() {
+			subnets = append(subnets, it)
+		} else {
+			holders[byAddress(it.claims)] = it
+		}
+	}
+	subnetWith := func(conflicts func(claims) bool) *item {
+		if i := slices.IndexFunc(subnets, func(s *item) bool { return conflicts(s.claims) }); i >= 0 {
+			return subnets[i]
+		}
+		return nil
+	}
+	warned := map[*item]bool{}
+	for _, it := range items {
+		var holder *item
+		switch it.entry.Reason {
+		case string(v1alpha1.ReasonAddressConflict):
+			holder = holders[byAddress(it.claims)]
+		case string(v1alpha1.ReasonOwnedByAnother):
+			holder = holders[byObject(it.claims)]
+		case string(v1alpha1.ReasonSubnetOverlaps):
+			holder = subnetWith(func(c claims) bool { return c.prefix.Overlaps(it.claims.prefix) })
+		case string(v1alpha1.ReasonSubnetIDInUse):
+			holder = subnetWith(func(c claims) bool { return c.subnetID == it.claims.subnetID })
+		}
+		if holder == nil {
+			continue
+		}
+		it.entry.ConflictsWith = &holder.entry.Reference
+		if holder.entry.Action == Create && !warned[holder] {
+			warned[holder] = true
+			holder.entry.Warnings = append(holder.entry.Warnings,
+				"conflicts with "+it.entry.String()+"; if both are applied together, either one may be blocked")
+		}
+	}
+}

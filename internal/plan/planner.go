@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"context"
+	"errors"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/dryrun"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// maxReconciles bounds the reconciles of one resource, and so the time for a pathological input.
+const maxReconciles = 16
+
+// A planner reconciles the resources of one kind until nothing changes any more.
+type planner[T lifecycle.Resource] struct {
+	Options
+
+	kind lifecycle.Kind[T]
+	// topics returns what a resource depends on in Kea.
+	topics func(T) []mirror.Topic
+
+	// rivals contains all known resources by their external key.
+	rivals map[mirror.Topic][]T
+	// dependents contains the reconciled items that a change of a topic may affect.
+	dependents map[mirror.Topic][]*item
+	grants     map[string]ownership.Grant
+	queue      []*item
+}
+
+func newPlanner[T lifecycle.Resource](o Options, kind func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic) *planner[T] {
+	p := &planner[T]{
+		Options: o, topics: topics,
+		rivals: map[mirror.Topic][]T{}, dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
+	}
+	p.kind = kind(connection.NewSets(), p)
+	return p
+}
+
+// With implements lifecycle.Finder.
+func (p *planner[T]) With(externalKey mirror.Topic) []T { return p.rivals[externalKey] }
+
+// run plans the items of the planner's kind that have no action yet. others are resources that
+// exist but are not planned. The context must carry a dry run.
+func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.Resource) {
+	for _, r := range others {
+		p.addRival(r)
+	}
+	// Resources with the adopt annotation come first, because they would take over the objects that
+	// their rivals had just written.
+	for _, adopts := range []bool{true, false} {
+		for _, it := range items {
+			if lifecycle.Adopts(it.resource) == adopts && p.addRival(it.resource) && it.entry.Action == "" {
+				p.enqueue(it)
+			}
+		}
+	}
+	for len(p.queue) > 0 && ctx.Err() == nil {
+		it := p.queue[0]
+		p.queue, it.queued = p.queue[1:], false
+		p.reconcile(ctx, it)
+	}
+}
+
+// addRival reports whether a resource has the planner's kind, and adds it to the rivals if so.
+func (p *planner[T]) addRival(r lifecycle.Resource) bool {
+	mg, ok := r.(T)
+	if ok {
+		key := p.kind.ExternalKey(mg)
+		p.rivals[key] = append(p.rivals[key], mg)
+	}
+	return ok
+}
+
+func (p *planner[T]) enqueue(items ...*item) {
+	for _, it := range items {
+		if !it.queued && it.reconciles < maxReconciles {
+			p.queue, it.queued = append(p.queue, it), true
+		}
+	}
+}
+
+// wake enqueues the items that depend on a topic. They register again when they are reconciled.
+func (p *planner[T]) wake(topic mirror.Topic) {
+	p.enqueue(p.dependents[topic]...)
+	delete(p.dependents, topic)
+}
+
+func (p *planner[T]) reconcile(ctx context.Context, it *item) {
+	run := dryrun.From(ctx)
+	run.Write = dryrun.Write{}
+	mg := it.resource.(T)
+	key := p.kind.ExternalKey(mg)
+	contested := len(p.rivals[key]) > 1
+	if !contested {
+		// Rivals read each other's status. Any other status is needed only while the resource is
+		// blocked, and keeping it would double the memory of a large plan.
+		mg = mg.DeepCopyObject().(T)
+	}
+	outcome, err := p.kind.ReconcileOnce(ctx, mg, p.Servers, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
+	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
+		mg.SetConditions(xpv2.ReconcileError(err))
+	}
+	result := reconciled{resource: mg, observed: p.kind.CreationState(mg) == lifecycle.Created, write: run.Write, outcome: outcome, err: err}
+	entry := result.entry(it.entry.Reference)
+	reasonChanged := entry.Reason != it.entry.Reason
+	it.entry.update(entry)
+	it.claims = claimsOf(mg)
+	it.reconciles++
+
+	if contested && (len(run.Write.Servers) > 0 || lifecycle.Adopts(mg) && reasonChanged) {
+		p.wake(key)
+	}
+	for topic := range run.Write.Changes.Topics {
+		if !topic.IsSubnet() { // A plan never removes a subnet.
+			p.wake(topic)
+		}
+	}
+	switch {
+	case entry.Action == Blocked:
+		it.resource = mg
+		for _, topic := range p.topics(mg) {
+			p.dependents[topic] = append(p.dependents[topic], it)
+		}
+		if reasonChanged && result.observed {
+			p.enqueue(it) // The new status lets the resource restore its object on servers that lack it.
+		}
+	case contested:
+		p.dependents[key] = append(p.dependents[key], it)
+	}
+}
+
+// grantOf returns the rights of a namespace. Without a cluster, everything is allowed.
+func (p *planner[T]) grantOf(namespace string) ownership.Grant {
+	grant, known := p.grants[namespace]
+	if !known && p.Cluster != nil {
+		grant = connection.GrantOf(p.Cluster.config.Access, p.Cluster.labelsOf(namespace), p.kind.Allows)
+		grant.FormerClusters = p.Cluster.config.FormerClusterUIDs
+		p.grants[namespace] = grant
+	}
+	return grant
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"context"
+
+	"github.com/vitistack/provider-kea/internal/dryrun"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/subnet"
+)
+
+// simulate is ensure for a dry run. It assumes that Kea accepts every step unchanged.
+func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool, _ error) {
+	_, p, err := e.plan(ctx, false)
+	if err != nil {
+		return false, err
+	}
+	w := &run.Write
+	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
+	for _, s := range e.set.All() {
+		step, changes := subnet.NetStep(p.Steps, s.Name)
+		if !changes {
+			continue
+		}
+		var fields []dryrun.Field
+		for _, d := range subnet.FieldDifferences(step) {
+			fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
+		}
+		if step.Old != nil {
+			w.Replaces, fields = true, dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
+		}
+		w.Add(s.Name, fields)
+		run.PutSubnet(s.Name, step.Want)
+		e.record(s, step.Want, step.To)
+	}
+	w.Changes = e.changes
+	return w.Adopts, blocked(p)
+}
+
+// readSubnet returns the configuration of a subnet, or the one that a dry run has planned.
+func readSubnet(ctx context.Context, s *servers.Server, id uint32) (kea.SubnetConfig, error) {
+	if c, planned := dryrun.From(ctx).Subnet(s.Name, id); planned {
+		return c, nil
+	}
+	return s.Client().SubnetConfig(ctx, id)
+}

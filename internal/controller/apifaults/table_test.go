@@ -37,7 +37,7 @@ The tests use the real reconcilers and Kea client, with controller-runtime's fak
 | Fault | Description |
 |---|---|
 %s
-After each fault, Kea and the spec, finalizer and status of each resource must be the same as in the run without a fault. Unrelated subnets and reservations must be unchanged, and a rename must not delete anything from Kea. A ✓ means that all checks passed with every fault at every listed write.
+After each fault, Kea and the spec, finalizer and status of each resource must be the same as in the run without a fault. Unrelated subnets and reservations must be unchanged, and a rename must not delete anything from Kea. The Writes column lists the writes of a scenario in order. A ✓ means that all checks passed with every fault at every listed write.
 
 %s`
 

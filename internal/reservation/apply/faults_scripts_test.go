@@ -11,7 +11,7 @@ import (
 
 // setup describes the servers that a script runs on.
 type setup struct {
-	name string
+	name, what string
 	// config is what the step `config` takes, and store is where the servers keep reservations.
 	config string
 	store  kea.Target
@@ -23,13 +23,13 @@ type setup struct {
 }
 
 var setups = []setup{
-	{name: "memory", store: kea.TargetMemory},
-	{name: "memory, saved", config: "persist", store: kea.TargetMemory, saved: true},
-	{name: "database", config: "database dhcp4-only", store: kea.TargetDatabase},
-	{name: "empty database", config: "database dhcp4-only", store: kea.TargetDatabase, bare: true},
-	{name: "pair, memory", config: "servers=2", store: kea.TargetMemory},
-	{name: "pair, a database each", config: "servers=2 databases=2 dhcp4-only", store: kea.TargetDatabase},
-	{name: "pair, one database", config: "servers=2 database shared dhcp4-only", store: kea.TargetDatabase},
+	{name: "memory", what: "One server with reservations in memory.", store: kea.TargetMemory},
+	{name: "memory, saved", what: "One server that also saves its reservations with `config-write`.", config: "persist", store: kea.TargetMemory, saved: true},
+	{name: "database", what: "One server with a hosts database.", config: "database dhcp4-only", store: kea.TargetDatabase},
+	{name: "empty database", what: "One server whose hosts database contains no other reservations.", config: "database dhcp4-only", store: kea.TargetDatabase, bare: true},
+	{name: "pair, memory", what: "Two servers with reservations in memory.", config: "servers=2", store: kea.TargetMemory},
+	{name: "pair, a database each", what: "Two servers with separate hosts databases.", config: "servers=2 databases=2 dhcp4-only", store: kea.TargetDatabase},
+	{name: "pair, one database", what: "Two servers that share a hosts database.", config: "servers=2 database shared dhcp4-only", store: kea.TargetDatabase},
 }
 
 func (s setup) servers() int {

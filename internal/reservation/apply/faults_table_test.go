@@ -32,13 +32,16 @@ go test ./internal/reservation/apply -run TestFaults/Stories/Delete$ -every-faul
 
 ` + "`make test`" + ` runs one case in %d, spread across the matrix. The tests use a simulated clock and the fake Kea in ` + "`internal/kea/keatest`" + `, which contract tests compare with the real Kea.
 
-Each scenario first runs without a fault. It then runs once for every combination of a command and a fault, on each of these setups: %s.
+Each scenario first runs without a fault. It then runs once for every combination of a command and a fault, on each of these setups:
 
-Kea also contains reservations that the provider must not touch: unowned ones, another cluster's, ones with the same bytes in another identifier type, ones with an option that Kea does not return, and the same device's reservations in the global scope and in another subnet.
+| Setup | Description |
+|---|---|
+%s
+Kea also contains reservations that the provider must not touch: unowned ones, another cluster's, ones whose client ID or other identifier equals the MAC address, ones with an option that Kea does not return, and the same device's reservations in the global scope and in another subnet.
 
 Within two minutes after the fault ends, all of the following must be true:
 
-- Every store of every server has exactly the same content as in the run without a fault.
+- Each server's memory and hosts database contain exactly the same reservations as in the run without a fault.
 - The other reservations are unchanged, and no command has tried to write them.
 - No ownership marker names a deleted resource.
 - Each resource has the same state as in the run without a fault.
@@ -59,7 +62,7 @@ Background reads, such as ` + "`status-get`" + `, are the same in every scenario
 
 ## Results
 
-A ✓ means that every listed command received the fault on every setup, and all checks passed. A d means the same for the setups with a database.
+A ✓ means that every listed command received the fault on every setup, and all checks passed. A "d" means the same for the setups with a database.
 
 %s
 These cases are not tested:
@@ -73,7 +76,7 @@ These cases are not tested:
 var exceptions = [][2]string{
 	{"database lost and read-only, with reservations in memory", "These setups have no database."},
 	{"result 3, repeated indefinitely", "This is how Kea reports that a reservation does not exist. A single such response changes nothing. The provider detects restarts and reloads separately, and distinguishes a lost database from an empty one."},
-	{"CatchUp with one server", "Catching up requires a second server that works during the outage. The other scenarios cover one server with the fault `down`."},
+	{"CatchUp with one server", "Catching up requires a second server that works during the outage. The fault `down` covers the outage of a single server."},
 	{"The provider is killed before Kea saves a deletion, and Kea restarts before the next save", "These are two faults. The reservation returns from Kea's file as an orphan. The window is short, because `config-write` follows a deletion within seconds."},
 }
 
@@ -98,9 +101,9 @@ func checkTable(t *testing.T, commands map[string][]string) {
 }
 
 func table(commands map[string][]string) string {
-	var on []string
+	var on strings.Builder
 	for _, s := range setups {
-		on = append(on, s.name)
+		fmt.Fprintf(&on, "| %s | %s |\n", s.name, s.what)
 	}
 	var kinds, rows, cells, except strings.Builder
 	fmt.Fprintf(&cells, "| |")
@@ -126,5 +129,5 @@ func table(commands map[string][]string) string {
 	for _, e := range exceptions {
 		fmt.Fprintf(&except, "| %s | %s |\n", e[0], e[1])
 	}
-	return fmt.Sprintf(preface, thinning, "**"+strings.Join(on, "**, **")+"**", commandsMore, kinds.String(), rows.String(), mostOfAKind, cells.String(), except.String())
+	return fmt.Sprintf(preface, thinning, on.String(), commandsMore, kinds.String(), rows.String(), mostOfAKind, cells.String(), except.String())
 }

@@ -3,9 +3,16 @@
 package servers
 
 import (
+	"slices"
 	"strconv"
+	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
 // TestLeaseChecks checks that leases are polled once a second, and less often if polling is
@@ -43,4 +50,110 @@ func TestLeaseChecks(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lease gives the i-th machine a lease on the first server.
+func (fx *fixture) lease(i int) {
+	r := machine(i)
+	fx.keas[0].AddLease(kea.Lease{HWAddress: r.Identifier, IPAddress: r.IPAddress, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour})
+}
+
+// awaitLease makes the i-th machine wait for a lease on the first server.
+func (fx *fixture) awaitLease(i int) {
+	fx.set.All()[0].AwaitLease(mirror.Key{SubnetID: 1, ID: machine(i).Identifier}, true)
+}
+
+// knowsLease reports whether the mirror contains a lease of the i-th machine.
+func (fx *fixture) knowsLease(i int) bool {
+	return slices.ContainsFunc(fx.set.Mirror.Content("kea1", 1, time.Now()).Leases, func(l kea.Lease) bool { return l.HWAddress == machine(i).Identifier })
+}
+
+// TestLookAtOnce checks that a device that begins to wait for a lease is looked up immediately, also
+// during a snapshot and after a slow snapshot.
+func TestLookAtOnce(t *testing.T) {
+	skipIfShort(t)
+	const hosts, takes = 3000, 2 * time.Second // for each of four pages, and one of leases
+	const maxPause = 100 * time.Millisecond    // after a page, with a margin
+	for name, tc := range map[string]struct {
+		reason        string
+		others        int // that wait for a lease from the beginning
+		after, within time.Duration
+	}{
+		"During": {"It is looked up when the page that is read has come.", 0, 31 * time.Second, takes + maxPause},
+		"Others": {"Those that have waited for long do not count.", 5, 31 * time.Second, takes + maxPause},
+		"After":  {"What the snapshot has taken is no reason to wait.", 0, 42 * time.Second, 200 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t, 1)
+				fx.putMany(hosts)
+				var slow atomic.Bool
+				h := &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
+					if strings.HasSuffix(command, "get-page") && slow.Load() {
+						time.Sleep(takes)
+					}
+					return ""
+				}}
+				fx.config.Servers[0].Kea.Transport = h
+				fx.lease(hosts)
+				fx.start()
+				for i := range tc.others {
+					fx.awaitLease(i)
+				}
+				slow.Store(true)
+				time.Sleep(tc.after)
+				fx.lease(hosts + 1)
+				fx.awaitLease(hosts + 1)
+				if fx.knowsLease(hosts + 1) {
+					t.Fatal("the lease is known before it was looked up")
+				}
+				time.Sleep(tc.within)
+				if !fx.knowsLease(hosts + 1) {
+					t.Errorf("%s The lease is not known after %s", tc.reason, tc.within)
+				}
+			})
+		})
+	}
+}
+
+// TestWaitTogether checks that the leases of many waiting devices are read in pages.
+func TestWaitTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const devices = 100
+		fx, h := startScripted(t, func(*Config) {}, func(string, int) string { return "" })
+		for i := range devices {
+			fx.awaitLease(i)
+		}
+		fx.tick(70 * time.Second) // No snapshot is due for the next seconds.
+		for i := range devices {
+			fx.lease(i)
+		}
+		lookups, pages := h.commands("lease4-get-by-hw-address"), h.commands("lease4-get-page")
+		fx.tick(2 * time.Second)
+		lookups, pages = h.commands("lease4-get-by-hw-address")-lookups, h.commands("lease4-get-page")-pages
+		if !fx.knowsLease(devices - 1) {
+			t.Error("the lease of the last device is not known")
+		}
+		if lookups+pages > devices/10 {
+			t.Errorf("%d devices got their leases: %d lookups and %d pages", devices, lookups, pages)
+		}
+	})
+}
+
+// TestLookupRefused checks that a Kea that refuses to look up a lease is not asked more often than a
+// Kea that finds no lease.
+func TestLookupRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx, h := startScripted(t, func(*Config) {}, func(command string, _ int) string {
+			if command == "lease4-get-by-hw-address" {
+				return `[{"result": 1, "text": "no"}]`
+			}
+			return ""
+		})
+		fx.awaitLease(0)
+		time.Sleep(time.Minute)
+		if n := h.commands("lease4-get-by-hw-address"); n == 0 || n > 61 {
+			t.Errorf("%d lookups in a minute", n)
+		}
+	})
 }

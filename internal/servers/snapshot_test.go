@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package apply_test
+package servers
 
 import (
-	"fmt"
 	"io"
 	"net/http"
-	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
-// TestSnapshotEvery: how often all is read follows from how long Kea takes for the pages, and not from how
-// far away it is.
+// TestSnapshotEvery checks that the time between snapshots depends on how long Kea takes for the
+// pages, and not on the network delay.
 func TestSnapshotEvery(t *testing.T) {
 	skipIfShort(t)
 	for name, tc := range map[string]struct {
@@ -34,10 +33,9 @@ func TestSnapshotEvery(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx := newFixture(t)
-				fx.startKeas()
+				fx := newFixture(t, 1)
 				fx.putMany(tc.hosts)
-				h := &hostile{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
+				h := &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
 					time.Sleep(tc.way)
 					if command == "reservation-get-page" {
 						time.Sleep(tc.takes)
@@ -46,7 +44,6 @@ func TestSnapshotEvery(t *testing.T) {
 				}}
 				fx.config.Servers[0].Kea.Transport, fx.config.Servers[0].Kea.Timeout = narrow{h, tc.comes}, 10*time.Second
 				fx.start()
-				defer fx.stop()
 				time.Sleep(2 * time.Minute)
 				before := h.commands("subnet4-list")
 				while := min(20*tc.every, 40*time.Minute)
@@ -56,7 +53,7 @@ func TestSnapshotEvery(t *testing.T) {
 				if got := h.commands("subnet4-list") - before; got < least || got > most {
 					t.Errorf("%s It was read %d times in %s, want %d to %d times", tc.reason, got, while, least, most)
 				}
-				if st := fx.set.Servers()[0]; st.State != servers.Up || st.Reservations != tc.hosts {
+				if st := fx.set.Servers()[0]; st.State != Up || st.Reservations != tc.hosts {
 					t.Errorf("the server is %s, with %d reservations: %v", st.State, st.Reservations, st.Err)
 				}
 			})
@@ -66,13 +63,13 @@ func TestSnapshotEvery(t *testing.T) {
 
 // narrow is a transport whose pages come slowly.
 type narrow struct {
-	*hostile
+	*scripted
 	comes time.Duration
 }
 
 func (n narrow) RoundTrip(r *http.Request) (*http.Response, error) {
 	before := n.commands("reservation-get-page")
-	resp, err := n.hostile.RoundTrip(r)
+	resp, err := n.scripted.RoundTrip(r)
 	if err == nil && n.commands("reservation-get-page") > before {
 		resp.Body = &slowBody{resp.Body, n.comes}
 	}
@@ -91,12 +88,45 @@ func (b *slowBody) Read(p []byte) (int, error) {
 	return b.ReadCloser.Read(p)
 }
 
-// putMany has Kea hold some hosts.
-func (fx *fixture) putMany(n int) {
-	for i := range n {
-		fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{
-			SubnetID: 1, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:02:%02x:%02x", i>>8, i&0xff)),
-			IPAddress: netip.AddrFrom4([4]byte{10, 64, byte(1 + i>>8), byte(i)}),
+// TestUntilTried checks that resources wait for the first snapshot while it makes progress, but not
+// for a server that does not answer.
+func TestUntilTried(t *testing.T) {
+	skipIfShort(t)
+	const hosts, takes = 3000, 3 * time.Second // for each of four pages
+	for name, tc := range map[string]struct {
+		reason string
+		fault  *keatest.Fault
+		after  time.Duration
+		left   bool
+	}{
+		"Large":   {"Page after page comes.", nil, 8 * time.Second, true},
+		"Read":    {"All is read.", nil, 30 * time.Second, false},
+		"Hanging": {"There is no answer.", &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
+		"Hangs":   {"There are no more answers.", &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := newFixture(t, 1)
+				fx.config.Servers[0].Kea.Timeout = time.Minute
+				fx.config.Servers[0].Kea.Transport = &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
+					if strings.HasSuffix(command, "get-page") {
+						time.Sleep(takes)
+					}
+					return ""
+				}}
+				fx.putMany(hosts)
+				if tc.fault != nil {
+					fx.keas[0].Fail(*tc.fault)
+				}
+				fx.start()
+				time.Sleep(tc.after)
+				if got := fx.set.UntilTried(mirror.DeviceTopic(machine(0).Identifier)); (got > 0) != tc.left {
+					t.Errorf("%s After %s UntilTried(...) is %s, want more than 0: %t", tc.reason, tc.after, got, tc.left)
+				}
+				for _, k := range fx.keas {
+					k.ClearFaults()
+				}
+			})
 		})
 	}
 }

@@ -1,16 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package apply_test
+package servers
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
-	"net/netip"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -18,70 +12,13 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
-
-// hostile answers the commands for which reply returns something itself.
-type hostile struct {
-	http.RoundTripper
-
-	reply func(command string, n int) string
-
-	mu   sync.Mutex // guards sent
-	sent map[string]int
-}
-
-// count counts a command, and returns how often it was sent.
-func (h *hostile) count(command string) int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.sent[command]++
-	return h.sent[command]
-}
-
-// commands returns how often a command was sent.
-func (h *hostile) commands(command string) int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.sent[command]
-}
-
-// RoundTrip answers a command.
-func (h *hostile) RoundTrip(r *http.Request) (*http.Response, error) {
-	body, err := io.ReadAll(r.Body)
-	if err != nil {
-		return nil, err
-	}
-	var c struct {
-		Command string `json:"command"`
-	}
-	if err := json.Unmarshal(body, &c); err != nil {
-		return nil, err
-	}
-	if text := h.reply(c.Command, h.count(c.Command)); text != "" {
-		return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(text)), Request: r}, nil
-	}
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	return h.RoundTripper.RoundTrip(r)
-}
-
-// startHostile starts a set whose server answers some commands with what reply returns.
-func startHostile(t *testing.T, change func(*servers.Config), reply func(command string, n int) string) (*fixture, *hostile) {
-	t.Helper()
-	fx := newFixture(t)
-	fx.startKeas()
-	h := &hostile{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: reply}
-	fx.config.Servers[0].Kea.Transport = h
-	change(&fx.config)
-	fx.start()
-	return fx, h
-}
 
 const page = `[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": %d, "source-index": 0}}}]`
 
-// TestHostileServer: a server with a listing that has no end, or is more than is kept of one, is not
-// used, and says why. It is not read again before the next interval.
+// TestHostileServer checks that a server whose listing is endless or too large is not used, that
+// its status gives the reason, and that it is not read again before the next interval.
 func TestHostileServer(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason string
@@ -118,10 +55,9 @@ func TestHostileServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx, h := startHostile(t, func(c *servers.Config) { c.Memory = 1 << 20 }, tc.reply)
-				defer fx.stop()
+				fx, h := startScripted(t, func(c *Config) { c.Memory = 1 << 20 }, tc.reply)
 				st := fx.set.Servers()[0]
-				if st.State != servers.Down || st.Err == nil || !strings.Contains(st.Err.Error(), tc.want) {
+				if st.State != Down || st.Err == nil || !strings.Contains(st.Err.Error(), tc.want) {
 					t.Fatalf("%s The server is %s: %v", tc.reason, st.State, st.Err)
 				}
 				command := "reservation-get-page"
@@ -141,8 +77,8 @@ func TestHostileServer(t *testing.T) {
 	}
 }
 
-// TestChangingTexts: a server that words the same message differently each time enqueues no
-// resource, and is not announced as changed.
+// TestChangingTexts checks that a server that words the same message differently each time enqueues
+// no resources, and is not announced as changed.
 func TestChangingTexts(t *testing.T) {
 	skipIfShort(t)
 	const resources = 20
@@ -168,7 +104,7 @@ func TestChangingTexts(t *testing.T) {
 					hostileNow          atomic.Bool
 					announced, enqueued atomic.Int64
 				)
-				fx, h := startHostile(t, func(c *servers.Config) {
+				fx, h := startScripted(t, func(c *Config) {
 					c.Interval = time.Second
 					notify := c.Notify
 					c.Notify = func(c mirror.Changes) {
@@ -191,12 +127,15 @@ func TestChangingTexts(t *testing.T) {
 					}
 					return tc.reply(n)
 				})
-				defer fx.stop()
 				for i := range resources {
-					wantReservation(fx, i)
+					r := machine(i)
+					r.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: fx.config.Cluster, Resource: fmt.Sprintf("ns/vm%d", i)}, nil)
+					fx.keas[0].PutReservation(kea.TargetMemory, r)
 				}
-				time.Sleep(10 * time.Second)
-				fx.settle()
+				fx.tick(10 * time.Second)
+				if owned := fx.set.Mirror.Owned("kea1"); owned != resources {
+					t.Fatalf("the mirror contains %d reservations of the cluster, want %d", owned, resources)
+				}
 				announced.Store(0)
 				enqueued.Store(0)
 				hostileNow.Store(true)
@@ -222,15 +161,4 @@ var started = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 // severalKinds is an answer that is not understood, then a refusal, then a missing command.
 func severalKinds(n int) string {
 	return []string{`[]`, `[{"result": 1, "text": "no"}]`, `[{"result": 2}]`}[n%3]
-}
-
-// wantReservation reserves an address for a device.
-func wantReservation(fx *fixture, i int) {
-	name := fmt.Sprintf("vm%d", i)
-	desired := reservation.Desired{
-		Resource: "ns/" + name, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
-		Device: kea.HWAddress(fmt.Sprintf("02:00:00:00:01:%02x", i)), Address: netip.AddrFrom4([4]byte{10, 64, 1, byte(i)}),
-	}
-	fx.resources[name] = &resource{desired: desired, spec: desired}
-	fx.reconcile(name)
 }

@@ -58,7 +58,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 		return nil, err
 	}
 	if _, err := settings.Connection.ReadFiles(); err != nil {
-		return nil, flags.Rename(err)
+		return nil, flags.Rename(os.Getenv, err)
 	}
 	network, err := f.Network.parse(settings.Connection)
 	if err != nil {
@@ -70,15 +70,15 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 		}
 		ref = connection.DefaultRef
 	}
+	for _, ignored := range settings.IgnoredConnectionSettings() {
+		notef("Ignoring %s because %s.", ignored.Name, ignored.Reason)
+	}
 	if ref != (connection.Ref{}) {
 		kube, err := newClient()
 		if err != nil {
 			return nil, err
 		}
 		return providerconfig.LoadTarget(ctx, kube, network, ref)
-	}
-	for _, ignored := range settings.IgnoredConnectionSettings() {
-		notef("Ignoring %s because %s.", ignored.Name, ignored.Reason)
 	}
 	t := &connection.Target{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
 	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != ""); err != nil {

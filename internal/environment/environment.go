@@ -44,6 +44,10 @@ type Ignored struct{ Name, Reason string }
 // HasServers reports whether the environment names a Kea server.
 func (s Settings) HasServers() bool { return len(s.Connection.URLs) > 0 }
 
+func (s Settings) usesTLS() bool {
+	return slices.ContainsFunc(s.Connection.URLs, func(u string) bool { return strings.HasPrefix(u, "https:") })
+}
+
 // Limits of the ClusterProviderConfig's schema.
 const (
 	maxTimeoutSeconds = 300
@@ -70,7 +74,7 @@ func (v *variables) settings() (Settings, error) {
 	v.readTLS(c)
 	v.readLogin(c)
 	c.URLs = v.serverURLs(primary, c.HasFiles() || c.TLSSecret.Name != "")
-	if !slices.ContainsFunc(c.URLs, func(u string) bool { return strings.HasPrefix(u, "https:") }) {
+	if !s.usesTLS() {
 		v.ignore("no server URL starts with https://", tlsVariables...)
 	}
 	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")

@@ -60,11 +60,11 @@ func (f Flags) Names() []string {
 }
 
 // Rename returns an error that names the flags that are set instead of their variables.
-func (f Flags) Rename(err error) error {
+func (f Flags) Rename(getenv func(string) string, err error) error {
 	text := err.Error()
 	for _, r := range f.replacements() {
-		pair := strings.HasSuffix(r.variable, "_FILE") && cmp.Or(f.CertFile, f.KeyFile) != "" && r.flag != "--ca-file"
-		if r.value != "" || pair || r.flag == "--kea-url" && len(f.URLs) > 0 {
+		// With --kea-url, a missing setting is also named as a flag.
+		if r.value != "" || len(f.URLs) > 0 && r.variable != passwordVariable && getenv(r.variable) == "" {
 			text = strings.ReplaceAll(text, r.variable, r.flag)
 		}
 	}
@@ -86,15 +86,21 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 	s, err := v.settings()
 	errs := []error{err}
 	for _, ignored := range s.IgnoredConnectionSettings() {
-		if _, isFlag := values[ignored.Name]; (isFlag || len(f.URLs) > 0) && ignored.Name != "KEA_TLS_ENABLED" {
+		if _, isFlag := values[ignored.Name]; isFlag || len(f.URLs) > 0 {
 			errs = append(errs, fmt.Errorf("%s has no effect because %s", ignored.Name, ignored.Reason))
 		}
+	}
+	if f.Insecure && !s.usesTLS() {
+		errs = append(errs, errors.New("--insecure-skip-tls-verify has no effect because no server URL starts with https://"))
+	}
+	if f.Insecure && s.Connection.CAFile != "" {
+		errs = append(errs, errors.New("KEA_TLS_CA_FILE has no effect with --insecure-skip-tls-verify: remove one of them"))
 	}
 	if len(f.Names()) > 0 && !s.HasServers() && err == nil {
 		return Settings{}, fmt.Errorf("no Kea server is selected for %s: add --kea-url URL", strings.Join(f.Names(), ", "))
 	}
 	if err := errors.Join(errs...); err != nil {
-		return Settings{}, f.Rename(err)
+		return Settings{}, f.Rename(getenv, err)
 	}
 	return s, nil
 }
@@ -105,7 +111,6 @@ func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte,
 		return nil, errors.New("--kea-url must contain exactly one URL: repeat the flag for each server")
 	}
 	values := map[string]string{}
-	replaced := f.replacements()
 	if len(f.URLs) > 0 {
 		for _, name := range []string{"KEA_BASE_URL", "KEA_HOST", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS"} {
 			if strings.TrimSpace(getenv(name)) != "" {
@@ -113,7 +118,7 @@ func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte,
 			}
 		}
 	}
-	for _, r := range replaced {
+	for _, r := range f.replacements() {
 		if r.value == "" {
 			continue
 		}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// recordingProxy forwards commands to a Kea and records their names.
+type recordingProxy struct {
+	url string
+
+	mu       sync.Mutex // guards commands
+	commands []string
+}
+
+// startRecordingProxy starts a proxy that answers the forbidden command with HTTP 403, like Kea with
+// an account that may not send it.
+func startRecordingProxy(t *testing.T, k *testenv.Kea, forbidden string) *recordingProxy {
+	t.Helper()
+	backend, err := url.Parse(k.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, forward := &recordingProxy{}, httputil.NewSingleHostReverseProxy(backend)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		var request struct{ Command string }
+		if err := json.Unmarshal(body, &request); err != nil {
+			t.Errorf("the request %q is not a command: %v", body, err)
+		}
+		p.mu.Lock()
+		p.commands = append(p.commands, request.Command)
+		p.mu.Unlock()
+		if request.Command == forbidden {
+			http.Error(w, `{"result": 403, "text": "Forbidden"}`, http.StatusForbidden)
+			return
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		forward.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	p.url = server.URL
+	return p
+}
+
+// take returns the distinct commands since the last call.
+func (p *recordingProxy) take() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	out := slices.Compact(slices.Sorted(slices.Values(p.commands)))
+	p.commands = nil
+	return out
+}
+
+// readCommand matches the names of Kea's read commands. It is independent of the client's allow-list,
+// so that a write command on that list fails the test.
+var readCommand = regexp.MustCompile(`^list-commands$|-list$|-get($|-)`)
+
+// readOnlyManifests would add a subnet and a reservation, and adopt and change a subnet.
+const readOnlyManifests = `
+{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: new}, spec: {forProvider: {subnet: 10.9.0.0/24}}}
+---
+{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: old}, spec: {forProvider: {subnet: 10.123.0.0/24, validLifetime: 2h}}}
+---
+{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: vm}, spec: {forProvider: {subnet: 10.123.0.0/24, hwAddress: "02:00:00:00:00:02", ipAddress: 10.123.0.12}}}
+`
+
+// TestCommandsSendNoWrites runs the commands against servers to which the controllers would send a
+// write before any resource exists: network4-del to dissolve a leftover temporary network, and
+// reservation-del to find out whether there is a hosts-database.
+func TestCommandsSendNoWrites(t *testing.T) {
+	dir := t.TempDir()
+	program, err := testenv.BuildProvider(dir, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plane := testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"))
+	for name, content := range map[string][]byte{"kubeconfig": plane.Kubeconfig, "kea.yaml": []byte(readOnlyManifests)} {
+		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	scheme, err := newScheme()
+	if err != nil {
+		t.Fatal(err)
+	}
+	kube, err := client.New(plane.Config, client.Options{Scheme: scheme})
+	if err != nil {
+		t.Fatal(err)
+	}
+	leftover := testenv.DefaultSubnet()
+	leftover.SharedNetwork = kea.TemporaryNetwork
+	leftover.Reservations = []map[string]any{{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.11"}}
+	for name, tc := range map[string]struct {
+		options   testenv.KeaOptions
+		forbidden string
+	}{
+		"temporary-network": {options: testenv.KeaOptions{Subnets: []testenv.Subnet{leftover}}},
+		"unknown-database":  {options: testenv.KeaOptions{Postgres: testenv.StartPostgres(t)}, forbidden: "config-get"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			proxy := startRecordingProxy(t, testenv.StartKea(t, tc.options), tc.forbidden)
+			config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
+			config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: proxy.url}}
+			config.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+			if err := kube.Create(t.Context(), config); err != nil {
+				t.Fatal(err)
+			}
+			direct, stored := " --kea-url "+proxy.url, " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/"+name
+			_ = direct
+			for _, args := range []string{
+				"orphans" + stored, "orphans --subnets" + stored,
+			} {
+				cmd := exec.Command(program, strings.Fields(args)...)
+				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}
+				out, _ := cmd.CombinedOutput()
+				sent := proxy.take()
+				if status := cmd.ProcessState.ExitCode(); status != 0 && (status != 1 || strings.HasPrefix(args, "orphans")) || !slices.Contains(sent, "lease4-get-page") {
+					t.Errorf("provider %s did not read the server: exit status %d after the commands %v:\n%s", args, status, sent, out)
+				}
+				if writes := slices.DeleteFunc(sent, readCommand.MatchString); len(writes) > 0 {
+					t.Errorf("provider %s sent %v", args, writes)
+				}
+				// A command that attempts a write is wrong even if the client refuses to send it.
+				if bytes.Contains(out, []byte(kea.ErrReadOnlyClient.Error())) {
+					t.Errorf("provider %s attempted a write:\n%s", args, out)
+				}
+			}
+		})
+	}
+}

@@ -95,8 +95,8 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 ##@ Test
 
 # Packages that start goroutines are tested with the race detector, which is several times slower. -short
-# skips the tests of internal/reservation/apply that test-others runs without the race detector. The other
-# packages use the provider's build flags to share Go's build cache. The slowest packages come first.
+# skips the tests of internal/reservation/apply and internal/servers that test-others runs without the race
+# detector. The other packages use the provider's build flags to share Go's build cache. The slowest packages come first.
 CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle ./internal/controller/... ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
 SLOW := ./internal/integration ./internal/kea
 
@@ -115,7 +115,7 @@ test-concurrent:
 .PHONY: test-others
 test-others: export CGO_ENABLED = 0
 test-others:
-	go $(TEST) -trimpath ./internal/reservation/apply $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
+	go $(TEST) -trimpath ./internal/reservation/apply ./internal/servers $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
 	go -C hack/xpkg $(TEST) -trimpath ./...
 
 .PHONY: e2e

@@ -29,6 +29,7 @@ func (fx *fixture) readOnce(progress Progress) {
 // TestReadOnce checks that a single read includes the configuration of a large server, reports each
 // server's error, and sends nothing afterwards.
 func TestReadOnce(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		const hosts = snapshot.RoutineConfigurationLimit + 1
 		fx := newFixture(t, 2)

@@ -129,22 +129,25 @@ func TestCommandsSendNoWrites(t *testing.T) {
 				t.Fatal(err)
 			}
 			direct, stored := " --kea-url "+proxy.url, " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/"+name
-			_ = direct
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
+				"doctor" + direct, "doctor" + stored,
 			} {
 				cmd := exec.Command(program, strings.Fields(args)...)
 				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}
-				out, _ := cmd.CombinedOutput()
-				sent := proxy.take()
-				if status := cmd.ProcessState.ExitCode(); status != 0 && (status != 1 || strings.HasPrefix(args, "orphans")) || !slices.Contains(sent, "lease4-get-page") {
-					t.Errorf("provider %s did not read the server: exit status %d after the commands %v:\n%s", args, status, sent, out)
+				var stdout, stderr strings.Builder
+				cmd.Stdout, cmd.Stderr = &stdout, &stderr
+				err := cmd.Run()
+				sent, out := proxy.take(), stdout.String()+stderr.String()
+				// The exit status depends on the findings, but a command that fails prints no results.
+				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") {
+					t.Errorf("provider %s did not read the server: %v after the commands %v:\n%s", args, err, sent, out)
 				}
 				if writes := slices.DeleteFunc(sent, readCommand.MatchString); len(writes) > 0 {
 					t.Errorf("provider %s sent %v", args, writes)
 				}
 				// A command that attempts a write is wrong even if the client refuses to send it.
-				if bytes.Contains(out, []byte(kea.ErrReadOnlyClient.Error())) {
+				if strings.Contains(out, kea.ErrReadOnlyClient.Error()) {
 					t.Errorf("provider %s attempted a write:\n%s", args, out)
 				}
 			}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/snapshot"
 )
 
 // Health is the availability of a server. The zero value means that it has not answered yet.
@@ -104,7 +103,7 @@ func (h *health) read(now time.Time) {
 	h.state = Up
 }
 
-// Errors of a server that is unusable with its current configuration.
+// Errors of a server that answers.
 var (
 	// errSeveralProcesses reports that the URL reaches several servers, each with its own
 	// reservations and subnets. The cause is a load balancer or a host name with several addresses.
@@ -141,11 +140,3 @@ func IsUnavailable(err error) bool {
 	var notUsed *notUsedError
 	return errors.As(err, &unreachable) || errors.As(err, &notUsed)
 }
-
-// Names of package snapshot that callers use together with a Config or a ServerStatus.
-var (
-	ErrNoDatabase       = snapshot.ErrNoDatabase
-	ErrDatabaseReadOnly = snapshot.ErrDatabaseReadOnly
-	ErrNoSubnets        = snapshot.ErrNoSubnets
-	errDatabaseUnclear  = snapshot.ErrDatabaseUnclear
-)

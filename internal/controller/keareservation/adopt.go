@@ -6,6 +6,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
@@ -42,8 +43,8 @@ func sameSubnet(a, b *v1alpha1.KeaReservation) bool {
 	if x, y := a.Status.AtProvider.SubnetID, b.Status.AtProvider.SubnetID; x != nil && y != nil {
 		return *x == *y
 	}
-	x, errX := subnetOf(a.Spec.ForProvider)
-	y, errY := subnetOf(b.Spec.ForProvider)
+	x, errX := convert.ReservationSubnet(a.Spec.ForProvider)
+	y, errY := convert.ReservationSubnet(b.Spec.ForProvider)
 	return errX == nil && errY == nil && x == y
 }
 

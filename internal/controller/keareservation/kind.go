@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -30,9 +31,11 @@ func Kind(sets *connection.Sets, all lifecycle.Finder[*v1alpha1.KeaReservation])
 func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 	return lifecycle.Kind[*v1alpha1.KeaReservation]{
 		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
-		New:           func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
-		NewList:       func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		Subnet:        func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) { return subnetOf(mg.Spec.ForProvider) },
+		New:     func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
+		NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		Subnet: func(mg *v1alpha1.KeaReservation) (kea.SubnetRef, error) {
+			return convert.ReservationSubnet(mg.Spec.ForProvider)
+		},
 		ExternalKey:   externalKeyOf,
 		CreationState: creationStateOf,
 		IsBlocked:     isBlocked,
@@ -85,13 +88,13 @@ func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 	}
 	address, err := netip.ParseAddr(text)
 	add(mirror.AddressTopic(address), err == nil)
-	if subnet, err := subnetOf(p); err == nil {
+	if subnet, err := convert.ReservationSubnet(p); err == nil {
 		add(mirror.PrefixTopic(subnet.Prefix), subnet.Prefix.IsValid())
 		add(mirror.SubnetIDTopic(subnet.ID), !subnet.Prefix.IsValid())
 	}
-	ids := []uint32{lastSubnetID(last.SubnetID)}
+	ids := []uint32{convert.SubnetID(last.SubnetID)}
 	for _, s := range last.Servers {
-		ids = append(ids, lastSubnetID(s.SubnetID))
+		ids = append(ids, convert.SubnetID(s.SubnetID))
 	}
 	for i, id := range ids {
 		add(mirror.SubnetIDTopic(id), id != 0 && (i == 0 || id != ids[0]))

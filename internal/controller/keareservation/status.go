@@ -95,13 +95,13 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 		// The last subnet-id identifies the network if its prefix becomes wider or narrower. The
 		// prefix from the spec fills the SUBNET column of kubectl.
 		out.SubnetID = mg.Status.AtProvider.SubnetID
-		if ref, err := subnetOf(mg.Spec.ForProvider); err == nil && ref.Prefix.IsValid() {
+		if ref, err := convert.ReservationSubnet(mg.Spec.ForProvider); err == nil && ref.Prefix.IsValid() {
 			out.Subnet = ref.Prefix.String()
 		}
 	}
 	switch {
 	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
-		setObserved(&out, o.Observed)
+		convert.SetReservationStatus(&out, o.Observed)
 	case o.Observed == nil && awaitsRestore(mg, o):
 		found := out
 		out = mg.Status.AtProvider
@@ -140,27 +140,12 @@ func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []r
 			if s.State == reservation.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
 				out[i] = reservation.ServerPlan{
 					Name: s.Name, State: reservation.Reserved, Exists: true, Unavailable: true,
-					SubnetID: lastSubnetID(last.SubnetID),
+					SubnetID: convert.SubnetID(last.SubnetID),
 				}
 			}
 		}
 	}
 	return out
-}
-
-// setObserved sets the fields of a reservation.
-func setObserved(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
-	out.HWAddress = convert.Printable(r.Identifier.Value)
-	if r.IPAddress.IsValid() {
-		out.IPAddress = r.IPAddress.String()
-	}
-	for _, f := range textFields(out, r) {
-		*f.status = convert.Printable(*f.kea)
-	}
-	out.ClientClasses = convert.AllPrintable(r.ClientClasses)
-	for _, o := range r.OptionData {
-		out.OptionData = append(out.OptionData, convert.ObservedOption(o))
-	}
 }
 
 // bounded shortens a message, which may contain text from Kea, to one line of limited length.
@@ -174,7 +159,7 @@ func subnetOptions(last v1alpha1.KeaReservationObservation, o apply.Observation)
 	}
 	same := last.Subnet == o.Subnet.Prefix.String()
 	if !o.Subnet.Prefix.IsValid() { // Kea cannot list its subnets.
-		same = lastSubnetID(last.SubnetID) == o.Subnet.ID
+		same = convert.SubnetID(last.SubnetID) == o.Subnet.ID
 	}
 	if !same {
 		last = v1alpha1.KeaReservationObservation{}

@@ -3,12 +3,9 @@
 package keasubnet
 
 import (
-	"net/netip"
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
@@ -44,27 +41,4 @@ func reportedLosses(mg *v1alpha1.KeaSubnet) []string {
 		return nil
 	}
 	return strings.Split(names, lossSeparator)
-}
-
-// lastOpaque returns the options in a status whose content Kea does not return.
-func lastOpaque(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
-	out := kea.SubnetConfig{OptionData: opaqueOptions(last.OptionData)}
-	for _, p := range last.Pools {
-		if options := opaqueOptions(p.OptionData); len(options) > 0 {
-			pool := kea.PoolConfig{OptionData: options}
-			pool.Range.First, _ = netip.ParseAddr(p.First)
-			pool.Range.Last, _ = netip.ParseAddr(p.Last)
-			out.Pools = append(out.Pools, pool)
-		}
-	}
-	return out
-}
-
-func opaqueOptions(all []v1alpha1.OptionObservation) (out []kea.OptionData) {
-	for _, observed := range all {
-		if o := convert.OptionOf(v1alpha1.OptionData(observed)); o.Opaque() {
-			out = append(out, o)
-		}
-	}
-	return out
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -36,7 +37,7 @@ func Kind(sets *connection.Sets, all lifecycle.Finder[*v1alpha1.KeaSubnet]) life
 		New:     func() *v1alpha1.KeaSubnet { return &v1alpha1.KeaSubnet{} },
 		NewList: func() client.ObjectList { return &v1alpha1.KeaSubnetList{} },
 		Subnet: func(mg *v1alpha1.KeaSubnet) (kea.SubnetRef, error) {
-			prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
+			prefix, err := convert.SubnetPrefix(mg.Spec.ForProvider.Subnet)
 			return kea.SubnetRef{Prefix: prefix}, err
 		},
 		ExternalKey:   externalKeyOf,
@@ -64,7 +65,7 @@ func forget(mg *v1alpha1.KeaSubnet, set *servers.Set) {
 
 // setExternalName sets the external name to the prefix.
 func setExternalName(mg *v1alpha1.KeaSubnet) error {
-	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
+	prefix, err := convert.SubnetPrefix(mg.Spec.ForProvider.Subnet)
 	if err == nil {
 		meta.SetExternalName(mg, prefix.String())
 	}
@@ -73,7 +74,7 @@ func setExternalName(mg *v1alpha1.KeaSubnet) error {
 
 // externalKeyOf returns the topic of the subnet's configuration, or "" if the prefix is invalid.
 func externalKeyOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
-	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
+	prefix, err := convert.SubnetPrefix(mg.Spec.ForProvider.Subnet)
 	if err != nil {
 		return ""
 	}
@@ -82,13 +83,13 @@ func externalKeyOf(mg *v1alpha1.KeaSubnet) mirror.Topic {
 
 // TopicsOf returns the topics that a KeaSubnet depends on: the subnet's configuration and existence.
 func TopicsOf(mg *v1alpha1.KeaSubnet) []mirror.Topic {
-	prefix, err := prefixOf(mg.Spec.ForProvider.Subnet)
+	prefix, err := convert.SubnetPrefix(mg.Spec.ForProvider.Subnet)
 	if err != nil {
 		return nil
 	}
 	out := []mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}
 	last := mg.Status.AtProvider
-	if id := lastID(last.SubnetID); id != 0 {
+	if id := convert.SubnetID(last.SubnetID); id != 0 {
 		out = append(out, mirror.SubnetIDTopic(id))
 	}
 	if former, err := netip.ParsePrefix(last.Subnet); err == nil && former != prefix {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,8 @@ func TestProgramOutput(t *testing.T) {
 		args, env, dotEnv string
 		want              string
 		succeeds          bool
+		// status is the exit status of a failure. 0 means 1.
+		status int
 	}{
 		"VersionFlag":        {args: "--version", want: "provider-kea dev go", succeeds: true},
 		"VersionCommand":     {args: "version", want: "provider-kea dev go", succeeds: true},
@@ -38,6 +41,11 @@ func TestProgramOutput(t *testing.T) {
 		"MissingCAFile":      {env: "KEA_URL=https://kea KEA_TLS_ENABLED=true KEA_TLS_CA_FILE=ca.crt", want: `KEA_TLS_CA_FILE "ca.crt"`},
 		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none"`},
 		"DotEnvOverridden":   {dotEnv: "KEA_URL=http://kea\nKEA_PORT=none\n", env: "KEA_PORT=8000", want: noCluster},
+		"DoctorUnknownFlag":  {args: "doctor --password=s3cret", want: "unknown flag --password", status: 2},
+		"DoctorFormat":       {args: "doctor -o xml", want: "--output must be one of", status: 2},
+		"DoctorNoServer":     {args: "doctor", want: "no Kea server is selected", status: 2},
+		"DoctorNoCluster":    {args: "doctor --provider-config ClusterProviderConfig/default", want: noCluster, status: 2},
+		"DoctorDotEnv":       {args: "doctor", dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: "cannot parse the file .env", status: 2},
 		"DotEnvInvalid":      {dotEnv: `KEA_BASIC_AUTH_PASSWORD="s3cret`, want: "cannot parse the file .env"},
 	}
 	for name, tc := range cases {
@@ -52,6 +60,9 @@ func TestProgramOutput(t *testing.T) {
 			}
 			raw, err := cmd.CombinedOutput()
 			out := string(raw)
+			if status := cmd.ProcessState.ExitCode(); !tc.succeeds && status != cmp.Or(tc.status, 1) {
+				t.Errorf("the exit status is %d, want %d", status, cmp.Or(tc.status, 1))
+			}
 			if (err == nil) != tc.succeeds || !strings.Contains(out, tc.want) || strings.Count(out, "\n") != 1 || strings.Contains(out, "s3cret") {
 				t.Errorf("want one line with %q, got the result %v and the output:\n%s", tc.want, err, out)
 			}

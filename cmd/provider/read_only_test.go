@@ -132,6 +132,7 @@ func TestCommandsSendNoWrites(t *testing.T) {
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
+				"plan -f kea.yaml" + direct, "plan -f kea.yaml" + stored,
 			} {
 				cmd := exec.Command(program, strings.Fields(args)...)
 				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}

@@ -21,6 +21,7 @@ type cli struct {
 
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
 	Doctor  doctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
+	Import  importCommand  `cmd:"" help:"Print KeaSubnets and KeaReservations for the content of Kea. Changes nothing."`
 	Plan    planCommand    `cmd:"" help:"Show what the provider would create, adopt or change in Kea. Changes nothing."`
 	Orphans orphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand `cmd:"" help:"Print the version and exit."`

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/importer"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// importCommand prints manifests for the subnets and reservations in Kea.
+type importCommand struct {
+	Subnet    []string `placeholder:"PREFIX|ID" help:"Import only this subnet and its reservations. Repeat the flag for several subnets."`
+	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the resources. The default is the namespace of a ProviderConfig, or else none."`
+	Manage    bool     `help:"Let the provider change and delete the imported objects. Without this flag, the resources only observe Kea."`
+	ConfigRef string   `placeholder:"KIND/NAME" help:"Provider configuration that the resources refer to. The default is --provider-config, or else ClusterProviderConfig/default."`
+	Output    string   `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml, or json for a List."`
+
+	Target targetFlags `embed:""`
+}
+
+// Run prints the manifests to standard output, and everything that they lack to standard error.
+func (c *importCommand) Run(ctx context.Context) error {
+	target, err := c.Target.resolve(ctx, clusterIfNamed)
+	if err != nil {
+		return err
+	}
+	options, err := c.options(target.Ref)
+	if err != nil {
+		return err
+	}
+	set, err := readTarget(ctx, target)
+	if err != nil {
+		return err
+	}
+	defer set.Close()
+	progress := newProgressLine()
+	progress.show("Checking the subnets and reservations")
+	result, err := importer.Import(ctx, set, options)
+	progress.clear()
+
+	for _, unread := range result.Unread {
+		notef("%s", kea.Printable(unread.Error(), kea.MaxMessage))
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(result.Unread) == len(set.All()):
+		return errors.New("nothing was imported, because no server could be read: run provider doctor with the same servers")
+	case c.Output == "json":
+		err = result.WriteJSON(os.Stdout)
+	default:
+		err = result.WriteYAML(os.Stdout)
+	}
+	if err = errors.Join(err, result.WriteNotes(os.Stderr)); err != nil || len(result.Unread) == 0 {
+		return err
+	}
+	return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run provider doctor with the same servers",
+		len(result.Unread), len(set.All()))
+}
+
+// options returns the options that the flags select. read is the provider configuration of the
+// servers.
+func (c *importCommand) options(read connection.Ref) (importer.Options, error) {
+	o := importer.Options{Namespace: c.Namespace, Manage: c.Manage, ProviderConfig: xpv2.ProviderConfigReference{Kind: read.Kind, Name: read.Name}}
+	if c.Namespace != "" && len(validation.IsDNS1123Label(c.Namespace)) > 0 {
+		return o, fmt.Errorf("cannot use --namespace %q: write up to 63 lowercase letters, digits and hyphens, such as dhcp", c.Namespace)
+	}
+	switch {
+	case c.ConfigRef != "":
+		ref, err := connection.ParseRef(c.ConfigRef)
+		if err != nil {
+			return o, fmt.Errorf("cannot use --config-ref %q: %w", c.ConfigRef, err)
+		}
+		o.ProviderConfig = xpv2.ProviderConfigReference{Kind: ref.Kind, Name: ref.Name}
+	case read.Namespace == "":
+	case c.Namespace == "":
+		o.Namespace = read.Namespace
+	case c.Namespace != read.Namespace:
+		return o, fmt.Errorf("resources in namespace %s cannot use %s: omit --namespace, or name another provider configuration with --config-ref", c.Namespace, read.Path())
+	}
+	for _, text := range c.Subnet {
+		ref, err := importer.ParseSubnet(text)
+		if err != nil {
+			return o, fmt.Errorf("cannot use --subnet: %w", err)
+		}
+		o.Subnets = append(o.Subnets, ref)
+	}
+	return o, nil
+}

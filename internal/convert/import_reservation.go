@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package convert
+
+import (
+	"errors"
+	"net/netip"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// ImportReservation returns the spec that describes a reservation in Kea, and the settings that the
+// spec omits. The spec names the subnet by prefix, or by its ID if prefix is the zero value.
+// definitions are the entries of option-def, and validate applies the API server's rules. The error
+// explains why no KeaReservation can describe the reservation.
+func ImportReservation(r kea.Reservation, prefix netip.Prefix, definitions []kea.OptionDefinition,
+	validate func(v1alpha1.KeaReservationParameters) error,
+) (v1alpha1.KeaReservationParameters, []Omission, error) {
+	type spec = v1alpha1.KeaReservationParameters
+	switch {
+	case r.SubnetID == 0:
+		return spec{}, nil, errors.New("a KeaReservation cannot describe a global reservation")
+	case r.Identifier.Type != kea.TypeHWAddress:
+		return spec{}, nil, errors.New("a KeaReservation can identify its client only by hw-address")
+	case !r.IPAddress.IsValid():
+		return spec{}, nil, errors.New("it has no address, and a KeaReservation without ipAddress would reserve the address of the client's lease")
+	}
+	b := specBuilder[spec]{required: spec{HWAddress: r.Identifier.Value, IPAddress: r.IPAddress.String()}}
+	if prefix.IsValid() {
+		b.required.Subnet = prefix.Masked().String()
+	} else {
+		b.required.SubnetID = new(int64(r.SubnetID))
+	}
+	text := func(name, value string, set func(*spec, *string)) {
+		if value != "" {
+			b.add(name, value, textProblem(value), func(s *spec) { set(s, &value) })
+		}
+	}
+	text("hostname", r.Hostname, func(s *spec, v *string) { s.Hostname = v })
+	text("next-server", r.NextServer, func(s *spec, v *string) { s.NextServer = v })
+	text("server-hostname", r.ServerHostname, func(s *spec, v *string) { s.ServerHostname = v })
+	text("boot-file-name", r.BootFileName, func(s *spec, v *string) { s.BootFileName = v })
+	b.addClasses(memberClientClasses, r.ClientClasses, func(s *spec, v []string) { s.ClientClasses = v })
+	b.addOptions(r.OptionData, "", definitions, func(s *spec, o v1alpha1.OptionData) { s.OptionData = append(s.OptionData, o) })
+	return b.build(validate)
+}

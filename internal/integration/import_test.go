@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+var updateImports = flag.Bool("update-imports", false, "rewrite the expected output in testdata/import")
+
+// output is the output of a command.
+type output struct{ stdout, stderr string }
+
+// runFor runs the program with a standard input, and checks its exit status.
+func runFor(t *testing.T, status int, stdin string, args ...string) output {
+	t.Helper()
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), shared.program, args...)
+	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = testenv.ProviderEnviron(), strings.NewReader(stdin), &stdout, &stderr
+	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
+		t.Fatalf("provider %s: want exit status %d, got %v:\n%s%s", strings.Join(args, " "), status, err, &stdout, &stderr)
+	}
+	return output{stdout.String(), stderr.String()}
+}
+
+// checkImport compares the output of an import with a file in testdata/import.
+func checkImport(t *testing.T, name string, got output) {
+	t.Helper()
+	file, text := filepath.Join("testdata", "import", name), got.stderr+got.stdout
+	if *updateImports {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), text); diff != "" {
+		t.Errorf("%s (rewrite it with -update-imports): -want, +got:\n%s", file, diff)
+	}
+}
+
+// objectsIn reads YAML or JSON as kubectl does.
+func objectsIn(t *testing.T, text string) (out []unstructured.Unstructured) {
+	t.Helper()
+	for d := yaml.NewYAMLOrJSONDecoder(strings.NewReader(text), 4096); ; {
+		var u unstructured.Unstructured
+		switch err := d.Decode(&u); {
+		case errors.Is(err, io.EOF):
+			return out
+		case err != nil:
+			t.Fatal(err)
+		case u.IsList():
+			list, _ := u.ToList()
+			out = append(out, list.Items...)
+		default:
+			out = append(out, u)
+		}
+	}
+}
+
+// applyImport imports the servers into the fixture's namespace, and waits until every resource is
+// Ready. It returns the resources.
+func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned) {
+	t.Helper()
+	imported := runFor(t, 0, "", append([]string{"import", "--namespace", fx.namespace}, args...)...)
+	for _, u := range objectsIn(t, imported.stdout) {
+		if err := fx.client.Create(t.Context(), &u, client.FieldValidation("Strict")); err != nil {
+			t.Fatal(err)
+		}
+		var r conditioned = &v1alpha1.KeaReservation{}
+		if u.GetKind() == v1alpha1.KeaSubnetKind {
+			r = &v1alpha1.KeaSubnet{}
+		}
+		r.SetNamespace(u.GetNamespace())
+		r.SetName(u.GetName())
+		out = append(out, r)
+	}
+	for _, r := range out {
+		fx.await(r, isReady, isSynced)
+	}
+	return out
+}
+
+// withoutMarkers returns the answer to config-get without ownership markers, and their number. Lists
+// of reservations become maps, because an update moves a reservation to the end of its list.
+func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
+	t.Helper()
+	var answer struct{ Dhcp4 any }
+	if err := json.Unmarshal((&fixture{t: t, kea: k}).mustAsk("config-get", object{}), &answer); err != nil {
+		t.Fatal(err)
+	}
+	var strip func(value any)
+	strip = func(value any) {
+		list, _ := value.([]any)
+		for _, item := range list {
+			strip(item)
+		}
+		members, _ := value.(object)
+		for _, member := range members {
+			strip(member)
+		}
+		if context, _ := members["user-context"].(object); context[kea.MarkerKey] != nil {
+			markers++
+			if delete(context, kea.MarkerKey); len(context) == 0 {
+				delete(members, "user-context")
+			}
+		}
+		if hosts, ok := members["reservations"].([]any); ok {
+			counts := map[string]int{}
+			for _, host := range hosts {
+				text, _ := json.Marshal(host)
+				counts[string(text)]++
+			}
+			members["reservations"] = counts
+		}
+	}
+	strip(answer.Dhcp4)
+	return answer.Dhcp4, markers
+}
+
+// checkManagedImport applies an import with --manage, and checks that each server gains a number of
+// ownership markers and does not change otherwise.
+func (fx *fixture) checkManagedImport(t *testing.T, added int, keas ...*testenv.Kea) {
+	t.Helper()
+	args, configs, markers := []string{"--manage", "--config-ref", "ClusterProviderConfig/" + fx.namespace}, make([]any, len(keas)), make([]int, len(keas))
+	for i, k := range keas {
+		args = append(args, "--kea-url", k.URL)
+		configs[i], markers[i] = withoutMarkers(t, k)
+	}
+	fx.applyImport(t, args...)
+	for i, k := range keas {
+		// A resource can be Ready before its marker is written.
+		testenv.Eventually(t, "the ownership markers", func(context.Context) error {
+			if _, now := withoutMarkers(t, k); now != markers[i]+added {
+				return fmt.Errorf("Kea has %d new markers, want %d", now-markers[i], added)
+			}
+			return nil
+		})
+		after, _ := withoutMarkers(t, k)
+		if diff := cmp.Diff(configs[i], after); diff != "" {
+			t.Errorf("config-get of server %d: -before, +after:\n%s", i+1, diff)
+		}
+	}
+}
+
+// handWrittenKea returns a fixture whose Kea has the configuration in testdata/import/kea.json, and
+// a hostname that is not UTF-8.
+func handWrittenKea(t *testing.T) *fixture {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", "import", "kea.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var config map[string]json.RawMessage // A number must keep its spelling.
+	if err := json.Unmarshal(text, &config); err != nil {
+		t.Fatal(err)
+	}
+	o := testenv.KeaOptions{Extra: object{}}
+	for name, value := range config {
+		o.Extra[name] = value
+	}
+	fx := newFixture(t, o)
+	fx.putHost(inMemory, "00:02:12:00:00:0b", "10.1.0.23", object{"hostname": "café"}) // Sent as Latin-1.
+	return fx
+}
+
+func TestImport(t *testing.T) {
+	t.Parallel()
+	fx := handWrittenKea(t)
+	command := []string{"import", "--kea-url", fx.kea.URL}
+	first := runFor(t, 0, "", command...)
+	checkImport(t, "single.txt", first)
+	equal(t, "a second import", runFor(t, 0, "", command...), first)
+
+	asJSON := runFor(t, 0, "", append(command, "-o", "json")...)
+	for _, manifests := range []output{first, asJSON} {
+		runFor(t, 0, manifests.stdout, "plan", "--kea-url", fx.kea.URL, "-f", "-") // Status 0 means no changes.
+	}
+	if diff := cmp.Diff(objectsIn(t, first.stdout), objectsIn(t, asJSON.stdout)); diff != "" {
+		t.Errorf("-YAML, +JSON:\n%s", diff)
+	}
+	checkImport(t, "selected.txt", runFor(t, 0, "", append(command, "--subnet", "10.2.3.9/24", "--subnet", "20", "--manage", "-n", "dhcp")...))
+	unknown := runFor(t, 2, "", append(command, "--subnet", "1", "--subnet", "10.99.0.0/24")...)
+	equal(t, "the output for an unknown subnet", unknown.stdout, "")
+	contains(t, "the error", unknown.stderr, "no server that was read has 10.99.0.0/24")
+
+	// The subnet and the reservation with option 43 get no marker.
+	fx.checkManagedImport(t, len(objectsIn(t, first.stdout))-2, fx.kea)
+	contains(t, "an import of managed objects", runFor(t, 0, "", command...).stderr,
+		"it already belongs to KeaSubnet "+fx.namespace+"/subnet-10-1-0-0-24", "KeaSubnets: 1, KeaReservations: 1,")
+}
+
+// TestImportObserves checks that the default manifests become Ready without any change in Kea.
+func TestImportObserves(t *testing.T) {
+	t.Parallel()
+	fx := handWrittenKea(t)
+	before := string(fx.mustAsk("config-get", object{}))
+	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(kubeconfig, shared.plane.Kubeconfig, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if len(fx.applyImport(t, "--kubeconfig", kubeconfig, "--provider-config", "ClusterProviderConfig/"+fx.namespace)) == 0 {
+		t.Fatal("nothing was imported")
+	}
+	equal(t, "config-get", string(fx.mustAsk("config-get", object{})), before)
+}
+
+func TestImportLoadBalancingPair(t *testing.T) {
+	t.Parallel()
+	host := func(n int, hostname string) object {
+		return object{"hw-address": macOf(n), "ip-address": fmt.Sprintf("10.123.0.%d", n), "hostname": hostname}
+	}
+	// Each server has its own value of name, and its own ID for one subnet.
+	options := func(name string, id int, hosts ...object) testenv.KeaOptions {
+		return testenv.KeaOptions{WaitsForPartner: true, Subnets: []testenv.Subnet{
+			{ID: 1, Prefix: subnet, Reservations: append(hosts, host(1, "same"), host(2, name)), Extra: object{
+				"server-hostname": name, "boot-file-name": "same",
+				"option-data": []object{{"name": "routers", "data": "10.123.0.254"}, {"name": "domain-name", "data": name}},
+				"pools": []object{
+					{"pool": "10.123.0.100-10.123.0.149", "client-classes": []string{"HA_kea1"}},
+					{"pool": "10.123.0.150-10.123.0.199", "client-classes": []string{"HA_kea2"}},
+				},
+			}},
+			{ID: 2, Prefix: "10.2.0.0/24", Pools: []string{"10.2.0.100-10.2.0.199"}},
+			{ID: id, Prefix: "10.3.0.0/24", Reservations: []object{{"hw-address": mac, "ip-address": "10.3.0.10"}}},
+			{ID: id + 10, Prefix: fmt.Sprintf("10.%d.0.0/24", id+10)},
+		}}
+	}
+	p := pairOf(t, &shared.environment, testenv.LoadBalancing, options("one", 3, host(3, "only")), options("two", 4))
+	command := []string{"import", "--kea-url", p.kea1.URL, "--kea-url", p.kea2.URL}
+	imported := runFor(t, 0, "", command...)
+	checkImport(t, "pair.txt", imported)
+	runFor(t, 0, imported.stdout, append([]string{"plan", "-f", "-"}, command[1:]...)...)
+	p.checkManagedImport(t, len(objectsIn(t, imported.stdout)), p.kea1.Kea, p.kea2.Kea)
+}
+
+func TestImportWithServerDown(t *testing.T) {
+	t.Parallel()
+	s := testenv.DefaultSubnet()
+	s.Reservations = []object{{"hw-address": mac, "ip-address": "10.123.0.10"}}
+	up, down := testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s}}), httptest.NewServer(http.HandlerFunc(
+		func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	defer down.Close()
+	partial := runFor(t, 2, "", "import", "--kea-url", down.URL, "--kea-url", up.URL)
+	equal(t, "the number of manifests", len(objectsIn(t, partial.stdout)), 2)
+	contains(t, "the notes", partial.stderr, "cannot read server kea1", "the import is incomplete")
+
+	nothing := runFor(t, 2, "", "import", "--kea-url", down.URL, "-o", "json")
+	equal(t, "the output", nothing.stdout, "")
+	contains(t, "the notes", nothing.stderr, "cannot read server kea1", "nothing was imported")
+}
+
+// TestImportWithoutConfigGet checks that an account that may not read the global values does not
+// freeze the inherited lifetimes.
+func TestImportWithoutConfigGet(t *testing.T) {
+	t.Parallel()
+	target, _ := url.Parse(testenv.StartKea(t, testenv.KeaOptions{}).URL)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	restricted := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if r.Body = io.NopCloser(bytes.NewReader(body)); bytes.Contains(body, []byte(`"config-get"`)) {
+			http.Error(w, `{"result": 403, "text": "Forbidden"}`, http.StatusForbidden)
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	defer restricted.Close()
+	got := runFor(t, 0, "", "import", "--kea-url", restricted.URL)
+	contains(t, "the notes", got.stderr, "omitted: lifetimes and timers", "KeaSubnets: 1,")
+	equal(t, "whether the spec has a lifetime", strings.Contains(got.stdout, "Lifetime"), false)
+}
+
+// TestImportFromDatabase imports from a Kea that has a hosts-database but no subnet commands.
+func TestImportFromDatabase(t *testing.T) {
+	t.Parallel()
+	db := postgres(t)
+	s := testenv.DefaultSubnet()
+	s.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.1", "hostname": "in-file"}}
+	fx := newFixture(t, testenv.KeaOptions{Postgres: db, Hooks: []string{testenv.HookHostCmds}, Subnets: []testenv.Subnet{s}})
+	fx.putHost(inDatabase, macOf(2), "10.123.0.2", object{"hostname": "in-database"})
+	fx.putHost(inDatabase, macOf(3), "10.123.0.3", object{"option-data": []object{{"name": "domain-name-servers", "data": "10.0.0.1,"}}})
+	fx.putHost(inDatabase, macOf(4), "10.123.0.4", nil)
+	fx.putHost(inMemory, macOf(5), "10.123.0.4", nil) // Kea checks for duplicates only within one store.
+	command := []string{"import", "--kea-url", fx.kea.URL, "--subnet", subnet}
+	checkImport(t, "database.txt", runFor(t, 0, "", command...))
+	contains(t, "the notes", runFor(t, 0, "", append(command, "--manage")...).stderr,
+		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
+	managed := fx.applyImport(t, "--kea-url", fx.kea.URL, "--manage", "--config-ref", "ClusterProviderConfig/"+fx.namespace)
+	equal(t, "the number of resources", len(managed), 1)
+}

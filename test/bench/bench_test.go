@@ -45,8 +45,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// BenchmarkFleet measures a fleet as often as -runs says, each time with servers of its own.
-func BenchmarkFleet(b *testing.B) {
+// BenchmarkFleet measures the controllers with a real API server.
+func BenchmarkFleet(b *testing.B) { measure(b, fleet) }
+
+// measure repeats a run as often as -runs says, each time with its own servers.
+func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
+	b.Helper()
 	n, err := parseSize(*sizeFlag)
 	if err != nil {
 		b.Fatal(err)
@@ -62,7 +66,7 @@ func BenchmarkFleet(b *testing.B) {
 	var reports []*report
 	for i := range *runsFlag {
 		b.Run(strconv.Itoa(i+1), func(b *testing.B) {
-			reports = append(reports, fleet(b, n))
+			reports = append(reports, run(b, n))
 			b.ReportMetric(0, "ns/op") // How long it all took says nothing.
 		})
 		if len(reports) <= i {
@@ -84,7 +88,7 @@ func fleet(b *testing.B, n int) *report {
 	b.Helper()
 	began := time.Now()
 	w := newWorld(b, n)
-	r := &report{machines: n, about: w.about()}
+	r := &report{section: "Results", machines: n, about: w.about()}
 	fmt.Fprintln(os.Stdout, r.about)
 
 	w.startProvider()

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -51,13 +52,13 @@ func loadAverage() string {
 	return one
 }
 
-func (w *world) keaVersion() string {
-	w.b.Helper()
-	k := newKeaClient(w.kea.URL)
+func keaVersion(b *testing.B, url string) string {
+	b.Helper()
+	k := newKeaClient(url)
 	defer k.http.CloseIdleConnections()
-	a, err := k.ask(w.b.Context(), "version-get", nil)
+	a, err := k.ask(b.Context(), "version-get", nil)
 	if err != nil {
-		w.b.Fatal(err)
+		b.Fatal(err)
 	}
 	return a.Text
 }

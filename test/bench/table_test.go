@@ -26,6 +26,8 @@ type row struct {
 
 // A report contains the figures of one run.
 type report struct {
+	// section is the heading in the page above the table of these figures.
+	section  string
 	machines int
 	about    string
 	limits   limits
@@ -58,6 +60,9 @@ func thousands(n int) string {
 
 // figures returns the measured rows, followed by the baselines and the environment.
 func (r *report) figures() []row {
+	if r.limits == (limits{}) {
+		return slices.Concat(r.rows, []row{{what: environment, got: r.about}})
+	}
 	return slices.Concat(r.rows, []row{
 		{what: "Baseline: machines per second that the API server allows", got: fmt.Sprintf("%.0f", r.limits.fourWrites())},
 		{what: "Baseline: reservation-add commands per second", got: fmt.Sprintf("%.0f", r.limits.add)},
@@ -148,7 +153,7 @@ func (r *report) write(file string) error {
 	return os.WriteFile(file, []byte(r.update(string(page))), 0o600)
 }
 
-// update replaces one column of the page's table, or appends the column for a new size. The page
+// update replaces one column of the section's table, or appends the column for a new size. The page
 // decides which figures the table shows. Rows that the run did not measure get a dash, so that a
 // column never mixes runs.
 func (r *report) update(page string) string {
@@ -159,10 +164,13 @@ func (r *report) update(page string) string {
 	values[environment], values["Figure"], values["---"] = r.about, thousands(r.machines)+" machines", "---"
 
 	lines := strings.Split(page, "\n")
-	column := -1
+	column, section := -1, ""
 	for i, line := range lines {
+		if heading, ok := strings.CutPrefix(line, "## "); ok {
+			section = heading
+		}
 		cells := cellsOf(line)
-		if cells == nil {
+		if cells == nil || section != r.section {
 			continue
 		}
 		if column < 0 {
@@ -199,6 +207,7 @@ func TestUpdate(t *testing.T) {
 | Old | 3 | 4 |
 | Environment | a | b |
 `
+	const otherSection = "## Other\n| Rate | 5 | 6 |\n"
 	for machines, want := range map[int]string{
 		1000: `Text.
 | Figure | 1,000 machines | 10,000 machines |
@@ -216,7 +225,7 @@ func TestUpdate(t *testing.T) {
 `,
 	} {
 		r := &report{machines: machines, about: "2 cores (CPU)", rows: []row{{what: "Rate", got: "7 (all in 3 s) [6 to 8]"}, {what: "Unlisted", got: "9"}}}
-		if diff := gocmp.Diff(want, r.update(page)); diff != "" {
+		if diff := gocmp.Diff(want+otherSection, r.update(page+otherSection)); diff != "" {
 			t.Errorf("update() for %d machines: -want, +got:\n%s", machines, diff)
 		}
 	}
@@ -226,7 +235,7 @@ func TestUpdate(t *testing.T) {
 // Otherwise, a long run would replace the figure with a dash.
 func TestPageRows(t *testing.T) {
 	var code string
-	for _, file := range []string{"steps_test.go", "subnets_test.go", "table_test.go"} {
+	for _, file := range []string{"commands_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -239,7 +239,7 @@ func freeUDP(b *testing.B) int {
 func (w *world) about() string {
 	w.b.Helper()
 	return fmt.Sprintf("%s; Kea %s, Kubernetes %s; load average %s",
-		machine(), w.keaVersion(), w.kubernetesVersion(), loadAverage())
+		machine(), keaVersion(w.b, w.kea.URL), w.kubernetesVersion(), loadAverage())
 }
 
 // apiURL is the API server's, without a slash at the end.

@@ -195,7 +195,7 @@ type KeaReservationSpec struct {
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:validation:XValidation:rule="self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status) || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.ipAddress)",message="providerConfigRef is immutable once the reservation exists in Kea: to move the reservation, delete this KeaReservation and create a new one"
-// +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea},shortName=keares
+// +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,kea}
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.kind"
 // +kubebuilder:selectablefield:JSONPath=".spec.providerConfigRef.name"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"

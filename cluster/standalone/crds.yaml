@@ -964,8 +964,6 @@ spec:
     kind: KeaReservation
     listKind: KeaReservationList
     plural: keareservations
-    shortNames:
-    - keares
     singular: keareservation
   scope: Namespaced
   versions:
@@ -1609,8 +1607,6 @@ spec:
     kind: KeaSubnet
     listKind: KeaSubnetList
     plural: keasubnets
-    shortNames:
-    - keasub
     singular: keasubnet
   scope: Namespaced
   versions:

@@ -15,8 +15,6 @@ spec:
     kind: KeaReservation
     listKind: KeaReservationList
     plural: keareservations
-    shortNames:
-    - keares
     singular: keareservation
   scope: Namespaced
   versions:

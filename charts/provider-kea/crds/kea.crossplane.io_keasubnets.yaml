@@ -15,8 +15,6 @@ spec:
     kind: KeaSubnet
     listKind: KeaSubnetList
     plural: keasubnets
-    shortNames:
-    - keasub
     singular: keasubnet
   scope: Namespaced
   versions:

@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/environment"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/manifest"
 	"github.com/vitistack/provider-kea/internal/plan"
@@ -18,30 +19,38 @@ import (
 
 // planCommand shows what the provider would change in Kea.
 type planCommand struct {
-	Filename  []string `short:"f" sep:"none" placeholder:"FILE|DIR|-" required:"" help:"File or directory with manifests, or - for standard input. Repeat the flag for several."`
+	Filename  []string `short:"f" sep:"none" placeholder:"FILE|DIR|-" help:"File or directory with manifests, or - for standard input. The flag can be repeated. Without it, the cluster's resources and NetworkConfigurations are planned."`
 	Recursive bool     `short:"R" help:"Also read the subdirectories of a directory."`
-	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the manifests that do not set one. The default is the namespace of the kubeconfig context if a cluster is used, and otherwise default."`
+	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the manifests that do not set one. The default is the namespace of the kubeconfig context if a cluster is used, and otherwise default. Without -f, only this namespace is shown."`
 
 	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 
-	Target targetFlags `embed:""`
-	Output outputFlags `embed:""`
+	Composition compositionFlags `embed:""`
+	Target      targetFlags      `embed:""`
+	Output      outputFlags      `embed:""`
 }
 
 // Run prints the plan.
 func (c *planCommand) Run(ctx context.Context) error {
-	limitGarbage()
-	t, err := c.Target.resolve(ctx, clusterIfNamed)
+	use, makePlan := clusterIfNamed, c.planFiles
+	if len(c.Filename) == 0 {
+		use, makePlan = clusterAlways, c.planCluster
+		if c.Recursive {
+			return errors.New("cannot use -R without -f: add -f DIR")
+		}
+	}
+	t, err := c.Target.resolve(ctx, use)
 	if err != nil {
 		return err
 	}
 	o := plan.Options{Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
 	if t.Kube != nil {
+		limitGarbage()
 		if o.Cluster, err = plan.ReadCluster(ctx, t); err != nil {
 			return err
 		}
 	}
-	report, err := c.planFiles(ctx, t, o)
+	report, err := makePlan(ctx, t, o)
 	if err != nil {
 		return err
 	}
@@ -54,6 +63,29 @@ func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o pla
 	if err != nil {
 		return nil, err
 	}
+	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
+}
+
+func (c *planCommand) planCluster(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, c.Target.connectionFlags())
+	if err != nil {
+		return nil, err
+	}
+	composition := plan.Composition{StrictProvider: c.Composition.strictProvider(settings), ManageSubnets: c.Composition.manageSubnets(settings)}
+	if composition.DefaultConfig, err = c.Composition.defaultConfig(); err != nil {
+		return nil, err
+	}
+	stack, err := plan.ReadVitiStack(ctx, t.Kube)
+	if err != nil {
+		return nil, err
+	}
+	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) {
+		return plan.Resources(ctx, o, stack, composition, c.Namespace)
+	})
+}
+
+// withServers reads Kea and makes a plan.
+func withServers(ctx context.Context, t *connection.Target, o plan.Options, makePlan func(plan.Options) (*plan.Report, error)) (_ *plan.Report, err error) {
 	if o.Servers, err = readTarget(ctx, t); err != nil {
 		return nil, err
 	}
@@ -61,7 +93,7 @@ func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o pla
 	line := newProgressLine()
 	defer line.clear()
 	line.show("Planning")
-	return plan.Files(ctx, o, manifests)
+	return makePlan(o)
 }
 
 // maxProblems limits the problems that are printed, because one mistake in a template can repeat

@@ -17,7 +17,6 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -70,10 +69,9 @@ type startCommand struct {
 
 	Network networkFlags `embed:""`
 
-	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
-	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
-	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
-	MaxRemovalPercent     int    `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
+	Composition compositionFlags `embed:""`
+
+	MaxRemovalPercent int `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
 
 	KeaOperator keaOperatorFlags `embed:""`
 
@@ -94,9 +92,9 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if c.settings, err = loadSettings(); err != nil {
 		return err
 	}
-	defaultConfig, err := connection.ParseRef(c.DefaultProviderConfig)
+	defaultConfig, err := c.Composition.defaultConfig()
 	if err != nil {
-		return fmt.Errorf("cannot use --default-provider-config %q: %w", c.DefaultProviderConfig, err)
+		return err
 	}
 	shard, err := connection.ParseShard(c.ProviderConfigSelector)
 	if err != nil {
@@ -137,21 +135,13 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}
-	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector,
-		"manage-subnets", c.manageSubnets(), "strict-provider", c.strictProvider())
+	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.Composition.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector,
+		"manage-subnets", c.Composition.manageSubnets(c.settings), "strict-provider", c.Composition.strictProvider(c.settings))
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controllers: %w", err)
 	}
 	return nil
 }
-
-// manageSubnets defaults to true for users of kea-operator's variables, because kea-operator always
-// creates missing subnets.
-func (c *startCommand) manageSubnets() bool {
-	return ptr.Deref(c.ManageSubnets, c.settings.HasServers())
-}
-
-func (c *startCommand) strictProvider() bool { return c.StrictProvider || c.settings.StrictDefaults }
 
 // leaseName is the name of the leader election Lease. See also connection.Shard.LeaseName.
 const leaseName = "crossplane-leader-election-provider-kea"
@@ -228,8 +218,8 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,
-		StrictProvider:        c.strictProvider(),
-		ManageSubnets:         c.manageSubnets(),
+		StrictProvider:        c.Composition.strictProvider(c.settings),
+		ManageSubnets:         c.Composition.manageSubnets(c.settings),
 		Sets:                  sets,
 		Subnets:               subnets,
 		RateLimiter:           ratelimiter.NewController(),
@@ -237,7 +227,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
 		Logger:                  log,
 		DefaultProviderConfig:   defaultConfig,
-		StrictProvider:          c.strictProvider(),
+		StrictProvider:          c.Composition.strictProvider(c.settings),
 		Sets:                    sets,
 		Reservations:            lister,
 		ExpectedAddress:         reservations.ExpectedAddress,

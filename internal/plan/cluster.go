@@ -34,10 +34,10 @@ type Cluster struct {
 func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
 	c := &Cluster{Stored: map[manifest.Key]lifecycle.Resource{}, config: t.Spec, labels: map[string]map[string]string{}}
 	store := func(r lifecycle.Resource) { c.Stored[manifest.KeyOf(r)] = r }
-	if _, err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
+	if err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
 		return nil, err
 	}
-	if _, err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
+	if err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
 		return nil, err
 	}
 	if err := c.readAccess(ctx, t); err != nil {
@@ -64,8 +64,7 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.Target) error {
 	if len(c.config.Access) == 0 {
 		return nil
 	}
-	_, err := list(ctx, t.Kube, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) { c.labels[ns.Name] = ns.Labels })
-	return err
+	return list(ctx, t.Kube, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) { c.labels[ns.Name] = ns.Labels })
 }
 
 // labelsOf returns the labels of a namespace, or those that it gets when it is created.
@@ -79,13 +78,13 @@ func (c *Cluster) labelsOf(namespace string) map[string]string {
 // pageSize is the number of objects in one response of the API server.
 const pageSize = 2000
 
-// list calls visit with every object of a kind. installed is false if the kind's CRD is missing.
-func list[T metav1.Object](ctx context.Context, kube client.Reader, kind string, empty client.ObjectList, visit func(T)) (installed bool, _ error) {
+// list calls visit with every object of a kind. A kind whose CRD is missing has no objects.
+func list[T metav1.Object](ctx context.Context, kube client.Reader, kind string, empty client.ObjectList, visit func(T)) error {
 	for token := ""; ; {
 		page := empty.DeepCopyObject().(client.ObjectList)
 		err := kube.List(ctx, page, client.Limit(pageSize), client.Continue(token))
 		if apimeta.IsNoMatchError(err) {
-			return false, nil
+			return nil
 		}
 		if err == nil {
 			err = apimeta.EachListItem(page, func(o runtime.Object) error {
@@ -95,10 +94,10 @@ func list[T metav1.Object](ctx context.Context, kube client.Reader, kind string,
 			})
 		}
 		if err != nil {
-			return false, fmt.Errorf("cannot list %s: %w", kind, err)
+			return fmt.Errorf("cannot list %s: %w", kind, err)
 		}
 		if token = page.GetContinue(); token == "" {
-			return true, nil
+			return nil
 		}
 	}
 }

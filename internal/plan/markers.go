@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
@@ -139,7 +140,4 @@ func subnetMarkers(ctx context.Context, set *servers.Set, items []*item) (marker
 }
 
 // prefixOf returns the prefix of a KeaSubnet without host bits.
-func prefixOf(s *v1alpha1.KeaSubnet) netip.Prefix {
-	prefix, _ := netip.ParsePrefix(s.Spec.ForProvider.Subnet) // Validation has checked it.
-	return prefix.Masked()
-}
+func prefixOf(s *v1alpha1.KeaSubnet) netip.Prefix { return compose.PrefixOf(s.Spec.ForProvider.Subnet) }

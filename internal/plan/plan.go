@@ -21,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // Options contain what every plan needs.
@@ -73,17 +74,40 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 		report.note("No resource uses %s. To plan resources of another provider configuration, add --provider-config %s.",
 			o.Config.Path(), printable(connection.RefOf(items[0].resource).Path()))
 	}
-	return report, o.run(ctx, report, items, others)
+	if err := o.run(ctx, items, others, report); err != nil {
+		return nil, err
+	}
+	report.summarize()
+	return report, nil
+}
+
+// Resources plans the resources in the cluster, and those that the provider would create for
+// VitiStack's objects. If namespace is not empty, the report covers only that namespace.
+func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, namespace string) (*Report, error) {
+	e := newExpansion(o, stack)
+	if err := e.expand(c); err != nil {
+		return nil, err
+	}
+	report := o.newReport()
+	if e.ignored > 0 {
+		report.note("Skipped %d NetworkConfigurations that Kea does not serve.", e.ignored)
+	}
+	if err := o.run(ctx, e.sortedItems(), nil, report); err != nil {
+		return nil, err
+	}
+	report.Entries = append(report.Entries, e.remarks...)
+	report.Entries = slices.DeleteFunc(report.Entries, func(e *Entry) bool { return namespace != "" && e.Namespace != namespace })
+	report.summarize()
+	return report, nil
 }
 
 // run plans the items and adds them to the report. others are resources that exist but are not planned.
-func (o Options) run(ctx context.Context, report *Report, items []*item, others []lifecycle.Resource) error {
+func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Resource, report *Report) error {
 	for _, it := range items {
 		switch ref := connection.RefOf(it.resource); {
-		case it.entry.Action != "":
 		case ref != o.Config:
 			it.entry.Action, it.entry.Message = Skipped, printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
-		case meta.WasDeleted(it.resource):
+		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
 			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
 		}
 	}
@@ -97,16 +121,17 @@ func (o Options) run(ctx context.Context, report *Report, items []*item, others 
 	for _, it := range items {
 		report.Entries = append(report.Entries, it.entry)
 	}
-	// Subnets are listed before their reservations, and otherwise the order of the input is kept.
-	rank := func(e *Entry) int {
-		return slices.Index([]string{v1alpha1.KeaSubnetKind, v1alpha1.KeaReservationKind}, e.Kind)
-	}
-	slices.SortStableFunc(report.Entries, func(a, b *Entry) int { return cmp.Compare(rank(a), rank(b)) })
-	for _, e := range report.Entries {
-		report.Summary[e.Action]++
-	}
-	report.Complete = report.Complete && report.Summary[Unknown] == 0
 	return nil
+}
+
+// summarize sorts the entries by kind, keeping their order within a kind, and counts them.
+func (r *Report) summarize() {
+	kinds := []string{vitistack.NetworkNamespaceKind, v1alpha1.KeaSubnetKind, vitistack.NetworkConfigurationKind, v1alpha1.KeaReservationKind}
+	slices.SortStableFunc(r.Entries, func(a, b *Entry) int { return cmp.Compare(slices.Index(kinds, a.Kind), slices.Index(kinds, b.Kind)) })
+	for _, e := range r.Entries {
+		r.Summary[e.Action]++
+	}
+	r.Complete = r.Complete && r.Summary[Unknown] == 0
 }
 
 // newReport returns a report without entries, which describes how much of Kea could be read.

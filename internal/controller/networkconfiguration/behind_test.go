@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/cached"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -27,7 +28,7 @@ func TestReconcileBehind(t *testing.T) { synctest.Test(t, testReconcileBehind) }
 
 func testReconcileBehind(t *testing.T) {
 	t.Helper()
-	vm := nc("vm", nil)
+	vm := Machine("vm", nil)
 	scheme := newScheme(t)
 	vitistack.AddNetworkNamespaces(scheme, vitistack.GroupVersion.Version)
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(vm).Build()
@@ -93,7 +94,7 @@ func TestWriteStatus(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			vm := nc("vm", nil)
+			vm := Machine("vm", nil)
 			vm.Status.Phase = vitistack.PhaseReady
 			writes := 0
 			kube := fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(vm).WithStatusSubresource(vm).WithInterceptorFuncs(interceptor.Funcs{

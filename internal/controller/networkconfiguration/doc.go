@@ -8,16 +8,13 @@
 //	NetworkNamespace ─────┼──────▶ queue ──▶ Reconcile (reconciler.go)
 //	KeaReservation ───────┤                    │
 //	provider configuration┘                    ▼
-//	  caches ───▶ situation ───▶ plan ───────▶ guard ───▶ KeaReservations   (apply.go)
-//	  and markers  situation.go  assignment.go guard.go   and
-//	                             children.go              status, events   (status.go, recorder.go)
-//	                             duplicates.go
-//	                             plan.go
+//	  caches ───▶ package compose ───▶ guard ───▶ KeaReservations   (apply.go)
+//	  (situation.go)                   guard.go   status, events    (status.go, recorder.go)
 //
 // The controller updates a KeaReservation in place whenever validation allows it, so resizing a
 // network does not cost a machine its address. When a machine moves to another network or provider
 // configuration, the controller creates a second KeaReservation and deletes the first once the
-// second has an address (plan.go). A KeaReservation that someone else deletes is recreated with the
+// second has an address. A KeaReservation that someone else deletes is recreated with the
 // same address (remake.go).
 //
 // Each NetworkConfiguration is handled by the shard that serves its target's provider configuration
@@ -41,5 +38,4 @@
 //   - run starts goroutines for the VitiStack cache, the controller and reportUnread. They exit
 //     when its context is cancelled. The manager's cache outlives them (cached.SharedCache).
 //   - Objects read from a cache are shared and must be copied before they are modified.
-//   - Objects from a cache are shared: they are copied before a change.
 package networkconfiguration

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -29,7 +30,7 @@ type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 type enqueuer struct {
 	vitistack client.Reader
 	machines  machines
-	policy    policy
+	policy    compose.Policy
 	shard     connection.Shard
 }
 
@@ -64,7 +65,7 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 		c := requestSet{}
 		nn := versions[0]
 		for _, nc := range w.machines.in(nn.GetNamespace()) {
-			if name := networkNameOf(nc); name == "" || name == nn.GetName() {
+			if name := compose.NetworkNameOf(nc); name == "" || name == nn.GetName() {
 				w.withRivals(c, nc)
 			}
 		}
@@ -79,7 +80,7 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 func (w *enqueuer) onKeaReservation() handler.Funcs {
 	rivals := func(c requestSet, o client.Object) {
 		if r, ok := o.(*v1alpha1.KeaReservation); ok {
-			c.add(w.machines.withMAC(hwAddressOf(r))...)
+			c.add(w.machines.withMAC(compose.HWAddressOf(r))...)
 		}
 	}
 	return handler.Funcs{
@@ -111,7 +112,7 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 func sameAssignment(a, b client.Object) bool {
 	x, okX := a.(*v1alpha1.KeaReservation)
 	y, okY := b.(*v1alpha1.KeaReservation)
-	return okX && okY && holds(x) == holds(y) && equality.Semantic.DeepEqual(x.OwnerReferences, y.OwnerReferences)
+	return okX && okY && compose.Holds(x) == compose.Holds(y) && equality.Semantic.DeepEqual(x.OwnerReferences, y.OwnerReferences)
 }
 
 // usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
@@ -121,12 +122,12 @@ func (w *enqueuer) usersOf(c requestSet, o client.Object) {
 	if !ok {
 		return
 	}
-	if name, ok := controllerOf(r); ok {
+	if name, ok := compose.ControllerOf(r); ok {
 		c[types.NamespacedName{Namespace: r.Namespace, Name: name}] = true
 	}
 	c.add(w.machines.wanting(r.Namespace, r.Name)...)
-	for _, nc := range w.machines.withMAC(hwAddressOf(r)) {
-		if orphanOf(nc, r) {
+	for _, nc := range w.machines.withMAC(compose.HWAddressOf(r)) {
+		if compose.OrphanOf(nc, r) {
 			c.add(nc)
 		}
 	}
@@ -135,7 +136,7 @@ func (w *enqueuer) usersOf(c requestSet, o client.Object) {
 // withRivals adds a NetworkConfiguration and all others that share a hardware address with it.
 func (w *enqueuer) withRivals(c requestSet, nc *vitistack.NetworkConfiguration) {
 	c.add(nc)
-	for _, mac := range macsOf(nc) {
+	for _, mac := range compose.MACsOf(nc) {
 		c.add(w.machines.withMAC(mac)...)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -28,6 +27,8 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -82,7 +83,7 @@ func newClient(tb testing.TB, cfg *rest.Config, version string) client.Client {
 func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	tb.Helper()
 	w := &writes{}
-	o.markedBy = func(_ *target, mac kea.Identifier) string {
+	o.markedBy = func(_ *compose.Target, mac kea.Identifier) string {
 		owner, _ := w.marked.Load(mac)
 		text, _ := owner.(string)
 		return text
@@ -216,20 +217,12 @@ func (fx *fixture) machine(name string, macs []string, with ...func(*vitistack.N
 	fx.Helper()
 	nc := &vitistack.NetworkConfiguration{ObjectMeta: fx.meta(name)}
 	nc.Spec.Name = "test"
-	nc.Spec.NetworkInterfaces = interfaces(macs...)
+	nc.Spec.NetworkInterfaces = Interfaces(macs...)
 	for _, w := range with {
 		w(nc)
 	}
 	fx.create(nc)
 	return nc
-}
-
-func interfaces(macs ...string) []crds.NetworkConfigurationInterface {
-	out := make([]crds.NetworkConfigurationInterface, len(macs))
-	for i, mac := range macs {
-		out[i].Name, out[i].MacAddress = fmt.Sprintf("eth%d", i), mac
-	}
-	return out
 }
 
 // change updates an object and its status, regardless of concurrent writes.

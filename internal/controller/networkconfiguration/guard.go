@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -27,12 +27,8 @@ import (
 // or a provider configuration.
 const annotationConfirmRemovals = v1alpha1.AnnotationKeyConfirmRemovals
 
-// Type and reason of the condition on a NetworkConfiguration whose KeaReservations the guard keeps
-// from being removed. The condition also preserves the hold across restarts of the provider.
-const (
-	conditionRemovalsHeld = "RemovalsHeld"
-	reasonTooMany         = "TooManyRemovals"
-)
+// reasonTooMany is the reason of the RemovalsHeld condition.
+const reasonTooMany = "TooManyRemovals"
 
 const (
 	// minRemovals is the number of removals that is always allowed. Without it, the percentage
@@ -54,26 +50,8 @@ func configConfirms(ctx context.Context, cache client.Reader, ref connection.Ref
 	return pc != nil && cache.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy) == nil && confirmsRemovals(pc)
 }
 
-// chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
-// network by changing spec.networkNamespaceName. All other moves are side effects of changes to
-// other objects.
-func chosenByUser(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation, at *target) bool {
-	return networkNameOf(nc) != "" && r.Labels[labelNetworkNamespace] != labelValue(at.network)
-}
-
-// lostByReading reports whether a hardware address disappeared from a NetworkConfiguration without
-// an edit of its spec. This happens when the field is dropped from the CRD, which leaves the
-// generation unchanged.
-func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
-	if held := meta.FindStatusCondition(nc.Status.Conditions, conditionRemovalsHeld); held != nil && held.ObservedGeneration == nc.Generation {
-		return true
-	}
-	ready := meta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
-	return lastReported(nc)[mac] != nil && ready != nil && ready.ObservedGeneration == nc.Generation
-}
-
 // A budget counts one provider configuration's removals within removalWindow. Only removals that a
-// user did not request directly are counted (see removal.read).
+// user did not request directly are counted (see Removal.Indirect).
 type budget struct {
 	ends    time.Time
 	limit   int
@@ -120,12 +98,12 @@ func newGuard(percent int) *guard {
 // split divides a NetworkConfiguration's removals into admitted and held. before is true if its
 // status already reports held removals, which stay held until the user confirms them. count returns
 // the number of KeaReservations that use a provider configuration.
-func (g *guard) split(all []removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, held []removal) {
+func (g *guard) split(all []compose.Removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, held []compose.Removal) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range all {
 		ref := connection.RefOf(r.KeaReservation)
-		if !r.read || confirmed(ref) {
+		if !r.Indirect || confirmed(ref) {
 			admitted = append(admitted, r)
 			continue
 		}
@@ -149,18 +127,18 @@ func (g *guard) split(all []removal, before bool, now time.Time, confirmed func(
 // removalsHeld reports whether a NetworkConfiguration's status says that removals
 // are held.
 func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
-	return meta.IsStatusConditionTrue(nc.Status.Conditions, conditionRemovalsHeld)
+	return meta.IsStatusConditionTrue(nc.Status.Conditions, compose.ConditionRemovalsHeld)
 }
 
 // heldText returns the message about held removals, or "" if there are none. The message omits
 // their number, because every change to it would cost a status write.
-func (g *guard) heldText(s *situation, p plan) string {
-	if len(p.held) == 0 {
+func (g *guard) heldText(s *compose.Situation, p compose.Plan) string {
+	if len(p.Held) == 0 {
 		return ""
 	}
-	ref := connection.RefOf(p.held[0].KeaReservation)
+	ref := connection.RefOf(p.Held[0].KeaReservation)
 	where := ref.Kind + " " + ref.Name
-	if nn, _ := networkOf(s.nc, s.networks); nn != nil {
+	if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil {
 		where = "NetworkNamespace " + nn.Name
 	}
 	return fmt.Sprintf("KeaReservations are due for removal because %s. They are kept because %s %s would lose more than %d%% of its KeaReservations (and more than %d) within a minute. "+
@@ -169,12 +147,12 @@ func (g *guard) heldText(s *situation, p plan) string {
 }
 
 // causeOf describes the change that caused the held removals.
-func causeOf(s *situation, p plan) string {
+func causeOf(s *compose.Situation, p compose.Plan) string {
 	switch {
-	case !p.assignment.ours:
+	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
-	case p.assignment.target == nil || !slices.Contains(macsOf(s.nc), hwAddressOf(p.held[0].KeaReservation)):
+	case p.Assignment.Target == nil || !slices.Contains(compose.MACsOf(s.Machine), compose.HWAddressOf(p.Held[0].KeaReservation)):
 		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
-	return "the NetworkConfiguration moved to " + p.assignment.target.String()
+	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()
 }

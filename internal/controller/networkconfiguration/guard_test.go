@@ -14,6 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
@@ -89,14 +91,14 @@ func TestGuard(t *testing.T) {
 	}
 	for name, steps := range cases {
 		t.Run(name, func(t *testing.T) {
-			g, now := newGuard(10), epoch
+			g, now := newGuard(10), Epoch
 			count := func(connection.Ref) int { return 60 }
 			for _, s := range steps {
 				now = now.Add(s.after)
 				var got []string
 				for i := max(1, s.from); i <= s.machines; i++ {
-					vm := nc(fmt.Sprintf("m%d", i), []string{mac1})
-					all := []removal{{kr(vm, at("10.0.0.0/24"), mac1), !s.byUser}}
+					vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
+					all := []compose.Removal{{Reservation(vm, At("10.0.0.0/24"), MAC1), !s.byUser}}
 					admitted, held := g.split(all, s.before, now, func(connection.Ref) bool { return s.confirmed }, count)
 					if len(admitted)+len(held) != len(all) {
 						t.Fatalf("split(...): %d admitted, %d held", len(admitted), len(held))
@@ -116,10 +118,10 @@ func TestGuard(t *testing.T) {
 // TestGuardCounts checks which KeaReservations are counted, and when.
 func TestGuardCounts(t *testing.T) {
 	g := newGuard(10)
-	vm := nc("vm", []string{mac1})
-	other := at("10.0.0.0/24")
-	other.config = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "own"}
-	all := []removal{{kr(vm, at("10.0.0.0/24"), mac1), true}, {kr(vm, other, mac2), true}, {kr(vm, other, mac1), false}}
+	vm := Machine("vm", []string{MAC1})
+	other := At("10.0.0.0/24")
+	other.Config = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "own"}
+	all := []compose.Removal{{Reservation(vm, At("10.0.0.0/24"), MAC1), true}, {Reservation(vm, other, MAC2), true}, {Reservation(vm, other, MAC1), false}}
 	var counted []string
 	count := func(ref connection.Ref) int {
 		counted = append(counted, ref.Key())
@@ -127,7 +129,7 @@ func TestGuardCounts(t *testing.T) {
 	}
 	none := func(connection.Ref) bool { return false }
 	for range 2 {
-		if admitted, _ := g.split(all, false, epoch, none, count); len(admitted) != len(all) {
+		if admitted, _ := g.split(all, false, Epoch, none, count); len(admitted) != len(all) {
 			t.Errorf("split(...): %d admitted", len(admitted))
 		}
 	}
@@ -148,7 +150,7 @@ func TestConfirm(t *testing.T) {
 	).Build()
 	own := connection.Ref{Kind: v1alpha1.ProviderConfigKind, Name: "own"}
 	for ref, want := range map[connection.Ref]bool{
-		clusterConfig("yes"): true, clusterConfig("no"): false, clusterConfig("own"): false, own.In("ns"): true, own.In("other"): false, {}: false,
+		ClusterConfig("yes"): true, ClusterConfig("no"): false, ClusterConfig("own"): false, own.In("ns"): true, own.In("other"): false, {}: false,
 	} {
 		if got := configConfirms(t.Context(), kube, ref); got != want {
 			t.Errorf("configConfirms(%+v): %t, want %t", ref, got, want)
@@ -159,9 +161,9 @@ func TestConfirm(t *testing.T) {
 // TestWithRemovalsHeld checks that machines with held removals are enqueued when a provider
 // configuration changes, because the user may have confirmed the removals.
 func TestWithRemovalsHeld(t *testing.T) {
-	held := nc("held", []string{mac1})
-	held.Status.Conditions = []metav1.Condition{{Type: conditionRemovalsHeld, Status: metav1.ConditionTrue}}
-	w := &enqueuer{machines: machinesOf(t, fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(held, nc("vm", []string{mac2})).Build())}
+	held := Machine("held", []string{MAC1})
+	held.Status.Conditions = []metav1.Condition{{Type: compose.ConditionRemovalsHeld, Status: metav1.ConditionTrue}}
+	w := &enqueuer{machines: machinesOf(t, fake.NewClientBuilder().WithScheme(newScheme(t)).WithObjects(held, Machine("vm", []string{MAC2})).Build())}
 	for namespace, want := range map[string]requestSet{"": {client.ObjectKeyFromObject(held): true}, held.Namespace: {client.ObjectKeyFromObject(held): true}, "other": {}} {
 		if diff := cmp.Diff(want, w.withRemovalsHeld(namespace)); diff != "" {
 			t.Errorf("withRemovalsHeld(%q): -want, +got:\n%s", namespace, diff)

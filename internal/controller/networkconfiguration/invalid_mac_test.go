@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -20,7 +22,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		infiniBand = "80:00:02:08:fe:80:00:00:00:00:00:00:00:02:c9:03:00:00:00:01"
 		invalid    = `cannot read "` + infiniBand + `" as a hardware address: it has 20 bytes, but an Ethernet address has 6`
 	)
-	networks := []vitistack.NetworkNamespace{nn("net", "10.0.0.0/24", 0)}
+	networks := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}
 	type want struct {
 		phase, message string
 		addresses      []string // one for each interface
@@ -33,47 +35,47 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		want     want
 	}{
 		"AmongReserved": {
-			reason: "The others decide", macs: []string{infiniBand, mac1}, reserved: true, networks: networks,
+			reason: "The others decide", macs: []string{infiniBand, MAC1}, reserved: true, networks: networks,
 			want: want{"Ready", "reserved in Kea: 1 of 2; eth0: " + invalid, []string{"", "10.0.0.5"}},
 		},
 		"AmongWaiting": {
-			reason: "The others decide", macs: []string{mac1, infiniBand}, networks: networks,
-			want: want{"Reconciling", "eth0: " + mac1 + " is waiting for its reservation to be created; eth1: " + invalid, []string{"", ""}},
+			reason: "The others decide", macs: []string{MAC1, infiniBand}, networks: networks,
+			want: want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created; eth1: " + invalid, []string{"", ""}},
 		},
 		"OtherSpelling": {
 			reason: "As firmware and switches write it", macs: []string{"020000000001", "0200-0000-0001"}, reserved: true, networks: networks,
 			want: want{"Ready", "reserved in Kea: 2 of 2", []string{"10.0.0.5", "10.0.0.5"}},
 		},
 		"TooShort": {
-			reason: "A byte that is missing is a mistake; the others keep their address", macs: []string{mac1, "02:00:00:00:01"}, reserved: true, networks: networks,
+			reason: "A byte that is missing is a mistake; the others keep their address", macs: []string{MAC1, "02:00:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:01" as a hardware address: it has 5 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"TooLong": {
-			reason: "So is a byte too many", macs: []string{mac1, "02:00:00:00:00:00:01"}, reserved: true, networks: networks,
+			reason: "So is a byte too many", macs: []string{MAC1, "02:00:00:00:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:00:00:01" as a hardware address: it has 7 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"Mistyped": {
-			reason: "So are letters", macs: []string{mac1, "0264100002zz"}, reserved: true, networks: networks,
+			reason: "So are letters", macs: []string{MAC1, "0264100002zz"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "0264100002zz" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78`, []string{"10.0.0.5", ""}},
 		},
 		"Group": {
-			reason: "No device has it", macs: []string{mac1, "01:00:5e:00:00:01"}, reserved: true, networks: networks,
+			reason: "No device has it", macs: []string{MAC1, "01:00:5e:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", "reserved in Kea: 1 of 2; eth1: cannot use 01:00:5e:00:00:01: it is a multicast or broadcast address. Set macAddress to the interface's unicast MAC address, whose first byte is even", []string{"10.0.0.5", ""}},
 		},
 		"Zero": {
-			reason: "So virtualisation reports an interface that has none yet", macs: []string{mac1, "00:00:00:00:00:00"}, reserved: true, networks: networks,
+			reason: "So virtualisation reports an interface that has none yet", macs: []string{MAC1, "00:00:00:00:00:00"}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"Empty": {
-			reason: "One that is not there yet may come", macs: []string{mac1, ""}, reserved: true, networks: networks,
+			reason: "One that is not there yet may come", macs: []string{MAC1, ""}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"EmptyToo": {
-			reason: "Each for itself", macs: []string{infiniBand, mac1, ""}, reserved: true, networks: networks,
+			reason: "Each for itself", macs: []string{infiniBand, MAC1, ""}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 3; eth2: waiting for macAddress to be set; eth0: " + invalid, []string{"", "10.0.0.5", ""}},
 		},
 		"Duplicate": {
-			reason: "Two interfaces with one address share a reservation", macs: []string{mac1, infiniBand, mac1}, reserved: true, networks: networks,
+			reason: "Two interfaces with one address share a reservation", macs: []string{MAC1, infiniBand, MAC1}, reserved: true, networks: networks,
 			want: want{"Ready", "reserved in Kea: 2 of 3; eth1: " + invalid, []string{"10.0.0.5", "", "10.0.0.5"}},
 		},
 		"Only": {
@@ -88,19 +90,19 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 			},
 		},
 		"NoNetwork": {
-			reason: "What is wrong is named also while the network is awaited", macs: []string{mac1, infiniBand},
+			reason: "What is wrong is named also while the network is awaited", macs: []string{MAC1, infiniBand},
 			want: want{"Reconciling", "waiting for a NetworkNamespace in namespace ns; eth1: " + invalid, []string{"", ""}},
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			vm := nc("vm", tc.macs)
-			s := &situation{nc: vm, networks: tc.networks}
+			vm := Machine("vm", tc.macs)
+			s := &compose.Situation{Machine: vm, Networks: tc.networks}
 			if tc.reserved {
-				child := kr(vm, at("10.0.0.0/24"), mac1, holding)
-				s.named, s.owned = named(child), []*v1alpha1.KeaReservation{child}
+				child := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
+				s.Named, s.Owned = Named(child), []*v1alpha1.KeaReservation{child}
 			}
-			st := statusOf(s, policy{config: clusterConfig("default")}.decide(s), nil, "", epoch)
+			st := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", Epoch)
 			got := want{phase: st.Phase, message: st.Message}
 			for _, in := range st.NetworkInterfaces {
 				got.addresses = append(got.addresses, strings.Join(in.IPv4Addresses, ","))

@@ -8,13 +8,14 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // byMAC is an index of NetworkConfigurations by their hardware addresses in canonical form.
 var byMAC = cached.NewIndex("mac", func(nc *vitistack.NetworkConfiguration) []string {
-	macs := macsOf(nc)
+	macs := compose.MACsOf(nc)
 	out := make([]string, len(macs))
 	for i, mac := range macs {
 		out[i] = mac.String()
@@ -33,12 +34,12 @@ func (m machines) withMAC(mac kea.Identifier) []*vitistack.NetworkConfiguration 
 // wanting returns the NetworkConfigurations that would give a KeaReservation this name. It looks
 // them up by the hardware address in the name, which avoids a second index.
 func (m machines) wanting(namespace, name string) []*vitistack.NetworkConfiguration {
-	mac, ok := macIn(name)
+	mac, ok := compose.MACIn(name)
 	if !ok {
 		return nil
 	}
 	return slices.DeleteFunc(m.withMAC(mac), func(nc *vitistack.NetworkConfiguration) bool {
-		return nc.Namespace != namespace || reservationName(nc.Name, mac) != name
+		return nc.Namespace != namespace || compose.ReservationName(nc.Name, mac) != name
 	})
 }
 

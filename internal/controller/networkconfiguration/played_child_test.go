@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -40,7 +41,7 @@ func (fx *fixture) childKey(nc *vitistack.NetworkConfiguration, mac string) *v1a
 	if err != nil {
 		fx.Fatal(err)
 	}
-	return &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: nc.Namespace, Name: reservationName(nc.Name, parsed)}}
+	return &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{Namespace: nc.Namespace, Name: compose.ReservationName(nc.Name, parsed)}}
 }
 
 // reserve pins an address and reports it as reserved in Kea.

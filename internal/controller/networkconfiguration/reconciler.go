@@ -21,6 +21,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -32,7 +33,7 @@ import (
 // receive the other client's write.
 const conflictRetry = 250 * time.Millisecond
 
-// unsureRetry is the delay before a retry when plan.unsure is set.
+// unsureRetry is the delay before a retry when Plan.Unsure is set.
 const unsureRetry = time.Minute
 
 // A reconciler updates a NetworkConfiguration's KeaReservations and status. It is safe for
@@ -52,10 +53,10 @@ type reconciler struct {
 	// reached the cache yet.
 	written *cached.Writes
 
-	policy policy
+	policy compose.Policy
 	shard  connection.Shard
-	// markedBy is the function markedBy, or a fake in tests.
-	markedBy func(at *target, mac kea.Identifier) string
+	// markedBy calls compose.MarkedBy, or a fake in tests.
+	markedBy func(at *compose.Target, mac kea.Identifier) string
 	guard    *guard
 	events   *network.Recorder
 	log      logging.Logger
@@ -110,7 +111,7 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	p := r.plan(ctx, s)
 	after, err := r.execute(ctx, s, p)
-	if p.unsure && after == 0 && err == nil {
+	if p.Unsure && after == 0 && err == nil {
 		after = unsureRetry
 	}
 	if kerrors.IsConflict(err) {
@@ -127,49 +128,49 @@ func (r *reconciler) forget(nc types.NamespacedName) {
 }
 
 // plan returns the plan for a situation after the guard has checked its removals.
-func (r *reconciler) plan(ctx context.Context, s *situation) plan {
-	out := r.policy.decide(s)
-	if meta.WasDeleted(s.nc) {
+func (r *reconciler) plan(ctx context.Context, s *compose.Situation) compose.Plan {
+	out := r.policy.Decide(s)
+	if meta.WasDeleted(s.Machine) {
 		return out
 	}
 	confirmed := func(ref connection.Ref) bool {
-		if nn, _ := networkOf(s.nc, s.networks); nn != nil && confirmsRemovals(nn) {
+		if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil && confirmsRemovals(nn) {
 			return true
 		}
 		return configConfirms(ctx, r.kube, ref)
 	}
 	count := func(ref connection.Ref) int { return len(r.reservations.Of(ref)) }
-	out.remove, out.held = r.guard.split(out.remove, removalsHeld(s.nc), r.now(), confirmed, count)
+	out.Remove, out.Held = r.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, count)
 	return out
 }
 
 // execute carries out a plan and writes the status. If it postpones the status write (see
 // untilWorthReporting), it returns the delay.
-func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Duration, error) {
+func (r *reconciler) execute(ctx context.Context, s *compose.Situation, p compose.Plan) (time.Duration, error) {
 	switch {
-	case meta.WasDeleted(s.nc):
+	case meta.WasDeleted(s.Machine):
 		// The garbage collector deletes the KeaReservations after their owner, and their own
 		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
 		// now serves the machine, because no other component would remove them.
-		return 0, r.removeFinalizers(ctx, s.nc)
-	case !p.assignment.ours:
+		return 0, r.removeFinalizers(ctx, s.Machine)
+	case !p.Assignment.Ours:
 		r.skipped.record(r.log, s)
 		return 0, r.release(ctx, s, p)
 	}
 
 	held := r.guard.heldText(s, p)
-	failed, err := r.applyPlan(ctx, s.nc, p)
+	failed, err := r.applyPlan(ctx, s.Machine, p)
 	status := statusOf(s, p, failed, held, r.now())
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
 	// Conflicts are retried shortly and need no event.
-	r.events.Record(s.nc, eventsOf(s, p, held, resource.Ignore(kerrors.IsConflict, err)))
+	r.events.Record(s.Machine, eventsOf(s, p, held, resource.Ignore(kerrors.IsConflict, err)))
 	if after := untilWorthReporting(s, p, r.now()); after > 0 && err == nil && held == "" {
 		return after, nil
 	}
 	// Write the status even after an error, because the status reports that error.
-	statusErr := r.writeStatus(ctx, s.nc, status)
+	statusErr := r.writeStatus(ctx, s.Machine, status)
 	if err == nil {
 		return 0, statusErr // unwrapped, so that a conflict is seen
 	}
@@ -178,17 +179,17 @@ func (r *reconciler) execute(ctx context.Context, s *situation, p plan) (time.Du
 
 // release deletes the KeaReservations of a NetworkConfiguration that the provider does not serve.
 // It changes nothing in the NetworkConfiguration except the RemovalsHeld condition.
-func (r *reconciler) release(ctx context.Context, s *situation, p plan) error {
+func (r *reconciler) release(ctx context.Context, s *compose.Situation, p compose.Plan) error {
 	held := r.guard.heldText(s, p)
-	r.events.Record(s.nc, eventsOf(s, p, held, nil))
+	r.events.Record(s.Machine, eventsOf(s, p, held, nil))
 	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
-	mayHold := removalsHeld(s.nc) || r.written.IsUnknown(client.ObjectKeyFromObject(s.nc))
-	if len(s.owned) == 0 && !mayHold {
+	mayHold := removalsHeld(s.Machine) || r.written.IsUnknown(client.ObjectKeyFromObject(s.Machine))
+	if len(s.Owned) == 0 && !mayHold {
 		return nil
 	}
-	_, err := r.applyPlan(ctx, s.nc, p)
+	_, err := r.applyPlan(ctx, s.Machine, p)
 	if held != "" || mayHold {
-		err = errors.Join(err, r.writeStatus(ctx, s.nc, withRemovalsHeld(*s.nc.Status.DeepCopy(), s.nc.Generation, held, r.now())))
+		err = errors.Join(err, r.writeStatus(ctx, s.Machine, withRemovalsHeld(*s.Machine.Status.DeepCopy(), s.Machine.Generation, held, r.now())))
 	}
 	return err
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+
+	"github.com/vitistack/provider-kea/internal/compose"
 )
 
 // Reasons of events about a NetworkConfiguration.
@@ -43,7 +45,7 @@ const (
 // eventsOf returns the warning events for a NetworkConfiguration's current state. held is the
 // message about held removals, if any. Success is reported only in the status, because an event
 // would cost one more write per machine.
-func eventsOf(s *situation, p plan, held string, failed error) []event.Event {
+func eventsOf(s *compose.Situation, p compose.Plan, held string, failed error) []event.Event {
 	var out []event.Event
 	warn := func(reason event.Reason, message string) {
 		out = append(out, event.Warning(reason, errors.New(message)))
@@ -51,26 +53,29 @@ func eventsOf(s *situation, p plan, held string, failed error) []event.Event {
 	if held != "" {
 		warn(reasonRemovalsHeld, held)
 	}
-	if p.assignment.unserved != "" {
-		warn(reasonUnserved, p.assignment.unserved)
+	if p.Assignment.Unserved != "" {
+		warn(reasonUnserved, p.Assignment.Unserved)
 	}
-	if !p.assignment.ours {
+	if !p.Assignment.Ours {
 		return out
 	}
-	if p.assignment.guess != "" {
-		warn(reasonNetworkGuess, p.assignment.guess)
+	if p.Assignment.Guess != "" {
+		warn(reasonNetworkGuess, p.Assignment.Guess)
 	}
-	if p.assignment.wrong != "" {
-		warn(reasonMisconfigured, p.assignment.wrong)
+	if p.Assignment.Wrong != "" {
+		warn(reasonMisconfigured, p.Assignment.Wrong)
 	}
-	for _, d := range devicesOf(s.nc) {
-		if d.err != nil {
-			warn(reasonInvalidMAC, d.err.Error())
+	for _, d := range compose.DevicesOf(s.Machine) {
+		if d.Err != nil {
+			warn(reasonInvalidMAC, d.Err.Error())
 		}
 	}
-	for _, mac := range macsOf(s.nc) {
-		if b, ok := p.blocked[mac]; ok {
-			warn(b.reason, b.message)
+	for _, mac := range compose.MACsOf(s.Machine) {
+		switch b, blocked := p.Blocked[mac]; {
+		case blocked && b.Duplicate:
+			warn(reasonDuplicate, b.Message)
+		case blocked:
+			warn(reasonForeign, b.Message)
 		}
 	}
 	if failed != nil {

@@ -8,16 +8,18 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 func TestEventsOf(t *testing.T) {
-	s := &situation{nc: nc("vm", []string{mac1, mac2, "nonsense"})}
-	p := plan{
-		assignment: assignment{ours: true, guess: "guess", wrong: "wrong"},
-		blocked: map[kea.Identifier]blocker{
-			kea.HWAddress(mac1): {reason: reasonDuplicate, message: "duplicate"},
-			kea.HWAddress(mac2): {reason: reasonForeign, message: "foreign"},
+	s := &compose.Situation{Machine: Machine("vm", []string{MAC1, MAC2, "nonsense"})}
+	p := compose.Plan{
+		Assignment: compose.Assignment{Ours: true, Guess: "guess", Wrong: "wrong"},
+		Blocked: map[kea.Identifier]compose.Blocker{
+			kea.HWAddress(MAC1): {Duplicate: true, Message: "duplicate"},
+			kea.HWAddress(MAC2): {Message: "foreign"},
 		},
 	}
 	events := eventsOf(s, p, "held", errors.New("cannot"))

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -34,26 +34,15 @@ const (
 func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
 	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
 	defer cancel()
-	mac := hwAddressOf(gone)
+	mac := compose.HWAddressOf(gone)
 	for _, nc := range r.machines.withMAC(mac) {
-		if !controls(nc, gone) && !isNamesake(nc, gone) && !orphanOf(nc, gone) {
+		if !compose.Controls(nc, gone) && !compose.IsNamesake(nc, gone) && !compose.OrphanOf(nc, gone) {
 			continue
 		}
 		s, err := r.situationOf(ctx, nc, newNetworksOf(r.vitistack))
-		return !meta.WasDeleted(nc) && (err != nil || r.policy.recreates(s, mac, gone))
+		return !meta.WasDeleted(nc) && (err != nil || r.policy.Recreates(s, mac, gone))
 	}
 	return r.awaitsOwner(ctx, gone)
-}
-
-// recreates reports whether a device needs a new KeaReservation in the target of gone.
-func (p policy) recreates(s *situation, mac kea.Identifier, gone *v1alpha1.KeaReservation) bool {
-	c := p.assignmentOf(s.nc, s.networks)
-	if !c.ours || c.target == nil {
-		// If the target is unknown, wait: the network will most likely return unchanged.
-		return c.ours
-	}
-	other, _ := otherUser(s, mac, c.target, nil)
-	return inTarget(gone, c.target) && other == "" && copiesOf(s, mac, c.target).current == nil
 }
 
 // awaitsOwner reports whether a KeaReservation was recently restored from a backup and its
@@ -63,7 +52,7 @@ func (p policy) recreates(s *situation, mac kea.Identifier, gone *v1alpha1.KeaRe
 // most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
 // also sets the expected-address annotation.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
-	name, ok := controllerOf(gone)
+	name, ok := compose.ControllerOf(gone)
 	if !ok || gone.Spec.ForProvider.IPAddress == "" || gone.Generation > 2 || gone.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.CreationTimestamp.Time) > restoreTime {
 		return false
 	}

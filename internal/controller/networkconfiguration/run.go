@@ -17,6 +17,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -65,7 +66,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
 	s.options.KeepIf(func(gone *v1alpha1.KeaReservation) bool {
 		if !machinesKnown.HasSynced() {
-			_, ofMachine := controllerOf(gone)
+			_, ofMachine := compose.ControllerOf(gone)
 			return ofMachine
 		}
 		return r.remakes(ctx, gone)
@@ -127,10 +128,10 @@ func (s *starter) newReconciler(vitistackCache cache.Cache, ncs machines, kinds 
 		reservations: s.options.Reservations,
 		expected:     s.options.ExpectedAddress,
 		written:      cached.NewWrites(),
-		policy: policy{
-			strict:         s.options.StrictProvider,
-			strictNetworks: s.options.StrictProvider && kinds.ipAllocation,
-			config:         s.options.DefaultProviderConfig,
+		policy: compose.Policy{
+			Strict:         s.options.StrictProvider,
+			StrictNetworks: s.options.StrictProvider && kinds.ipAllocation,
+			Config:         s.options.DefaultProviderConfig,
 		},
 		shard:      s.options.Shard,
 		markedBy:   s.options.markedBy,

@@ -6,6 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -32,7 +34,7 @@ func olderAddsMAC(fx *fixture) {
 	b.serve(running, map[string]string{mac: "10.23.0.5"})
 	child := b.child(running, mac)
 
-	a.change(older, func() { older.Spec.NetworkInterfaces = interfaces("02:00:00:00:17:02", mac) })
+	a.change(older, func() { older.Spec.NetworkInterfaces = Interfaces("02:00:00:00:17:02", mac) })
 	a.phase(older, vitistack.PhaseReconciling, mac+" belongs to NetworkConfiguration "+b.namespace+"/running, which has it reserved")
 	b.phase(running, vitistack.PhaseReady)
 	b.stays(running, child, b.reserved("eth0", mac, "10.23.0.5", "10.23.0.0/24"))
@@ -59,8 +61,8 @@ func forgedOwner(fx *fixture) {
 		tenant.create(r)
 		return r
 	}
-	owner := controllerRef(running)
-	invented := controllerRef(running)
+	owner := compose.ControllerRef(running)
+	invented := compose.ControllerRef(running)
 	invented.Name, invented.UID = "invented", "00000000-0000-0000-0000-000000000001"
 	for name, f := range map[string]*v1alpha1.KeaReservation{
 		"takes":      forge("takes", mac1, invented),
@@ -72,7 +74,7 @@ func forgedOwner(fx *fixture) {
 		}
 		defer tenant.release(f)
 	}
-	fx.change(running, func() { running.Spec.NetworkInterfaces = interfaces(mac1, mac2, mac3) })
+	fx.change(running, func() { running.Spec.NetworkInterfaces = Interfaces(mac1, mac2, mac3) })
 	fx.serve(running, map[string]string{mac2: "10.24.0.6", mac3: "10.24.0.7"})
 	fx.same("the first KeaReservation", child.UID, fx.child(running, mac1).UID)
 }

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -72,6 +73,6 @@ func orphanAdopted(fx *fixture) {
 	child := fx.child(nc, "02:00:00:00:0c:01")
 	again := fx.machine("vm", []string{"02:00:00:00:0c:01"})
 	fx.phase(again, vitistack.PhaseReady)
-	until(fx, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return controls(again, r) })
+	until(fx, child, "the adoption", func(r *v1alpha1.KeaReservation) bool { return compose.Controls(again, r) })
 	fx.same("the pinned address", "10.12.0.5", child.Spec.ForProvider.IPAddress)
 }

@@ -9,6 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -34,7 +36,7 @@ func wider(fx *fixture) {
 		fx.stays(nc, child, fx.reserved("eth0", mac, "10.21.1.5", prefix))
 	}
 	// Validation does not let a KeaReservation without an address move to a narrower prefix.
-	fx.refuse(fx.movedChild(nc, off, at("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
+	fx.refuse(fx.movedChild(nc, off, At("10.21.1.0/24")), v1alpha1.ReasonAwaitingLease, "no lease")
 	fx.phase(waiting, vitistack.PhaseReconciling, "is waiting for a DHCP lease")
 }
 
@@ -52,7 +54,7 @@ func networkRecreated(fx *fixture) {
 	nn = fx.network("net", "")
 	fx.phase(nc, vitistack.PhaseReconciling, "status.ipv4Prefix", "reserved in Kea: 1 of 1")
 	fx.prefix(nn, "10.99.22.0/24")
-	wrong := fx.movedChild(nc, mac, at("10.99.22.0/24"))
+	wrong := fx.movedChild(nc, mac, At("10.99.22.0/24"))
 	fx.refuse(wrong, v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.99.22.0/24")
 	fx.phase(nc, vitistack.PhaseReconciling, "Kea has no subnet 10.99.22.0/24", "reserved in Kea: 1 of 1")
 	fx.stays(nc, child, fx.reserved("eth0", mac, "10.22.0.5", "10.22.0.0/24"))
@@ -71,7 +73,7 @@ func prefixChange(fx *fixture) {
 	old := fx.child(nc, mac)
 
 	fx.prefix(nn, "10.55.0.7/24") // a prefix with host bits is the same network
-	again := fx.movedChild(nc, mac, at("10.55.0.0/24"))
+	again := fx.movedChild(nc, mac, At("10.55.0.0/24"))
 	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.55.0.0/24", HWAddress: mac}, again.Spec.ForProvider)
 	fx.refuse(again, v1alpha1.ReasonAwaitingLease, "no lease")
 	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "is waiting for a DHCP lease")
@@ -91,8 +93,8 @@ func configChange(fx *fixture) {
 	fx.serve(nc, map[string]string{mac: "10.6.0.5"})
 
 	annotate(fx, nn, "ProviderConfig/other")
-	there := at("10.6.0.0/24")
-	there.config = connection.Ref{Kind: "ProviderConfig", Namespace: fx.namespace, Name: "other"}
+	there := At("10.6.0.0/24")
+	there.Config = connection.Ref{Kind: "ProviderConfig", Namespace: fx.namespace, Name: "other"}
 	again := fx.movedChild(nc, mac, there)
 	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "other"}, again.Spec.ProviderConfigReference)
 	fx.reserve(again, "10.6.0.9")
@@ -111,8 +113,8 @@ func alias(fx *fixture) {
 	fx.writes.marked.Store(kea.HWAddress(mac), old.Namespace+"/"+old.Name)
 
 	annotate(fx, nn, "ClusterProviderConfig/alias")
-	there := at("10.28.0.0/24")
-	there.config = clusterConfig("alias")
+	there := At("10.28.0.0/24")
+	there.Config = ClusterConfig("alias")
 	again := fx.movedChild(nc, mac, there)
 	fx.refuse(again, v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation "+old.Name)
 	fx.untilGone(old)
@@ -120,13 +122,13 @@ func alias(fx *fixture) {
 	fx.phase(nc, vitistack.PhaseReady)
 
 	// A later apply must not change the address.
-	fx.change(again, func() { delete(again.Labels, labelNetworkNamespace) })
-	until(fx, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
+	fx.change(again, func() { delete(again.Labels, compose.LabelNetworkNamespace) })
+	until(fx, again, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[compose.LabelNetworkNamespace] == "net" })
 	fx.same("the address", "10.28.0.5", again.Spec.ForProvider.IPAddress)
 }
 
 // movedChild waits for a device's KeaReservation in a new target.
-func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *target) *v1alpha1.KeaReservation {
+func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p *compose.Target) *v1alpha1.KeaReservation {
 	fx.Helper()
 	var out *v1alpha1.KeaReservation
 	fx.eventually("a KeaReservation in "+p.String(), func() error {
@@ -135,7 +137,7 @@ func (fx *fixture) movedChild(nc *vitistack.NetworkConfiguration, mac string, p 
 			return err
 		}
 		for i, r := range l.Items {
-			if r.Spec.ForProvider.HWAddress == mac && r.Spec.ForProvider.Subnet == p.subnet && connection.RefOf(&r) == p.config {
+			if r.Spec.ForProvider.HWAddress == mac && r.Spec.ForProvider.Subnet == p.Subnet && connection.RefOf(&r) == p.Config {
 				out = &l.Items[i]
 				return nil
 			}

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -93,7 +94,7 @@ func deletion(fx *fixture) {
 			return err
 		}
 		for i := range all.Items {
-			if r := &all.Items[i]; controls(again, r) && r.Name != child.Name {
+			if r := &all.Items[i]; compose.Controls(again, r) && r.Name != child.Name {
 				return nil
 			}
 		}

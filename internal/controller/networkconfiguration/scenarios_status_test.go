@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -60,12 +62,12 @@ func lossThatPasses(fx *fixture) {
 	} {
 		fx.reserve(child, "10.19.0.5")
 		fx.phase(nc, vitistack.PhaseReady)
-		fx.change(child, func() { unready(reason, message)(child) })
+		fx.change(child, func() { Unready(reason, message)(child) })
 		fx.phase(nc, vitistack.PhaseReconciling, message)
 		fx.same("interfaces", []vitistack.NetworkConfigurationInterface{kept}, nc.Status.NetworkInterfaces)
 	}
 
-	fx.change(child, func() { unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")(child) })
+	fx.change(child, func() { Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")(child) })
 	fx.phase(nc, vitistack.PhaseReconciling, "reserved in Kea: 1 of 1", "option 43 would be erased")
 	fx.same("interfaces", []vitistack.NetworkConfigurationInterface{
 		fx.reserved("eth0", mac, "10.19.0.5", "10.19.0.0/24"),
@@ -92,8 +94,8 @@ func quiet(fx *fixture) {
 	const passes = 3
 	for range passes {
 		fx.change(nn, func() { nn.SetLabels(map[string]string{"pass": child.ResourceVersion}) })
-		fx.change(child, func() { delete(child.Labels, labelNetworkNamespace) })
-		until(fx, child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[labelNetworkNamespace] == "net" })
+		fx.change(child, func() { delete(child.Labels, compose.LabelNetworkNamespace) })
+		until(fx, child, "the label", func(r *v1alpha1.KeaReservation) bool { return r.Labels[compose.LabelNetworkNamespace] == "net" })
 	}
 	if err := fx.get(nc); err != nil {
 		fx.Fatal(err)

@@ -9,6 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -56,8 +58,8 @@ func happyPath(fx *fixture) {
 	fx.same("name", "vm-02000000010a", second.Name)
 	fx.same("spec", v1alpha1.KeaReservationParameters{Subnet: "10.1.0.0/24", HWAddress: "02:00:00:00:01:0a"}, second.Spec.ForProvider)
 	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: "default"}, second.Spec.ProviderConfigReference)
-	fx.same("owners", []metav1.OwnerReference{controllerRef(nc)}, second.OwnerReferences)
-	fx.same("labels", map[string]string{labelNetworkConfiguration: nc.Name, labelNetworkNamespace: nn.Name}, second.Labels)
+	fx.same("owners", []metav1.OwnerReference{compose.ControllerRef(nc)}, second.OwnerReferences)
+	fx.same("labels", map[string]string{compose.LabelNetworkConfiguration: nc.Name, compose.LabelNetworkNamespace: nn.Name}, second.Labels)
 	fx.same("finalizers", []string{managed.FinalizerName}, second.Finalizers)
 	fx.same("annotations", map[string]string{"crossplane.io/external-name": "02:00:00:00:01:0a"}, second.Annotations)
 
@@ -95,7 +97,7 @@ func invalidMAC(fx *fixture) {
 		fx.reserved("eth2", "02:00:00:00:02:01", "10.2.0.5", "10.2.0.0/24"),
 	}, nc.Status.NetworkInterfaces)
 
-	fx.change(nc, func() { nc.Spec.NetworkInterfaces = interfaces("02:00:00:00:02:01") })
+	fx.change(nc, func() { nc.Spec.NetworkInterfaces = Interfaces("02:00:00:00:02:01") })
 	fx.phase(nc, vitistack.PhaseReady, "reserved in Kea: 1 of 1")
 }
 

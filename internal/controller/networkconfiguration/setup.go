@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -74,7 +75,7 @@ type Options struct {
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 
 	// markedBy replaces the lookup in Sets for tests that run without Kea.
-	markedBy func(at *target, mac kea.Identifier) string
+	markedBy func(at *compose.Target, mac kea.Identifier) string
 }
 
 // Setup registers the controller with the gate, which runs it while VitiStack's CRDs and the
@@ -91,7 +92,10 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		o.DefaultProviderConfig = connection.DefaultRef
 	}
 	if o.markedBy == nil {
-		o.markedBy = func(at *target, mac kea.Identifier) string { return markedBy(o.Sets, at, mac) }
+		o.markedBy = func(at *compose.Target, mac kea.Identifier) string {
+			set, _ := o.Sets.Running(at.Config)
+			return compose.MarkedBy(set, at, mac)
+		}
 	}
 	s := &starter{
 		mgr:     mgr,

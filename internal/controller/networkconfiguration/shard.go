@@ -8,18 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
-
-// configFor returns the provider configuration of a NetworkConfiguration's target, or the zero Ref
-// while it has no target.
-func (p policy) configFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
-	if at := p.assignmentOf(nc, networks).target; at != nil {
-		return at.config
-	}
-	return connection.Ref{}
-}
 
 // serves reports whether this shard handles a NetworkConfiguration. Exactly one shard does: the one
 // that serves its target. That shard also deletes the KeaReservations in other targets, whose own
@@ -32,7 +22,7 @@ func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfigurat
 	if err != nil {
 		return false, err
 	}
-	return r.shard.Serves(ctx, r.kube, r.policy.configFor(nc, there))
+	return r.shard.Serves(ctx, r.kube, r.policy.ConfigFor(nc, there))
 }
 
 // onProviderConfig enqueues the NetworkConfigurations with held removals, which the user may just

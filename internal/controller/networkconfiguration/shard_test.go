@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -45,15 +46,15 @@ func shardOf(t *testing.T, selector string) connection.Shard {
 func sharded(t *testing.T) client.Client {
 	t.Helper()
 	networks := map[string]string{"a": "ClusterProviderConfig/a", "b": "ClusterProviderConfig/b", "missing": "ClusterProviderConfig/missing", "unprovisioned": "ClusterProviderConfig/a"}
-	objects := []client.Object{config("a", "a"), config("b", "b"), nc("none", []string{mac1}, made("none", 0))}
+	objects := []client.Object{config("a", "a"), config("b", "b"), Machine("none", []string{MAC1}, Created("none", 0))}
 	for name, ref := range networks {
 		prefix := "10.0.0.0/24"
 		if name == "unprovisioned" {
 			prefix = ""
 		}
-		network := nn("net", prefix, 0, annotated(ref))
+		network := Network("net", prefix, 0, Annotated(ref))
 		network.Namespace = name
-		objects = append(objects, nc(name, []string{mac1}, made(name, 0)), &network)
+		objects = append(objects, Machine(name, []string{MAC1}, Created(name, 0)), &network)
 	}
 	s := newScheme(t)
 	vitistack.AddNetworkNamespaces(s, vitistack.GroupVersion.Version)

@@ -5,142 +5,69 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
-	"net/netip"
-	"slices"
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // situationOf reads the situation of a NetworkConfiguration from the caches. The objects in the
 // result must not be modified.
-func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (*situation, error) {
-	s := &situation{nc: nc, named: map[string]*v1alpha1.KeaReservation{}, markedBy: map[kea.Identifier]string{}}
-
-	var err error
-	if s.networks, err = networks.in(ctx, nc.Namespace); err != nil {
-		return nil, err
-	}
-	s.owned = r.reservations.ControlledBy(nc.Namespace, nc.UID)
-	at := r.policy.assignmentOf(nc, s.networks).target
-	moves := at != nil && slices.ContainsFunc(s.owned, func(observed *v1alpha1.KeaReservation) bool { return !inTarget(observed, at) })
-	for _, mac := range macsOf(nc) {
-		if moves {
-			s.markedBy[mac] = r.markedBy(at, mac)
-		}
-		if err := r.addNamed(ctx, s, reservationName(nc.Name, mac)); err != nil {
-			return nil, err
-		}
-		if err := r.addSameMAC(ctx, s, mac); err != nil {
-			return nil, err
-		}
-		if err := r.addRivals(ctx, s, mac, networks); err != nil {
-			return nil, err
-		}
-	}
-	return s, nil
+func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (*compose.Situation, error) {
+	return r.policy.SituationOf(caches{r, ctx, networks}, nc)
 }
 
-// markedBy returns the owner (namespace/name) in the ownership marker of a device's reservation in
-// a target. It returns "" if the owner is unknown or the servers disagree. It does not contact Kea.
-func markedBy(sets *connection.Sets, at *target, mac kea.Identifier) string {
-	set, running := sets.Running(at.config)
-	prefix, err := netip.ParsePrefix(at.subnet)
-	if !running || err != nil {
-		return ""
-	}
-	owners := apply.Owners(set, reservation.Desired{Subnet: kea.SubnetRef{Prefix: prefix}, Device: mac})
-	if len(owners) != 1 {
-		return ""
-	}
-	return owners[0]
+// caches is the compose.Source of one reconcile.
+type caches struct {
+	r        *reconciler
+	ctx      context.Context
+	networks networksOf
 }
 
-// addNamed adds the KeaReservation with the given name to s.named, if it exists.
-func (r *reconciler) addNamed(ctx context.Context, s *situation, name string) error {
-	observed := &v1alpha1.KeaReservation{}
-	err := r.kube.Get(ctx, client.ObjectKey{Namespace: s.nc.Namespace, Name: name}, observed, client.UnsafeDisableDeepCopy)
-	switch {
-	case err == nil:
-		s.named[name] = observed
-	case !kerrors.IsNotFound(err):
-		return fmt.Errorf("cannot get KeaReservation %s: %w", name, err)
-	}
-	return nil
+func (c caches) Networks(namespace string) ([]vitistack.NetworkNamespace, error) {
+	return c.networks.in(c.ctx, namespace)
 }
 
-// addSameMAC adds the KeaReservations for a device that nc may adopt, or that
-// another NetworkConfiguration controls.
-func (r *reconciler) addSameMAC(ctx context.Context, s *situation, mac kea.Identifier) error {
-	for _, observed := range r.reservations.With(mirror.DeviceTopic(mac)) {
-		if s.addOwn(observed) {
-			continue
-		}
-		owner, err := r.ownerOf(ctx, observed)
-		if err != nil {
-			return err
-		}
-		if owner != nil && owner.UID != s.nc.UID {
-			s.others = append(s.others, otherChild{observed, owner})
-		}
-	}
-	return nil
-}
-
-// addOwn adds a KeaReservation to s if s.nc controls it or may adopt it, and reports whether that
-// is the case. The cache may have changed since s.owned was read, and a KeaReservation missing from
-// s.owned would be created twice.
-func (s *situation) addOwn(observed *v1alpha1.KeaReservation) bool {
-	switch {
-	case orphanOf(s.nc, observed):
-		s.orphans = append(s.orphans, observed)
-	case !controls(s.nc, observed):
-		return false
-	case !slices.ContainsFunc(s.owned, func(r *v1alpha1.KeaReservation) bool { return r.UID == observed.UID }):
-		s.owned = append(s.owned, observed)
-	}
-	return true
-}
-
-// ownerOf returns the NetworkConfiguration that controls a KeaReservation, or nil. It ignores an
-// owner reference to an object that does not exist.
-func (r *reconciler) ownerOf(ctx context.Context, observed *v1alpha1.KeaReservation) (*vitistack.NetworkConfiguration, error) {
-	name, ok := controllerOf(observed)
-	if !ok {
+func (c caches) Machine(namespace, name string) (*vitistack.NetworkConfiguration, error) {
+	nc := &vitistack.NetworkConfiguration{}
+	switch err := c.r.vitistack.Get(c.ctx, client.ObjectKey{Namespace: namespace, Name: name}, nc, client.UnsafeDisableDeepCopy); {
+	case kerrors.IsNotFound(err):
 		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("cannot get NetworkConfiguration %s/%s: %w", namespace, name, err)
 	}
-	owner := &vitistack.NetworkConfiguration{}
-	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: observed.Namespace, Name: name}, owner, client.UnsafeDisableDeepCopy)
-	switch {
-	case client.IgnoreNotFound(err) != nil:
-		return nil, fmt.Errorf("cannot get NetworkConfiguration %s/%s: %w", observed.Namespace, name, err)
-	case err == nil && controls(owner, observed):
-		return owner, nil
-	}
-	return nil, nil
+	return nc, nil
 }
 
-func (r *reconciler) addRivals(ctx context.Context, s *situation, mac kea.Identifier, networks networksOf) error {
-	for _, other := range r.machines.withMAC(mac) {
-		if other.UID == s.nc.UID {
-			continue
-		}
-		there, err := networks.in(ctx, other.Namespace)
-		if err != nil {
-			return err
-		}
-		s.rivals = append(s.rivals, rival{nc: other, assignment: r.policy.assignmentOf(other, there)})
+func (c caches) Reservation(namespace, name string) (*v1alpha1.KeaReservation, error) {
+	observed := &v1alpha1.KeaReservation{}
+	switch err := c.r.kube.Get(c.ctx, client.ObjectKey{Namespace: namespace, Name: name}, observed, client.UnsafeDisableDeepCopy); {
+	case kerrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("cannot get KeaReservation %s: %w", name, err)
 	}
-	return nil
+	return observed, nil
 }
+
+func (c caches) MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfiguration {
+	return c.r.machines.withMAC(mac)
+}
+
+func (c caches) ReservationsWith(mac kea.Identifier) []*v1alpha1.KeaReservation {
+	return c.r.reservations.With(mirror.DeviceTopic(mac))
+}
+
+func (c caches) ControlledBy(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
+	return c.r.reservations.ControlledBy(nc.Namespace, nc.UID)
+}
+
+func (c caches) MarkedBy(at *compose.Target, mac kea.Identifier) string { return c.r.markedBy(at, mac) }
 
 // networksOf memoizes the NetworkNamespaces of each namespace for one reconcile.
 type networksOf struct {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/compose"
 )
 
 // maxSkipReasons bounds the memory of skipLog, because tenants choose the values.
@@ -22,15 +24,15 @@ type skipLog struct {
 type skipReason struct{ provider, network string }
 
 // record logs why a NetworkConfiguration is not assigned to the provider.
-func (l *skipLog) record(log logging.Logger, s *situation) {
-	name := client.ObjectKeyFromObject(s.nc).String()
-	if servedByOther(s.nc) {
-		if provider := providerOf(s.nc); l.isNew(skipReason{provider: provider}) {
+func (l *skipLog) record(log logging.Logger, s *compose.Situation) {
+	name := client.ObjectKeyFromObject(s.Machine).String()
+	if compose.ServedByOther(s.Machine) {
+		if provider := compose.ProviderOf(s.Machine); l.isNew(skipReason{provider: provider}) {
 			log.Info("Skipping NetworkConfigurations of another provider: spec.provider must be kea or empty", "provider", provider, "resource", name)
 		}
 		return
 	}
-	if nn, _ := networkOf(s.nc, s.networks); nn != nil {
+	if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil {
 		if network := client.ObjectKeyFromObject(nn).String(); l.isNew(skipReason{network: network}) {
 			log.Info("Skipping NetworkConfigurations in a network that Kea does not serve: spec.ipAllocation must have type dhcp, and its provider must be kea or empty",
 				"networkNamespace", network, "resource", name)

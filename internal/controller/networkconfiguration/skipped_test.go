@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/logs/logstest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -13,12 +15,12 @@ import (
 // TestSkipLog checks that each cause is logged once, however many machines it affects.
 func TestSkipLog(t *testing.T) {
 	log, skipped := &logstest.Recorder{}, &skipLog{}
-	static := nn("net", "10.0.0.0/24", 0)
+	static := Network("net", "10.0.0.0/24", 0)
 	static.Spec.IPAllocation = &vitistack.IPAllocation{Type: "static"}
 	for i, provider := range []string{"example", " example", "other", "", "kea", "example"} {
-		vm := nc(fmt.Sprint("vm", i), nil)
+		vm := Machine(fmt.Sprint("vm", i), nil)
 		vm.Spec.Provider = provider
-		skipped.record(log, &situation{nc: vm, networks: []vitistack.NetworkNamespace{static}})
+		skipped.record(log, &compose.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{static}})
 	}
 	for text, want := range map[string]int{
 		"Skipping": 3,

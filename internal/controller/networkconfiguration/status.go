@@ -4,7 +4,6 @@ package networkconfiguration
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -27,20 +27,20 @@ const maxProblems = 8
 
 // statusOf computes the status of a NetworkConfiguration. It is pure, and preserves the creation
 // time and other controllers' conditions. held is the message about held removals, if any.
-func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string, now time.Time) vitistack.NetworkConfigurationStatus {
-	out := *s.nc.Status.DeepCopy()
+func statusOf(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]error, held string, now time.Time) vitistack.NetworkConfigurationStatus {
+	out := *s.Machine.Status.DeepCopy()
 	if out.Created.IsZero() {
 		out.Created = metav1.NewTime(now).Rfc3339Copy()
 	}
 
 	reports := deviceReports(s, p, failed)
-	out.NetworkInterfaces = interfaceStatuses(s, p.assignment, reports)
+	out.NetworkInterfaces = interfaceStatuses(s, p.Assignment, reports)
 
-	total := summarize(s.nc, p.assignment, reports)
+	total := summarize(s.Machine, p.Assignment, reports)
 	condition := metav1.Condition{
 		Type:               vitistack.ConditionReady,
 		Status:             metav1.ConditionFalse,
-		ObservedGeneration: s.nc.Generation,
+		ObservedGeneration: s.Machine.Generation,
 		LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	}
 	switch {
@@ -63,7 +63,7 @@ func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string
 	out.Message = messageOf(problems, total.reserved, len(reports))
 	condition.Message = out.Message
 	meta.SetStatusCondition(&out.Conditions, condition)
-	return withRemovalsHeld(out, s.nc.Generation, held, now)
+	return withRemovalsHeld(out, s.Machine.Generation, held, now)
 }
 
 // withRemovalsHeld returns the status with the RemovalsHeld condition set, or removed if held is
@@ -71,11 +71,11 @@ func statusOf(s *situation, p plan, failed map[kea.Identifier]error, held string
 func withRemovalsHeld(out vitistack.NetworkConfigurationStatus, generation int64, held string, now time.Time) vitistack.NetworkConfigurationStatus {
 	out.Conditions = slices.Clone(out.Conditions)
 	if held == "" {
-		meta.RemoveStatusCondition(&out.Conditions, conditionRemovalsHeld)
+		meta.RemoveStatusCondition(&out.Conditions, compose.ConditionRemovalsHeld)
 		return out
 	}
 	meta.SetStatusCondition(&out.Conditions, metav1.Condition{
-		Type: conditionRemovalsHeld, Status: metav1.ConditionTrue, Reason: reasonTooMany, Message: held,
+		Type: compose.ConditionRemovalsHeld, Status: metav1.ConditionTrue, Reason: reasonTooMany, Message: held,
 		ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	})
 	return out
@@ -95,16 +95,16 @@ type summary struct {
 }
 
 // summarize combines the reports, which must be in the order of the interfaces.
-func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []deviceReport) summary {
+func summarize(nc *vitistack.NetworkConfiguration, c compose.Assignment, reports []deviceReport) summary {
 	out := summary{}
-	if c.wrong != "" {
-		out.wrong = append(out.wrong, c.wrong)
+	if c.Wrong != "" {
+		out.wrong = append(out.wrong, c.Wrong)
 	}
-	if c.waiting != "" {
-		out.waiting = append(out.waiting, c.waiting)
+	if c.Waiting != "" {
+		out.waiting = append(out.waiting, c.Waiting)
 	}
-	if c.guess != "" {
-		out.notes = append(out.notes, c.guess)
+	if c.Guess != "" {
+		out.notes = append(out.notes, c.Guess)
 	}
 	for i, r := range reports {
 		name := nc.Spec.NetworkInterfaces[i].Name
@@ -118,12 +118,12 @@ func summarize(nc *vitistack.NetworkConfiguration, c assignment, reports []devic
 			}
 		}
 		switch {
-		case r.foreign && len(macsOf(nc)) > 0:
+		case r.foreign && len(compose.MACsOf(nc)) > 0:
 			out.notes = append(out.notes, name+": "+r.invalid)
 		case r.invalid != "":
 			out.wrong = append(out.wrong, name+": "+r.invalid)
 		// Without a target, the assignment's message already covers every interface.
-		case r.waiting != "" && c.target != nil:
+		case r.waiting != "" && c.Target != nil:
 			out.waiting = append(out.waiting, name+": "+r.waiting)
 		}
 	}
@@ -148,48 +148,35 @@ func messageOf(problems []string, reserved, all int) string {
 }
 
 // interfaceStatuses returns the status of each interface, in spec order.
-func interfaceStatuses(s *situation, c assignment, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
+func interfaceStatuses(s *compose.Situation, c compose.Assignment, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
 	if len(reports) == 0 {
 		return nil
 	}
-	before := lastReported(s.nc)
+	before := compose.LastReported(s.Machine)
 	out := make([]vitistack.NetworkConfigurationInterface, len(reports))
-	for i, d := range devicesOf(s.nc) {
-		prefix := prefixOf(s, c, d, before[d.mac])
+	for i, d := range compose.DevicesOf(s.Machine) {
+		prefix := prefixOf(s, c, d, before[d.MAC])
 		if reports[i].subnet != "" {
-			prefix = oldPrefix(reports[i].subnet, before[d.mac])
+			prefix = oldPrefix(reports[i].subnet, before[d.MAC])
 		}
-		out[i] = interfaceStatus(&s.nc.Spec.NetworkInterfaces[i], reports[i], prefix, before[d.mac])
-	}
-	return out
-}
-
-// lastReported returns the interfaces of a NetworkConfiguration's current status,
-// by device.
-func lastReported(nc *vitistack.NetworkConfiguration) map[kea.Identifier]*vitistack.NetworkConfigurationInterface {
-	out := map[kea.Identifier]*vitistack.NetworkConfigurationInterface{}
-	for i := range nc.Status.NetworkInterfaces {
-		in := &nc.Status.NetworkInterfaces[i]
-		if mac, err := kea.ParseHWAddress(in.MacAddress); err == nil {
-			out[mac] = in
-		}
+		out[i] = interfaceStatus(&s.Machine.Spec.NetworkInterfaces[i], reports[i], prefix, before[d.MAC])
 	}
 	return out
 }
 
 // prefixOf returns the prefix of an interface's subnet. While the target is unknown, it falls back
 // to the last reported prefix, and then to the subnet of the KeaReservation.
-func prefixOf(s *situation, c assignment, d device, before *vitistack.NetworkConfigurationInterface) string {
-	if c.target != nil {
-		return c.target.prefix
+func prefixOf(s *compose.Situation, c compose.Assignment, d compose.Device, before *vitistack.NetworkConfigurationInterface) string {
+	if c.Target != nil {
+		return c.Target.Prefix
 	}
 	if before != nil && before.IPv4Subnet != "" {
 		return before.IPv4Subnet
 	}
-	if d.mac.IsZero() {
+	if d.MAC.IsZero() {
 		return ""
 	}
-	if r, _ := ownReservations(s, nil, d.mac); r != nil {
+	if r, _ := ownReservations(s, nil, d.MAC); r != nil {
 		return r.Spec.ForProvider.Subnet
 	}
 	return ""
@@ -233,29 +220,24 @@ type deviceReport struct {
 
 // deviceReports returns one report per interface, in spec order. failed contains the error for each
 // device whose KeaReservation could not be applied.
-func deviceReports(s *situation, p plan, failed map[kea.Identifier]error) []deviceReport {
-	devices := devicesOf(s.nc)
+func deviceReports(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]error) []deviceReport {
+	devices := compose.DevicesOf(s.Machine)
 	out := make([]deviceReport, len(devices))
 	for i, d := range devices {
 		switch {
-		case d.err != nil:
-			length, ok := errors.AsType[*kea.LengthError](d.err)
-			out[i] = deviceReport{invalid: d.err.Error(), foreign: ok && length.Bytes >= eui64Bytes}
-		case d.mac.IsZero():
+		case d.Err != nil:
+			out[i] = deviceReport{invalid: d.Err.Error(), foreign: d.IsOtherLink()}
+		case d.MAC.IsZero():
 			out[i] = deviceReport{waiting: "waiting for macAddress to be set"}
 		default:
-			out[i] = macReport(s, p, d.mac, failed[d.mac])
+			out[i] = macReport(s, p, d.MAC, failed[d.MAC])
 		}
 	}
 	return out
 }
 
-// eui64Bytes is the length of the shortest non-Ethernet hardware address. An invalid address that
-// is shorter is treated as a typing error.
-const eui64Bytes = 8
-
-func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceReport {
-	here, old := ownReservations(s, p.assignment.target, mac)
+func macReport(s *compose.Situation, p compose.Plan, mac kea.Identifier, failed error) deviceReport {
+	here, old := ownReservations(s, p.Assignment.Target, mac)
 	r := targetReport(s, p, here, mac, failed)
 	if r.reserved != "" || old == nil {
 		return r
@@ -271,9 +253,9 @@ func macReport(s *situation, p plan, mac kea.Identifier, failed error) deviceRep
 
 // targetReport returns the report for a device in its target. here is the device's KeaReservation
 // in that target, or nil.
-func targetReport(s *situation, p plan, here *v1alpha1.KeaReservation, mac kea.Identifier, failed error) deviceReport {
-	if h, ok := p.blocked[mac]; ok {
-		return deviceReport{keep: !s.showsAddressOfOther(p.assignment.target, mac), waiting: h.message}
+func targetReport(s *compose.Situation, p compose.Plan, here *v1alpha1.KeaReservation, mac kea.Identifier, failed error) deviceReport {
+	if h, ok := p.Blocked[mac]; ok {
+		return deviceReport{keep: !showsAddressOfOther(s, p.Assignment.Target, mac), waiting: h.Message}
 	}
 	if here == nil {
 		r := deviceReport{keep: true, waiting: beingMade(mac)}
@@ -287,24 +269,24 @@ func targetReport(s *situation, p plan, here *v1alpha1.KeaReservation, mac kea.I
 
 // showsAddressOfOther reports whether the last status shows an address that Kea has reserved for
 // another machine with the same hardware address.
-func (s *situation) showsAddressOfOther(at *target, mac kea.Identifier) bool {
-	other, shown := s.firstOther(at, mac), lastReported(s.nc)[mac]
+func showsAddressOfOther(s *compose.Situation, at *compose.Target, mac kea.Identifier) bool {
+	other, shown := s.FirstOther(at, mac), compose.LastReported(s.Machine)[mac]
 	return other != nil && shown != nil && slices.Contains(shown.IPv4Addresses, other.Status.AtProvider.IPAddress)
 }
 
 // ownReservations returns two of a NetworkConfiguration's KeaReservations for a device: here is in
 // the target, and old is in another target and may have an address. Either can be nil. If at is
 // nil, every KeaReservation counts as being in the target.
-func ownReservations(s *situation, at *target, mac kea.Identifier) (here, old *v1alpha1.KeaReservation) {
-	own := slices.DeleteFunc(slices.Clone(s.owned), func(r *v1alpha1.KeaReservation) bool { return hwAddressOf(r) != mac })
-	byPrecedence(own)
+func ownReservations(s *compose.Situation, at *compose.Target, mac kea.Identifier) (here, old *v1alpha1.KeaReservation) {
+	own := slices.DeleteFunc(slices.Clone(s.Owned), func(r *v1alpha1.KeaReservation) bool { return compose.HWAddressOf(r) != mac })
+	compose.ByPrecedence(own)
 	for _, r := range own {
 		switch {
-		case at == nil || inTarget(r, at):
+		case at == nil || compose.InTarget(r, at):
 			if here == nil {
 				here = r
 			}
-		case old == nil && mayHaveAddress(r):
+		case old == nil && compose.MayHaveAddress(r):
 			old = r
 		}
 	}
@@ -326,7 +308,7 @@ var reservedNotReady = []xpv2.ConditionReason{
 
 // reservationReport returns the report for a device that has a KeaReservation. Other components
 // copy the addresses into the Machine's status, so an address that may be in use is never dropped.
-func reservationReport(s *situation, r *v1alpha1.KeaReservation, mac kea.Identifier) deviceReport {
+func reservationReport(s *compose.Situation, r *v1alpha1.KeaReservation, mac kea.Identifier) deviceReport {
 	in, ready := r.Status.AtProvider, r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
 	out := deviceReport{gateway: in.Gateway, nameservers: in.DNSServers, waiting: conditionText(r, mac, ready)}
@@ -335,7 +317,7 @@ func reservationReport(s *situation, r *v1alpha1.KeaReservation, mac kea.Identif
 		out.lease = in.Lease.IPAddress
 	}
 	switch {
-	case isReady(r) && in.IPAddress != "":
+	case compose.IsReady(r) && in.IPAddress != "":
 		out.reserved, out.waiting = in.IPAddress, ""
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
 		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
@@ -352,7 +334,7 @@ func reservationReport(s *situation, r *v1alpha1.KeaReservation, mac kea.Identif
 	default:
 		out.keep = true
 	}
-	if out.reserved == "" && s.isContested(r, mac) {
+	if out.reserved == "" && s.IsContested(r, mac) {
 		// The lease may belong to the other machine.
 		out.lease, out.keep = "", true
 	}
@@ -388,18 +370,18 @@ const (
 // untilWorthReporting returns how long to postpone a NetworkConfiguration's first status, or 0 to
 // write it now. The status is postponed only if the sole problem is reservations that are still
 // being created, which usually takes a second.
-func untilWorthReporting(s *situation, p plan, now time.Time) time.Duration {
-	if s.nc.Status.Phase != "" || p.assignment.target == nil {
+func untilWorthReporting(s *compose.Situation, p compose.Plan, now time.Time) time.Duration {
+	if s.Machine.Status.Phase != "" || p.Assignment.Target == nil {
 		return 0
 	}
 	rest := time.Duration(0)
-	devices := devicesOf(s.nc)
+	devices := compose.DevicesOf(s.Machine)
 	for i, r := range deviceReports(s, p, nil) {
 		switch {
-		case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(devices[i].mac):
+		case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(devices[i].MAC):
 			return 0
 		case r.waiting != "":
-			here, _ := ownReservations(s, p.assignment.target, devices[i].mac)
+			here, _ := ownReservations(s, p.Assignment.Target, devices[i].MAC)
 			rest = max(rest, untilOverdue(here, now))
 		}
 	}
@@ -430,7 +412,7 @@ func interfaceStatus(in *crds.NetworkConfigurationInterface, r deviceReport, pre
 	case address != "":
 		out.IPv4Addresses = []string{address}
 	case !r.keep || before == nil:
-	case len(before.IPv4Addresses) > 0 && !isInside(before.IPv4Addresses[0], prefix):
+	case len(before.IPv4Addresses) > 0 && !compose.IsInside(before.IPv4Addresses[0], prefix):
 		// The device is not known to have joined its new network yet.
 		out.IPv4Addresses, out.IPv4Subnet, out.IPv4Gateway, out.DNS = before.IPv4Addresses, before.IPv4Subnet, before.IPv4Gateway, before.DNS
 	case len(before.IPv4Addresses) > 0 || before.IPv4Subnet == prefix:

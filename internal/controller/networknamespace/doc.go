@@ -4,9 +4,9 @@
 // one, and widens the KeaSubnet when the network grows. It never deletes a KeaSubnet or changes its
 // other settings, which belong to the user after creation.
 //
-//	NetworkNamespace ─┐                 caches, what Kea has
-//	KeaSubnet ────────┼─▶ queue ──▶ reconciler ──▶ targetOf, find ──▶ create, with the values of the template
-//	servers were read ┘  (unread.go)                (find.go)    └──▶ widen                  (template.go)
+//	NetworkNamespace ─┐
+//	KeaSubnet ────────┼─▶ queue ──▶ reconciler ──▶ package compose decides ──▶ create or widen
+//	servers were read ┘  (unread.go)
 //
 // The process that serves a NetworkNamespace's provider configuration reconciles that
 // NetworkNamespace. setup.go registers the controller with the gate, which runs it while the

@@ -4,29 +4,23 @@ package networknamespace
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/wait"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -62,7 +56,7 @@ type reconciler struct {
 	kube    client.Client
 	subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
 
-	policy policy
+	policy compose.SubnetPolicy
 	unread *unread
 	events *network.Recorder
 	log    logging.Logger
@@ -94,7 +88,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 // reconcile creates or widens the KeaSubnet of a network. It returns warning events for problems
 // that prevent this.
 func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespace) ([]event.Event, error) {
-	at, wrong := r.policy.targetOf(nn)
+	at, wrong := r.policy.TargetOf(nn)
 	if wrong != "" {
 		return warning(reasonMisconfigured, wrong), nil
 	}
@@ -108,61 +102,40 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
 	all := r.subnets.All()
-	observed, others := find(nn, *at, all)
-	switch {
-	case observed != nil:
-		return nil, r.update(ctx, nn, observed, at)
-	case len(others) > 0:
-		o := others[0]
-		return warning(reasonOverlap, fmt.Sprintf("cannot create a KeaSubnet for %s: KeaSubnet %s/%s has the overlapping prefix %s; "+
-			"delete that KeaSubnet if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)), nil
-	case !r.isFirst(nn, at, all):
-		return nil, nil
+	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
+	case p.Existing != nil:
+		return nil, r.update(ctx, nn, p.Existing, *at)
+	case p.Overlap != "":
+		return warning(reasonOverlap, p.Overlap), nil
+	case p.Create != "":
+		return r.create(ctx, nn, p.Create, *at, set)
 	}
-	return r.create(ctx, nn, nameFor(nn, at, all), at, set)
+	return nil, nil
+}
+
+// allNetworks returns the NetworkNamespaces in the cache.
+func (r *reconciler) allNetworks() (out []*vitistack.NetworkNamespace) {
+	for _, o := range r.networks.List() {
+		if nn, ok := o.(*vitistack.NetworkNamespace); ok {
+			out = append(out, nn)
+		}
+	}
+	return out
 }
 
 func warning(reason event.Reason, message string) []event.Event {
 	return []event.Event{event.Warning(reason, errors.New(message))}
 }
 
-// isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this
-// target. Only the oldest creates the KeaSubnet.
-func (r *reconciler) isFirst(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) bool {
-	for _, o := range r.networks.List() {
-		other, ok := o.(*vitistack.NetworkNamespace)
-		if !ok || !lifecycle.Older(other, nn) {
-			continue
-		}
-		if its, _ := r.policy.targetOf(other); its == nil || *its != *at {
-			continue
-		}
-		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see find.
-		if has, _ := find(other, *at, all); has == nil {
-			return false
-		}
-	}
-	return true
-}
-
 // create creates the KeaSubnet of a network.
-func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at *network.Target, set *servers.Set) ([]event.Event, error) {
-	s := &v1alpha1.KeaSubnet{}
-	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
-	s.Namespace, s.Name, s.OwnerReferences = nn.Namespace, name, []metav1.OwnerReference{controllerRef(nn)}
-	if isThere(ctx, set, at.Prefix) {
-		// Someone else, usually kea-operator, created the subnet. Keep its settings, and leave it
-		// in Kea when the network is deleted.
-		s.Spec.ForProvider.Subnet = at.Prefix.String()
-		s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
-			xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
-		}
-	} else {
+func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
+	s := compose.AdoptingSubnet(nn, name, at)
+	if !isThere(ctx, set, at.Prefix) {
 		t, err := r.templateOf(ctx, at.Config)
 		if err != nil {
 			return nil, err
 		}
-		if s.Spec.ForProvider, err = valuesOf(t, at.Prefix); err != nil {
+		if s, err = compose.NewSubnet(nn, name, at, t); err != nil {
 			return warning(reasonMisconfigured, err.Error()), nil
 		}
 	}
@@ -211,42 +184,17 @@ func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alph
 	return pc.Spec.SubnetTemplate, nil
 }
 
-// hashLength is the number of hexadecimal digits in a name suffix. A short suffix suffices, because
-// a NetworkNamespace has few KeaSubnets.
-const hashLength = 8
-
-// nameFor returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
-// If a KeaSubnet for an earlier prefix has that name, nameFor appends a hash. The hash is
-// deterministic, so a stale cache cannot cause a second KeaSubnet.
-func nameFor(nn *vitistack.NetworkNamespace, at *network.Target, all []*v1alpha1.KeaSubnet) string {
-	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
-		return nn.Name
-	}
-	sum := sha256.Sum256([]byte(nn.Name + " " + at.Config.Key() + " " + at.Prefix.String()))
-	short := nn.Name[:min(len(nn.Name), validation.DNS1123SubdomainMaxLength-1-hashLength)]
-	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:hashLength]
-}
-
 // update widens a KeaSubnet with its network, if the NetworkNamespace controls it.
-func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at *network.Target) error {
-	if !controls(nn, observed) {
-		return nil
-	}
-	with := observed.DeepCopy()
-	for i := range with.OwnerReferences {
-		if with.OwnerReferences[i].UID == nn.UID {
-			// The garbage collector does not find an owner by a version that is no longer served.
-			with.OwnerReferences[i] = controllerRef(nn)
-		}
-	}
-	if prefixOf(observed.Spec.ForProvider.Subnet) != at.Prefix {
-		t, err := r.templateOf(ctx, at.Config)
-		if err != nil {
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) error {
+	var template v1alpha1.SubnetTemplate
+	if compose.Widens(nn, observed, at) {
+		var err error
+		if template, err = r.templateOf(ctx, at.Config); err != nil {
 			return err
 		}
-		widen(&with.Spec.ForProvider, at.Prefix, t)
 	}
-	if equality.Semantic.DeepEqual(observed, with) {
+	with := compose.UpdatedSubnet(nn, observed, at, template)
+	if with == nil {
 		return nil
 	}
 	// A merge patch replaces whole lists. The optimistic lock protects concurrent changes to them.
@@ -256,12 +204,4 @@ func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace,
 	}
 	r.log.Debug("Changed KeaSubnet", "namespace", observed.Namespace, "name", observed.Name, "subnet", with.Spec.ForProvider.Subnet)
 	return nil
-}
-
-// controllerRef returns the owner reference from a KeaSubnet to its NetworkNamespace. The reference
-// does not block deletion, so the NetworkNamespace does not wait for leases to expire.
-func controllerRef(nn *vitistack.NetworkNamespace) metav1.OwnerReference {
-	ref := *metav1.NewControllerRef(nn, nn.GroupVersionKind())
-	ref.BlockOwnerDeletion = new(false)
-	return ref
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -59,7 +60,7 @@ func (l *lagging) Create(ctx context.Context, o client.Object, _ ...client.Creat
 
 // TestCacheBehind: the network b has just got its KeaSubnet when the next reconcile begins. That creates no second one.
 func TestCacheBehind(t *testing.T) {
-	b := networkNamed("b", "10.1.0.0/24", subnetManaged)
+	b := networkNamed("b", "10.1.0.0/24", compose.SubnetManaged)
 	cases := map[string]struct {
 		reason string
 		next   *vitistack.NetworkNamespace
@@ -67,9 +68,9 @@ func TestCacheBehind(t *testing.T) {
 	}{
 		"Again":      {reason: "Its own KeaSubnet is no reason for another name.", next: b},
 		"AnswerLost": {reason: "Nor is one of which the provider has not heard.", next: b, answer: errors.New("connection reset")},
-		"Wider":      {reason: "The new KeaSubnet is widened.", next: networkNamed("b", "10.1.0.0/23", subnetManaged)},
-		"Older":      {reason: "An older NetworkNamespace that gets the same prefix shares it.", next: networkNamed("a", "10.1.0.0/24", subnetManaged)},
-		"Overlaps":   {reason: "A network around it gets none.", next: networkNamed("c", "10.1.0.0/16", subnetManaged)},
+		"Wider":      {reason: "The new KeaSubnet is widened.", next: networkNamed("b", "10.1.0.0/23", compose.SubnetManaged)},
+		"Older":      {reason: "An older NetworkNamespace that gets the same prefix shares it.", next: networkNamed("a", "10.1.0.0/24", compose.SubnetManaged)},
+		"Overlaps":   {reason: "A network around it gets none.", next: networkNamed("c", "10.1.0.0/16", compose.SubnetManaged)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -111,6 +112,6 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 	kube := &lagging{Client: fake.NewClientBuilder().WithScheme(newScheme(t, false)).WithObjects(config).Build(), cache: cache}
 	return &reconciler{
 		networks: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc), kube: kube, subnets: subnets,
-		policy: policy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(sets), log: logging.NewNopLogger(),
+		policy: compose.SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(sets), log: logging.NewNopLogger(),
 	}, kube
 }

@@ -25,6 +25,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
@@ -149,7 +150,7 @@ func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
 	u.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
 	u.SetNamespace(fx.name)
 	u.SetName(name)
-	u.SetAnnotations(map[string]string{annotationSubnet: subnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name})
+	u.SetAnnotations(map[string]string{compose.AnnotationSubnet: compose.SubnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name})
 	fx.create(u)
 	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: name}}
 	fx.prefix(nn, prefix)

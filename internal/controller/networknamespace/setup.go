@@ -20,6 +20,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -101,9 +102,9 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	r := &reconciler{
 		vitistack: vitistackCache, networks: networks, kube: s.mgr.GetClient(), subnets: s.Subnets,
-		policy: policy{
+		policy: compose.SubnetPolicy{
 			Policy: network.Policy{Strict: s.StrictProvider && vitistack.HasIPAllocation(crd, version), Config: s.DefaultProviderConfig},
-			all:    s.ManageSubnets,
+			All:    s.ManageSubnets,
 		},
 		unread: s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerName),
 	}
@@ -147,9 +148,9 @@ func (r *reconciler) concerned(_ context.Context, o client.Object) []reconcile.R
 		text = o.Status.IPv4Prefix
 		out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)}) // It may have no prefix.
 	}
-	prefix := prefixOf(text)
-	for _, o := range r.networks.List() {
-		if nn, ok := o.(*vitistack.NetworkNamespace); ok && prefix.Overlaps(prefixOf(nn.Status.IPv4Prefix)) {
+	prefix := compose.PrefixOf(text)
+	for _, nn := range r.allNetworks() {
+		if prefix.Overlaps(compose.PrefixOf(nn.Status.IPv4Prefix)) {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
 		}
 	}

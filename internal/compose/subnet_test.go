@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package networknamespace
+package compose
 
 import (
 	"net/netip"
@@ -29,7 +29,7 @@ func networkNamed(name, prefix, value string, change ...func(*vitistack.NetworkN
 	nn.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
 	nn.Status.IPv4Prefix = prefix
 	if value != "" {
-		nn.Annotations = map[string]string{annotationSubnet: value}
+		nn.Annotations = map[string]string{AnnotationSubnet: value}
 	}
 	for _, c := range change {
 		c(nn)
@@ -75,7 +75,7 @@ func TestTargetOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, wrong := policy{Policy: network.Policy{Config: connection.DefaultRef}, all: tc.all}.targetOf(tc.nn)
+			got, wrong := SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}, All: tc.all}.TargetOf(tc.nn)
 			if diff := cmp.Diff(tc.want, got, cmpopts.EquateComparable(netip.Prefix{})); diff != "" || wrong != tc.wrong {
 				t.Errorf("%s\nwrong: %s\n-want, +got:\n%s", tc.reason, wrong, diff)
 			}
@@ -88,7 +88,7 @@ func subnetOf(nn *vitistack.NetworkNamespace, name, prefix string) *v1alpha1.Kea
 	s := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}}
 	s.Spec.ForProvider.Subnet = prefix
 	if nn != nil {
-		s.OwnerReferences = []metav1.OwnerReference{controllerRef(nn)}
+		s.OwnerReferences = []metav1.OwnerReference{networkRef(nn)}
 	}
 	return s
 }
@@ -129,7 +129,7 @@ func TestFind(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			observed, others := find(net, target("10.0.0.0/24"), tc.all)
+			observed, others := findSubnet(net, target("10.0.0.0/24"), tc.all)
 			got, names := "", []string(nil)
 			if observed != nil {
 				got = observed.Name

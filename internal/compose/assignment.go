@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package networkconfiguration
+package compose
 
 import (
 	"fmt"
@@ -16,89 +16,89 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A policy contains the provider settings that apply to all NetworkConfigurations.
-type policy struct {
-	// strict rejects NetworkConfigurations without spec.provider.
-	strict bool
+// A Policy contains the provider settings that apply to all NetworkConfigurations.
+type Policy struct {
+	// Strict rejects NetworkConfigurations without spec.provider.
+	Strict bool
 
-	// strictNetworks rejects NetworkNamespaces without spec.ipAllocation.
-	strictNetworks bool
+	// StrictNetworks rejects NetworkNamespaces without spec.ipAllocation.
+	StrictNetworks bool
 
-	// config is the default for NetworkNamespaces that name no provider configuration. Its
+	// Config is the default for NetworkNamespaces that name no provider configuration. Its
 	// namespace is empty.
-	config connection.Ref
+	Config connection.Ref
 }
 
-// A target is the subnet and provider configuration in which a NetworkConfiguration's reservations
+// A Target is the subnet and provider configuration in which a NetworkConfiguration's reservations
 // belong.
-type target struct {
-	network string // name of the NetworkNamespace
-	prefix  string // as written in the NetworkNamespace's status
-	subnet  string // prefix with the host bits cleared
-	config  connection.Ref
+type Target struct {
+	Network string // name of the NetworkNamespace
+	Prefix  string // as written in the NetworkNamespace's status
+	Subnet  string // prefix with the host bits cleared
+	Config  connection.Ref
 }
 
 // String names the target for messages.
-func (p *target) String() string {
-	return fmt.Sprintf("%s with %s %s", p.subnet, p.config.Kind, p.config.Name)
+func (p *Target) String() string {
+	return fmt.Sprintf("%s with %s %s", p.Subnet, p.Config.Kind, p.Config.Name)
 }
 
-// An assignment records whether the provider handles a NetworkConfiguration, and where its
+// An Assignment records whether the provider handles a NetworkConfiguration, and where its
 // reservations belong.
-type assignment struct {
-	// ours is false if the provider ignores the NetworkConfiguration. unserved is a warning for the
+type Assignment struct {
+	// Ours is false if the provider ignores the NetworkConfiguration. Unserved is a warning for the
 	// case that probably no other provider handles it either.
-	ours     bool
-	unserved string
+	Ours     bool
+	Unserved string
 
-	// target is nil while it is unknown. In that case either waiting describes a temporary state,
-	// or wrong describes a mistake that the user must correct.
-	target  *target
-	waiting string
-	wrong   string
+	// Target is nil while it is unknown. In that case either Waiting describes a temporary state,
+	// or Wrong describes a mistake that the user must correct.
+	Target  *Target
+	Waiting string
+	Wrong   string
 
-	// guess explains which NetworkNamespace was chosen if the choice was ambiguous.
-	guess string
+	// Guess explains which NetworkNamespace was chosen if the choice was ambiguous.
+	Guess string
 }
 
-// assignmentOf returns the assignment of a NetworkConfiguration whose namespace has the given
+// AssignmentOf returns the assignment of a NetworkConfiguration whose namespace has the given
 // NetworkNamespaces.
-func (p policy) assignmentOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) assignment {
-	if servedByOther(nc) {
-		return assignment{}
+func (p Policy) AssignmentOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) Assignment {
+	if ServedByOther(nc) {
+		return Assignment{}
 	}
-	nn, guess := networkOf(nc, networks)
+	nn, guess := NetworkOf(nc, networks)
 	if nn == nil {
-		return assignment{ours: true, waiting: missing(nc)}
+		return Assignment{Ours: true, Waiting: missing(nc)}
 	}
 	if ours, unserved := servedByKea(nc, nn); !ours {
-		return assignment{unserved: unserved}
+		return Assignment{Unserved: unserved}
 	}
 
-	s := assignment{ours: true, guess: guess}
-	if p.strict && providerOf(nc) == "" {
+	s := Assignment{Ours: true, Guess: guess}
+	if p.Strict && ProviderOf(nc) == "" {
 		// As in kea-operator, the user must correct this. Existing reservations are kept so that
 		// enabling strict mode does not take addresses away from running machines.
-		s.wrong = "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"
+		s.Wrong = "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"
 		return s
 	}
 	var at network.Target
-	at, s.waiting, s.wrong = network.Policy{Strict: p.strictNetworks, Config: p.config}.TargetOf(nn)
-	if s.waiting == "" && s.wrong == "" {
-		s.target = &target{network: nn.Name, prefix: strings.TrimSpace(nn.Status.IPv4Prefix), subnet: at.Prefix.String(), config: at.Config}
+	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetOf(nn)
+	if s.Waiting == "" && s.Wrong == "" {
+		s.Target = &Target{Network: nn.Name, Prefix: strings.TrimSpace(nn.Status.IPv4Prefix), Subnet: at.Prefix.String(), Config: at.Config}
 	}
 	return s
 }
 
-// providerOf returns a NetworkConfiguration's spec.provider. It is usually empty because
+// ProviderOf returns a NetworkConfiguration's spec.provider. It is usually empty because
 // kubevirt-operator never sets it.
-func providerOf(nc *vitistack.NetworkConfiguration) string {
+func ProviderOf(nc *vitistack.NetworkConfiguration) string {
 	return strings.TrimSpace(nc.Spec.Provider)
 }
 
-// servedByOther reports whether a NetworkConfiguration names a provider other than Kea.
-func servedByOther(nc *vitistack.NetworkConfiguration) bool {
-	provider := providerOf(nc)
+// ServedByOther reports whether a NetworkConfiguration names a provider other than Kea.
+func ServedByOther(nc *vitistack.NetworkConfiguration) bool {
+	provider := ProviderOf(nc)
 	return provider != "" && !strings.EqualFold(provider, vitistack.ProviderKea)
 }
 
@@ -106,7 +106,7 @@ func servedByOther(nc *vitistack.NetworkConfiguration) bool {
 // NetworkNamespace and its own spec.provider. unserved is a warning if the NetworkNamespace names
 // an unknown DHCP server.
 func servedByKea(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) (ours bool, unserved string) {
-	ours, unknown := network.ServedByKea(nn, providerOf(nc))
+	ours, unknown := network.ServedByKea(nn, ProviderOf(nc))
 	if unknown == "" {
 		return ours, ""
 	}
@@ -114,20 +114,20 @@ func servedByKea(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamesp
 		"If Kea serves this network, set that field or this NetworkConfiguration's spec.provider to kea", nn.Name, unknown)
 }
 
-// networkNameOf returns spec.networkNamespaceName, trimmed and in lower case because Kubernetes
+// NetworkNameOf returns spec.networkNamespaceName, trimmed and in lower case because Kubernetes
 // names contain neither spaces nor capital letters.
-func networkNameOf(nc *vitistack.NetworkConfiguration) string {
+func NetworkNameOf(nc *vitistack.NetworkConfiguration) string {
 	return strings.ToLower(strings.TrimSpace(nc.Spec.NetworkNamespaceName))
 }
 
-// networkOf returns a NetworkConfiguration's NetworkNamespace, or nil if there is none, and a
+// NetworkOf returns a NetworkConfiguration's NetworkNamespace, or nil if there is none, and a
 // message if the choice was ambiguous.
 //
-// If spec.networkNamespaceName is empty, networkOf prefers, in this order: a network in which the
+// If spec.networkNamespaceName is empty, NetworkOf prefers, in this order: a network in which the
 // machine already has an address, the network whose VLAN matches an interface name
 // (kubevirt-operator names interfaces vlan<id>), and the oldest network.
-func networkOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) (*vitistack.NetworkNamespace, string) {
-	if name := networkNameOf(nc); name != "" {
+func NetworkOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) (*vitistack.NetworkNamespace, string) {
+	if name := NetworkNameOf(nc); name != "" {
 		nn, _ := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return nn.Name == name })
 		return nn, ""
 	}
@@ -172,20 +172,29 @@ func isCalledAfter(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkName
 // hasAddressIn reports whether a machine's status shows an address in a network.
 func hasAddressIn(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) bool {
 	return slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool {
-		return len(in.IPv4Addresses) > 0 && isInside(in.IPv4Addresses[0], strings.TrimSpace(nn.Status.IPv4Prefix))
+		return len(in.IPv4Addresses) > 0 && IsInside(in.IPv4Addresses[0], strings.TrimSpace(nn.Status.IPv4Prefix))
 	})
 }
 
-// isInside reports whether a prefix contains an address. It returns false if either is invalid.
-func isInside(address, prefix string) bool {
+// IsInside reports whether a prefix contains an address. It returns false if either is invalid.
+func IsInside(address, prefix string) bool {
 	a, errA := netip.ParseAddr(address)
 	p, errP := netip.ParsePrefix(prefix)
 	return errA == nil && errP == nil && p.Contains(a)
 }
 
 func missing(nc *vitistack.NetworkConfiguration) string {
-	if name := networkNameOf(nc); name != "" {
+	if name := NetworkNameOf(nc); name != "" {
 		return fmt.Sprintf("waiting for NetworkNamespace %s, which does not exist: create it or correct spec.networkNamespaceName", name)
 	}
 	return "waiting for a NetworkNamespace in namespace " + nc.Namespace
+}
+
+// ConfigFor returns the provider configuration of a NetworkConfiguration's target, or the zero Ref
+// while it has no target.
+func (p Policy) ConfigFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
+	if at := p.AssignmentOf(nc, networks).Target; at != nil {
+		return at.Config
+	}
+	return connection.Ref{}
 }

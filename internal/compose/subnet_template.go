@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package networknamespace
+package compose
 
 import (
 	"encoding/binary"
@@ -83,7 +83,7 @@ func addressIn(of netip.Prefix, n int32) netip.Addr {
 // template's pool and the template keeps the router's address. Otherwise the new pool could contain
 // the router, and leasing that address would take the network down.
 func widen(s *v1alpha1.KeaSubnetParameters, to netip.Prefix, t v1alpha1.SubnetTemplate) {
-	before, errBefore := valuesOf(t, prefixOf(s.Subnet))
+	before, errBefore := valuesOf(t, PrefixOf(s.Subnet))
 	after, err := valuesOf(t, to)
 	s.Subnet = to.String()
 	if errBefore != nil || err != nil || len(s.Pools) != 1 {

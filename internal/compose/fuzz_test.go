@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package networkconfiguration
+package compose_test
 
 import (
 	"net/netip"
@@ -10,6 +10,7 @@ import (
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/network"
@@ -26,7 +27,7 @@ func FuzzInterfaces(f *testing.F) {
 		nc.Spec.NetworkInterfaces = make([]crds.NetworkConfigurationInterface, 2)
 		nc.Spec.NetworkInterfaces[0].MacAddress, nc.Spec.NetworkInterfaces[1].MacAddress = first, second
 		seen := map[kea.Identifier]bool{}
-		for _, mac := range macsOf(nc) {
+		for _, mac := range compose.MACsOf(nc) {
 			if parsed, err := kea.ParseHWAddress(mac.Value); err != nil || parsed != mac || seen[mac] {
 				t.Errorf("got %q", mac)
 			}
@@ -34,12 +35,12 @@ func FuzzInterfaces(f *testing.F) {
 			if len(validation.IsDNS1123Subdomain(name)) > 0 {
 				continue
 			}
-			if got := reservationName(name, mac); len(validation.IsDNS1123Subdomain(got)) > 0 {
+			if got := compose.ReservationName(name, mac); len(validation.IsDNS1123Subdomain(got)) > 0 {
 				t.Errorf("the name of a reservation is %q", got)
 			}
 		}
 		if len(validation.IsDNS1123Subdomain(name)) == 0 {
-			if got := labelValue(name); len(validation.IsValidLabelValue(got)) > 0 {
+			if got := compose.LabelValue(name); len(validation.IsValidLabelValue(got)) > 0 {
 				t.Errorf("the label is %q", got)
 			}
 		}
@@ -59,18 +60,18 @@ func FuzzNetwork(f *testing.F) {
 		if annotated {
 			nn.Annotations = map[string]string{network.AnnotationProviderConfig: config}
 		}
-		c := policy{config: connection.DefaultRef}.assignmentOf(nc, []vitistack.NetworkNamespace{nn})
-		if c.ours && (c.target != nil) == (c.waiting != "" || c.wrong != "") {
+		c := compose.Policy{Config: connection.DefaultRef}.AssignmentOf(nc, []vitistack.NetworkNamespace{nn})
+		if c.Ours && (c.Target != nil) == (c.Waiting != "" || c.Wrong != "") {
 			t.Errorf("got %+v", c)
 		}
-		if c.target == nil {
+		if c.Target == nil {
 			return
 		}
-		if p, err := netip.ParsePrefix(c.target.subnet); err != nil || p != p.Masked() || !p.Addr().Is4() {
-			t.Errorf("the subnet is %q", c.target.subnet)
+		if p, err := netip.ParsePrefix(c.Target.Subnet); err != nil || p != p.Masked() || !p.Addr().Is4() {
+			t.Errorf("the subnet is %q", c.Target.Subnet)
 		}
-		if ref, err := connection.ParseRef(c.target.config.Kind + "/" + c.target.config.Name); err != nil || ref.In("ns") != c.target.config {
-			t.Errorf("the configuration is %+v, %v", c.target.config, err)
+		if ref, err := connection.ParseRef(c.Target.Config.Kind + "/" + c.Target.Config.Name); err != nil || ref.In("ns") != c.Target.Config {
+			t.Errorf("the configuration is %+v, %v", c.Target.Config, err)
 		}
 	})
 }

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package compose expands VitiStack's objects into managed resources. It does no I/O, and is shared
+// by the controllers and provider plan.
+//
+// A NetworkConfiguration gets a KeaReservation for each hardware address. Policy.SituationOf
+// collects the objects that matter (situation.go), and Policy.Decide returns the KeaReservations to
+// apply and to delete (plan.go). The decision depends on the machine's network (assignment.go), on
+// its existing KeaReservations (children.go), and on other machines with the same hardware address
+// (duplicates.go).
+//
+// A NetworkNamespace may get a KeaSubnet. SubnetPolicy.Decide finds or names it (subnet.go), and its
+// settings come from the template of the provider configuration (subnet_template.go).
+package compose

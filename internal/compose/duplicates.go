@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compose
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+// A Rival is another NetworkConfiguration that lists one of the same hardware addresses.
+type Rival struct {
+	Machine    *vitistack.NetworkConfiguration
+	Assignment Assignment
+}
+
+// An OtherChild is a KeaReservation that another NetworkConfiguration controls. The owner has been
+// verified to exist in the same namespace, because anyone who can create KeaReservations can forge
+// ownerReferences.
+type OtherChild struct {
+	*v1alpha1.KeaReservation
+
+	Owner *vitistack.NetworkConfiguration
+}
+
+// OtherUser returns a message if another NetworkConfiguration takes precedence for a hardware
+// address, and "" otherwise. Kea stores only one reservation per hardware address and subnet.
+// keeper is this NetworkConfiguration's KeaReservation for the device, or nil. yield reports
+// whether keeper must be deleted in favour of the other NetworkConfiguration.
+//
+// Precedence goes first to the NetworkConfiguration that holds the address, then to one that has a
+// KeaReservation, then to the oldest. A running machine therefore never loses its address, and the
+// outcome is predictable.
+func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper *v1alpha1.KeaReservation) (text string, yield bool) {
+	if keeper != nil && Holds(keeper) {
+		return "", false
+	}
+	first := s.FirstOther(at, mac)
+	if first != nil && (keeper == nil || Holds(first.KeaReservation)) {
+		wanted := s.wants(first.Owner, at, mac)
+		return first.text(mac, wanted), wanted && keeper != nil
+	}
+	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.Machine) {
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address", mac, oldest.Namespace, oldest.Name), false
+	}
+	return "", false
+}
+
+// FirstOther returns another NetworkConfiguration's KeaReservation for a device in a target, or
+// nil. It prefers a KeaReservation that holds the address.
+func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
+	var first *OtherChild
+	for i, r := range s.Others {
+		if HWAddressOf(r.KeaReservation) == mac && InTarget(r.KeaReservation, at) && (first == nil || Holds(r.KeaReservation) && !Holds(first.KeaReservation)) {
+			first = &s.Others[i]
+		}
+	}
+	return first
+}
+
+// text returns the message for a device that c blocks. wanted reports whether c's owner still needs
+// the reservation.
+func (c *OtherChild) text(mac kea.Identifier, wanted bool) string {
+	switch {
+	case !wanted:
+		return fmt.Sprintf("%s is still used by KeaReservation %s/%s of NetworkConfiguration %s: waiting for that KeaReservation to be deleted", mac, c.Namespace, c.Name, c.Owner.Name)
+	case Holds(c.KeaReservation):
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.Namespace, c.Owner.Name)
+	}
+	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a KeaReservation for it: give each machine a unique MAC address", mac, c.Namespace, c.Owner.Name)
+}
+
+// wants reports whether a NetworkConfiguration is a rival for a device in a target.
+func (s *Situation) wants(nc *vitistack.NetworkConfiguration, at *Target, mac kea.Identifier) bool {
+	return slices.ContainsFunc(s.Rivals, func(r Rival) bool { return r.Machine.UID == nc.UID && r.wants(at, mac) })
+}
+
+// oldestRival returns the oldest rival for a device in a target, or nil.
+func (s *Situation) oldestRival(at *Target, mac kea.Identifier) *vitistack.NetworkConfiguration {
+	var first *vitistack.NetworkConfiguration
+	for _, r := range s.Rivals {
+		if r.wants(at, mac) && (first == nil || lifecycle.Older(r.Machine, first)) {
+			first = r.Machine
+		}
+	}
+	return first
+}
+
+// wants reports whether a rival needs a reservation for the same device in the same target.
+func (r Rival) wants(at *Target, mac kea.Identifier) bool {
+	p := r.Assignment.Target
+	return r.Assignment.Ours && p != nil && !meta.WasDeleted(r.Machine) &&
+		p.Subnet == at.Subnet && p.Config == at.Config && slices.Contains(MACsOf(r.Machine), mac)
+}
+
+// IsContested reports whether another NetworkConfiguration wants the same device in a
+// KeaReservation's subnet. It ignores provider configurations, because two of them may point to the
+// same Kea server.
+func (s *Situation) IsContested(r *v1alpha1.KeaReservation, mac kea.Identifier) bool {
+	return slices.ContainsFunc(s.Rivals, func(other Rival) bool {
+		at := other.Assignment.Target
+		return at != nil && at.Subnet == r.Spec.ForProvider.Subnet && other.wants(at, mac)
+	})
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compose
+
+import (
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/network"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+// NewSubnet returns the KeaSubnet of a network that Kea does not have yet. It returns an error if
+// the template does not fit the network.
+func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target, t v1alpha1.SubnetTemplate) (s *v1alpha1.KeaSubnet, err error) {
+	s = emptySubnet(nn, name, at)
+	s.Spec.ForProvider, err = valuesOf(t, at.Prefix)
+	return s, err
+}
+
+// AdoptingSubnet returns the KeaSubnet of a network that someone else, usually kea-operator, has
+// created in Kea. It keeps the subnet's settings, and leaves the subnet in Kea when the network is
+// deleted.
+func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+	s := emptySubnet(nn, name, at)
+	s.Spec.ForProvider.Subnet = at.Prefix.String()
+	s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
+		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
+	}
+	return s
+}
+
+func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+	s := &v1alpha1.KeaSubnet{}
+	s.Namespace, s.Name, s.OwnerReferences = nn.Namespace, name, []metav1.OwnerReference{networkRef(nn)}
+	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
+	return s
+}
+
+// Widens reports whether a NetworkNamespace widens its KeaSubnet.
+func Widens(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) bool {
+	return controlsSubnet(nn, observed) && PrefixOf(observed.Spec.ForProvider.Subnet) != at.Prefix
+}
+
+// UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
+// makes, or nil if it makes none. The template is used only if Widens is true.
+func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target, t v1alpha1.SubnetTemplate) *v1alpha1.KeaSubnet {
+	if !controlsSubnet(nn, observed) {
+		return nil
+	}
+	with := observed.DeepCopy()
+	for i := range with.OwnerReferences {
+		if with.OwnerReferences[i].UID == nn.UID {
+			// The garbage collector does not findSubnet an owner by a version that is no longer served.
+			with.OwnerReferences[i] = networkRef(nn)
+		}
+	}
+	if Widens(nn, observed, at) {
+		widen(&with.Spec.ForProvider, at.Prefix, t)
+	}
+	if equality.Semantic.DeepEqual(observed, with) {
+		return nil
+	}
+	return with
+}
+
+// networkRef returns the owner reference from a KeaSubnet to its NetworkNamespace. The reference
+// does not block deletion, so the NetworkNamespace does not wait for leases to expire.
+func networkRef(nn *vitistack.NetworkNamespace) metav1.OwnerReference {
+	ref := *metav1.NewControllerRef(nn, nn.GroupVersionKind())
+	ref.BlockOwnerDeletion = new(false)
+	return ref
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/manifest"
+	"github.com/vitistack/provider-kea/internal/network"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+// Composition contains the provider's flags for VitiStack's objects.
+type Composition struct {
+	StrictProvider, ManageSubnets bool
+	DefaultConfig                 connection.Ref
+}
+
+// An expansion applies the decisions of package compose to the stored resources, as the
+// NetworkNamespace and NetworkConfiguration controllers would.
+type expansion struct {
+	Options
+
+	stack *VitiStack
+	now   time.Time
+	items map[manifest.Key]*item
+	// remarks are the entries of VitiStack's objects that have a problem or a warning.
+	remarks []*Entry
+	// ignored counts the NetworkConfigurations that another provider serves.
+	ignored int
+}
+
+func newExpansion(o Options, stack *VitiStack) *expansion {
+	e := &expansion{Options: o, stack: stack, now: time.Now(), items: map[manifest.Key]*item{}}
+	for _, r := range o.Cluster.Stored {
+		e.put(r)
+	}
+	return e
+}
+
+// put adds or replaces a resource.
+func (e *expansion) put(r lifecycle.Resource) *item {
+	it := newItem(r, nil)
+	e.items[manifest.KeyOf(r)] = it
+	return it
+}
+
+// create adds a new resource with the defaults of the API server.
+func (e *expansion) create(r lifecycle.Resource) {
+	if r.GetManagementPolicies() == nil {
+		r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
+	}
+	asCreated(r, e.now)
+	e.put(r)
+}
+
+// sortedItems returns the items by namespace and name.
+func (e *expansion) sortedItems() []*item {
+	return slices.SortedFunc(maps.Values(e.items), func(a, b *item) int {
+		return cmp.Or(cmp.Compare(a.entry.Namespace, b.entry.Namespace), cmp.Compare(a.entry.Name, b.entry.Name))
+	})
+}
+
+// remark adds an entry for one of VitiStack's objects, unless the message is empty. The message of
+// an unchanged object is a warning.
+func (e *expansion) remark(kind string, o client.Object, action Action, message string) {
+	if message == "" {
+		return
+	}
+	entry := &Entry{Action: action, Reference: Reference{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}, Message: printable(message)}
+	if action == Unchanged {
+		entry.Message, entry.Warnings = "", []string{entry.Message}
+	}
+	e.remarks = append(e.remarks, entry)
+}
+
+func (e *expansion) expand(c Composition) error {
+	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
+	e.expandNetworks(compose.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets})
+
+	policy, from := compose.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}, newSource(e.Options, e.stack)
+	for _, nc := range e.stack.machines {
+		if meta.WasDeleted(nc) {
+			continue
+		}
+		s, err := policy.SituationOf(from, nc)
+		if err != nil {
+			return err
+		}
+		p := policy.Decide(s)
+		e.remarkOnMachine(nc, p)
+		if err := e.expandMachine(nc, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *expansion) expandNetworks(policy compose.SubnetPolicy) {
+	var subnets []*v1alpha1.KeaSubnet
+	for _, it := range e.sortedItems() {
+		if s, ok := it.resource.(*v1alpha1.KeaSubnet); ok {
+			subnets = append(subnets, s)
+		}
+	}
+	template := e.Cluster.config.SubnetTemplate
+	for _, nn := range e.stack.networks {
+		at, wrong := policy.TargetOf(nn)
+		if e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong); at == nil {
+			continue
+		}
+		// No older NetworkNamespace is still waiting to create a KeaSubnet, because they are sorted.
+		switch p := policy.Decide(nn, *at, nil, subnets); {
+		case p.Existing != nil && compose.Widens(nn, p.Existing, *at):
+			wider := compose.UpdatedSubnet(nn, p.Existing, *at, template)
+			wider.Generation++
+			subnets[slices.Index(subnets, p.Existing)] = wider
+			e.put(wider)
+		case p.Create != "":
+			s, err := compose.AdoptingSubnet(nn, p.Create, *at), error(nil)
+			if at.Config == e.Config && !e.hasSubnet(at.Prefix) {
+				s, err = compose.NewSubnet(nn, p.Create, *at, template)
+			}
+			if err != nil {
+				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())
+				continue
+			}
+			subnets = append(subnets, s)
+			e.create(s)
+		default:
+			e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, p.Overlap)
+		}
+	}
+}
+
+// hasSubnet reports whether any server has a prefix.
+func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
+	return slices.ContainsFunc(e.Servers.All(), func(s *servers.Server) bool {
+		_, found := e.Servers.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
+		return found
+	})
+}
+
+func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.Plan) error {
+	for _, a := range p.Apply {
+		r := &v1alpha1.KeaReservation{}
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(compose.ApplyConfiguration(nc, p.Assignment.Target, a.MAC, a.Name).Object, r); err != nil {
+			return fmt.Errorf("cannot convert KeaReservation %s: %w", a.Name, err)
+		}
+		if a.IsNew {
+			r.Labels = nil // The plan does not need them.
+			e.create(r)
+			continue
+		}
+		updated := e.Cluster.Stored[manifest.KeyOf(r)].(*v1alpha1.KeaReservation).DeepCopy()
+		if updated.OwnerReferences = r.OwnerReferences; updated.Spec.ForProvider.Subnet != r.Spec.ForProvider.Subnet {
+			updated.Spec.ForProvider.Subnet = r.Spec.ForProvider.Subnet
+			updated.Generation++
+		}
+		e.put(updated)
+	}
+	for _, removal := range p.Remove {
+		r := removal.DeepCopy()
+		r.DeletionTimestamp = &metav1.Time{Time: e.now}
+		entry := e.put(r).entry
+		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this KeaReservation"
+		if removal.Indirect {
+			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
+		}
+	}
+	return nil
+}
+
+// remarkOnMachine reports why devices of a NetworkConfiguration get no KeaReservation.
+func (e *expansion) remarkOnMachine(nc *vitistack.NetworkConfiguration, p compose.Plan) {
+	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
+	a := p.Assignment
+	if !a.Ours {
+		e.ignored++
+		remark(Unchanged, a.Unserved)
+		return
+	}
+	if a.Target != nil && a.Target.Config != e.Config {
+		return
+	}
+	remark(Blocked, a.Wrong)
+	remark(Waiting, a.Waiting)
+	remark(Unchanged, a.Guess)
+	for _, d := range compose.DevicesOf(nc) {
+		switch {
+		case d.IsOtherLink() && len(compose.MACsOf(nc)) > 0:
+			remark(Unchanged, "interface "+d.Name+": "+d.Err.Error())
+		case d.Err != nil:
+			remark(Blocked, "interface "+d.Name+": "+d.Err.Error())
+		case d.MAC.IsZero():
+			remark(Waiting, "interface "+d.Name+": waiting for macAddress to be set")
+		default:
+			remark(Blocked, p.Blocked[d.MAC].Message)
+		}
+	}
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/manifest"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+// VitiStack contains VitiStack's objects in a cluster. The networks are sorted by age.
+type VitiStack struct {
+	machines []*vitistack.NetworkConfiguration
+	networks []*vitistack.NetworkNamespace
+	// hasIPAllocation is true if the NetworkNamespace CRD has spec.ipAllocation.
+	hasIPAllocation bool
+}
+
+// ReadVitiStack reads the NetworkConfigurations and NetworkNamespaces, and adds their types to the
+// client's scheme. A cluster without VitiStack's CRDs has none.
+func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) {
+	if err := errors.Join(extv1.AddToScheme(kube.Scheme()), vitistack.AddToScheme(kube.Scheme())); err != nil {
+		return nil, fmt.Errorf("cannot add VitiStack's kinds to the scheme: %w", err)
+	}
+	var crd extv1.CustomResourceDefinition
+	name := vitistack.NetworkNamespaceResource.String()
+	switch err := kube.Get(ctx, client.ObjectKey{Name: name}, &crd); {
+	case kerrors.IsNotFound(err):
+		return &VitiStack{}, nil
+	case err != nil:
+		return nil, fmt.Errorf("cannot get the CRD %s: %w", name, err)
+	}
+	version := vitistack.NetworkNamespaceVersion(&crd)
+	if version == "" {
+		return nil, fmt.Errorf("the CRD %s serves none of the supported versions %v: upgrade the provider", name, vitistack.NetworkNamespaceVersions)
+	}
+	vitistack.AddNetworkNamespaces(kube.Scheme(), version)
+
+	v := &VitiStack{hasIPAllocation: vitistack.HasIPAllocation(&crd, version)}
+	addNetwork := func(nn *vitistack.NetworkNamespace) { v.networks = append(v.networks, nn) }
+	if err := list(ctx, kube, "NetworkNamespaces", &vitistack.NetworkNamespaceList{}, addNetwork); err != nil {
+		return nil, err
+	}
+	addMachine := func(nc *vitistack.NetworkConfiguration) {
+		nc.Annotations = nil // They can contain a copy of the object.
+		v.machines = append(v.machines, nc)
+	}
+	if err := list(ctx, kube, "NetworkConfigurations", &vitistack.NetworkConfigurationList{}, addMachine); err != nil {
+		return nil, err
+	}
+	// The API server lists by namespace and name, which is also how lifecycle.Older breaks a tie.
+	slices.SortStableFunc(v.networks, func(a, b *vitistack.NetworkNamespace) int {
+		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
+	})
+	return v, nil
+}
+
+// source implements compose.Source for the objects that a plan has read.
+type source struct {
+	Options
+
+	networks            map[string][]vitistack.NetworkNamespace
+	machines            map[client.ObjectKey]*vitistack.NetworkConfiguration
+	machinesByMAC       map[kea.Identifier][]*vitistack.NetworkConfiguration
+	reservationsByMAC   map[kea.Identifier][]*v1alpha1.KeaReservation
+	reservationsByOwner map[types.UID][]*v1alpha1.KeaReservation
+}
+
+func newSource(o Options, v *VitiStack) *source {
+	s := &source{
+		Options: o, networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
+		machinesByMAC:     map[kea.Identifier][]*vitistack.NetworkConfiguration{},
+		reservationsByMAC: map[kea.Identifier][]*v1alpha1.KeaReservation{}, reservationsByOwner: map[types.UID][]*v1alpha1.KeaReservation{},
+	}
+	for _, nn := range v.networks {
+		s.networks[nn.Namespace] = append(s.networks[nn.Namespace], *nn)
+	}
+	for _, nc := range v.machines {
+		s.machines[client.ObjectKeyFromObject(nc)] = nc
+		for _, mac := range compose.MACsOf(nc) {
+			s.machinesByMAC[mac] = append(s.machinesByMAC[mac], nc)
+		}
+	}
+	for _, stored := range o.Cluster.Stored {
+		r, ok := stored.(*v1alpha1.KeaReservation)
+		if !ok {
+			continue
+		}
+		mac := compose.HWAddressOf(r)
+		s.reservationsByMAC[mac] = append(s.reservationsByMAC[mac], r)
+		if c := metav1.GetControllerOfNoCopy(r); c != nil {
+			s.reservationsByOwner[c.UID] = append(s.reservationsByOwner[c.UID], r)
+		}
+	}
+	return s
+}
+
+func (s *source) Networks(namespace string) ([]vitistack.NetworkNamespace, error) {
+	return s.networks[namespace], nil
+}
+
+func (s *source) Machine(namespace, name string) (*vitistack.NetworkConfiguration, error) {
+	return s.machines[client.ObjectKey{Namespace: namespace, Name: name}], nil
+}
+
+func (s *source) Reservation(namespace, name string) (*v1alpha1.KeaReservation, error) {
+	r, _ := s.Cluster.Stored[manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}].(*v1alpha1.KeaReservation)
+	return r, nil
+}
+
+func (s *source) MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfiguration {
+	return s.machinesByMAC[mac]
+}
+
+func (s *source) ReservationsWith(mac kea.Identifier) []*v1alpha1.KeaReservation {
+	return s.reservationsByMAC[mac]
+}
+
+func (s *source) ControlledBy(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
+	return slices.DeleteFunc(slices.Clone(s.reservationsByOwner[nc.UID]), func(r *v1alpha1.KeaReservation) bool { return !compose.Controls(nc, r) })
+}
+
+func (s *source) MarkedBy(at *compose.Target, mac kea.Identifier) string {
+	if at.Config != s.Config {
+		return ""
+	}
+	return compose.MarkedBy(s.Servers, at, mac)
+}

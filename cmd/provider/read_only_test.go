@@ -132,7 +132,8 @@ func TestCommandsSendNoWrites(t *testing.T) {
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
-				"plan -f kea.yaml" + direct, "plan -f kea.yaml" + stored,
+				"plan -f kea.yaml" + direct, "plan -f kea.yaml" + stored, "plan" + stored,
+				"import" + direct, "import --manage -o json" + stored,
 			} {
 				cmd := exec.Command(program, strings.Fields(args)...)
 				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}

@@ -11,6 +11,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
@@ -21,7 +22,9 @@ import (
 type Run struct {
 	// Write is what has been planned for the current resource. The caller resets it.
 	Write Write
-	// subnets contains the planned configurations, which the mirror does not store.
+
+	mu sync.Mutex // guards subnets while the servers are read in parallel
+	// subnets contains the configurations that were read or planned. The mirror does not store them.
 	subnets map[subnetKey]kea.SubnetConfig
 }
 
@@ -55,9 +58,8 @@ type Field struct {
 type contextKey struct{}
 
 // With returns a context that carries a new Run.
-func With(ctx context.Context) (context.Context, *Run) {
-	r := &Run{subnets: map[subnetKey]kea.SubnetConfig{}}
-	return context.WithValue(ctx, contextKey{}, r), r
+func With(ctx context.Context) context.Context {
+	return context.WithValue(ctx, contextKey{}, &Run{subnets: map[subnetKey]kea.SubnetConfig{}})
 }
 
 // From returns the Run of a context, or nil if writes are real.
@@ -66,15 +68,31 @@ func From(ctx context.Context) *Run {
 	return r
 }
 
-// PutSubnet records the planned configuration of a subnet on a server.
-func (r *Run) PutSubnet(server string, c kea.SubnetConfig) { r.subnets[subnetKey{server, c.ID}] = c }
+// PutSubnet records the configuration of a subnet on a server.
+func (r *Run) PutSubnet(server string, c kea.SubnetConfig) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.subnets[subnetKey{server, c.ID}] = c
+}
 
-// Subnet returns the planned configuration of a subnet on a server. r may be nil.
-func (r *Run) Subnet(server string, id uint32) (c kea.SubnetConfig, planned bool) {
-	if r != nil {
-		c, planned = r.subnets[subnetKey{server, id}]
+// ReadSubnet returns the configuration of a subnet on a server. A dry run reads each subnet once,
+// and returns the planned configuration after a write.
+func ReadSubnet(ctx context.Context, server string, client *kea.Client, id uint32) (kea.SubnetConfig, error) {
+	r := From(ctx)
+	if r == nil {
+		return client.SubnetConfig(ctx, id)
 	}
-	return c, planned
+	r.mu.Lock()
+	c, known := r.subnets[subnetKey{server, id}]
+	r.mu.Unlock()
+	if known {
+		return c, nil
+	}
+	c, err := client.SubnetConfig(ctx, id)
+	if err == nil {
+		r.PutSubnet(server, c)
+	}
+	return c, err
 }
 
 // Add records the changes on a server, and merges them with equal changes on other servers.

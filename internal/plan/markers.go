@@ -14,6 +14,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
@@ -127,7 +128,7 @@ func subnetMarkers(ctx context.Context, set *servers.Set, items []*item) (marker
 			if s.CheckAnswers() != nil || !slices.ContainsFunc(prefixes, sub.Prefix.Overlaps) {
 				continue
 			}
-			c, err := s.Client().SubnetConfig(ctx, sub.ID)
+			c, err := dryrun.ReadSubnet(ctx, s.Name, s.Client(), sub.ID)
 			if err != nil && !errors.Is(err, kea.ErrNotFound) {
 				return nil, fmt.Errorf("cannot read %s from server %s: %w", sub.Prefix, s.Name, err)
 			}

@@ -38,6 +38,7 @@ type Options struct {
 
 // Files plans the resources in manifests, and modifies them.
 func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, error) {
+	ctx = dryrun.With(ctx)
 	var stored map[manifest.Key]lifecycle.Resource
 	if o.Cluster != nil {
 		stored = maps.Clone(o.Cluster.Stored)
@@ -84,6 +85,7 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 // Resources plans the resources in the cluster, and those that the provider would create for
 // VitiStack's objects. If namespace is not empty, the report covers only that namespace.
 func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, namespace string) (*Report, error) {
+	ctx = dryrun.With(ctx)
 	e := newExpansion(o, stack)
 	if err := e.expand(c); err != nil {
 		return nil, err
@@ -111,7 +113,6 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
 		}
 	}
-	ctx, _ = dryrun.With(ctx)
 	newPlanner(o, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
 	newPlanner(o, keareservation.Kind, keareservation.TopicsOf).run(ctx, items, others)
 	if err := ctx.Err(); err != nil {

@@ -6,7 +6,6 @@ import (
 	"context"
 
 	"github.com/vitistack/provider-kea/internal/dryrun"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
@@ -37,12 +36,4 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)
-}
-
-// readSubnet returns the configuration of a subnet, or the one that a dry run has planned.
-func readSubnet(ctx context.Context, s *servers.Server, id uint32) (kea.SubnetConfig, error) {
-	if c, planned := dryrun.From(ctx).Subnet(s.Name, id); planned {
-		return c, nil
-	}
-	return s.Client().SubnetConfig(ctx, id)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -66,7 +67,7 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, 
 	}
 	own, found := subnet.Find(v.Subnets, e.desired)
 	if found {
-		c, err := readSubnet(ctx, s, own.ID)
+		c, err := dryrun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
 		switch {
 		case errors.Is(err, kea.ErrNotFound):
 			v.Subnets = slices.DeleteFunc(slices.Clone(v.Subnets), func(s kea.Subnet) bool { return s.ID == own.ID })

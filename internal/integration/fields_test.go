@@ -25,7 +25,7 @@ func TestFields(t *testing.T) {
 		HWAddress: "00-02-12-34-56-78", Hostname: new("vm01.example.com"), NextServer: new("10.0.0.5"), ServerHostname: new("boot"), BootFileName: new("aéb.pxe"),
 		ClientClasses: []string{"two", "one"}, OptionData: []v1alpha1.OptionData{
 			{Name: "domain-name-servers", Data: "10.0.0.2"},
-			{Code: new(int32(43)), Data: "0104", CSVFormat: new(false)}, // Kea does not return its content.
+			{Code: new(int32(43)), Data: "010107", CSVFormat: new(false)}, // Kea does not return its content.
 		},
 	}))
 	equal(t, "what Kea has", fieldsOf(fx.observed(mac)), "vm01.example.com|10.0.0.5|boot|aéb.pxe|two,one|222=CAFE,6=10.0.0.2,43=")

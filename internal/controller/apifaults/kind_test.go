@@ -43,7 +43,7 @@ type controller struct {
 
 // controllerOf returns a kind.newController from the functions that a controller package exports.
 func controllerOf[T lifecycle.Resource](
-	empty T, kindOf func(*connection.Sets, *lifecycle.Lister[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
+	empty T, kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
 ) func(client.Client, lifecycle.Options) (controller, error) {
 	return func(kube client.Client, o lifecycle.Options) (controller, error) {
 		informers := testenv.Informers()

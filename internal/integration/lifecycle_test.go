@@ -153,6 +153,12 @@ func testOpaqueOption(s *suite) {
 	s.await(r, isReady, isSynced)
 	s.expect(state{"", firstFile, handMadeServer})
 	equal(s.t, "the number of writes", s.written(), 0)
+
+	// Without a marker, a resource in another namespace holds the object too. The last one deletes it.
+	duplicate := s.addReady("duplicate", inOtherNamespace)
+	s.deleteAndWait(duplicate)
+	s.expect(state{"", firstFile, handMadeServer})
+	equal(s.t, "the number of writes", s.written(), 0)
 	s.deleteAndWait(r)
 	s.expect(state{})
 }

@@ -82,6 +82,17 @@ func (r Rivals[T]) successors(scope Scope, sameObject func(T) bool) []T {
 	})
 }
 
+// HeldByAnother reports whether another resource that stays, in any namespace, also manages the
+// object. Several resources can hold an object that cannot be given an ownership marker. Only the
+// last of them may delete it, because the others could not restore its opaque options.
+func (r Rivals[T]) HeldByAnother(sameObject func(T) bool) bool {
+	sharing := r.Sets.Sharing(connection.RefOf(r.Self))
+	return slices.ContainsFunc(r.All, func(other T) bool {
+		holds := !meta.WasDeleted(other) && !ObserveOnly(other) && other.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+		return holds && Name(other) != Name(r.Self) && slices.Contains(sharing, connection.RefOf(other)) && sameObject(other)
+	})
+}
+
 // CheckHandOver returns an error while Self must wait for its successor to get the provider's
 // finalizer. Without the finalizer, a deleted successor disappears before it can delete the
 // inherited object, which then stays in Kea. The abandon annotation ends the wait.

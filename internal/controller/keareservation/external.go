@@ -116,7 +116,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaReservation) (man
 	case e.awaitsSuccessor(mg):
 		return managed.ExternalDelete{}, errAwaitingSuccessor
 	}
-	err := apply.Release(ctx, e.scope.Servers, e.desired, e.last.reserved)
+	err := apply.Release(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
 	}
@@ -141,7 +141,7 @@ func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bo
 	case e.awaitsSuccessor(mg):
 		return true, lifecycle.WaitQuietly(mg, errAwaitingSuccessor)
 	default:
-		return apply.Remains(ctx, e.scope.Servers, e.desired, e.last.reserved), nil
+		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg)), nil
 	}
 }
 

@@ -25,6 +25,11 @@ func (e *external) hasSuccessor(mg *v1alpha1.KeaReservation) bool {
 	return e.subnetID(mg) != 0 && e.rivals(mg).HasSuccessor(e.scope, e.sameSubnet(mg))
 }
 
+// deletesUnmarked reports whether deleting the resource deletes a reservation that has no marker.
+func (e *external) deletesUnmarked(mg *v1alpha1.KeaReservation) bool {
+	return e.last.reserved && !e.rivals(mg).HeldByAnother(e.sameSubnet(mg))
+}
+
 // sameSubnet returns a function that reports whether another KeaReservation names the subnet of mg.
 func (e *external) sameSubnet(mg *v1alpha1.KeaReservation) func(*v1alpha1.KeaReservation) bool {
 	subnet := e.subnetID(mg)

@@ -123,7 +123,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.
 			return managed.ExternalDelete{}, err
 		}
 	}
-	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.desired, lifecycle.ConfirmsRemovals(mg))
+	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.toRelease(mg), lifecycle.ConfirmsRemovals(mg))
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
@@ -135,13 +135,21 @@ func (e *external) Disconnect(context.Context) error {
 // remains reports whether Delete has work to do or an error to report.
 func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) (bool, error) {
 	if !e.hasSuccessor(mg) {
-		return apply.Remains(ctx, e.scope.Servers, e.desired), nil
+		return apply.Remains(ctx, e.scope.Servers, e.toRelease(mg)), nil
 	}
 	if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
 		return true, nil
 	}
 	wait := e.rivals.CheckHandOver(e.scope, samePrefix(mg))
 	return wait != nil, lifecycle.WaitQuietly(mg, wait)
+}
+
+// toRelease returns the desired state for a deletion. It gives up an unmarked subnet that another
+// resource also holds, so that the subnet stays in Kea.
+func (e *external) toRelease(mg *v1alpha1.KeaSubnet) subnet.Desired {
+	desired := e.desired
+	desired.Held = desired.Held && !e.rivals.HeldByAnother(samePrefix(mg))
+	return desired
 }
 
 // hasSuccessor reports whether another KeaSubnet inherits the subnet of a deleted resource.

@@ -19,6 +19,7 @@ const (
 	LabelNetworkNamespace     = v1alpha1.Group + "/network-namespace"
 )
 
+// LabelsOf returns the labels of the KeaReservations that a NetworkConfiguration has in a target.
 func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string {
 	return map[string]string{
 		LabelNetworkConfiguration: LabelValue(nc.Name),

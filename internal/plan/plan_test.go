@@ -42,7 +42,7 @@ func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server
 	t.Helper()
 	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
 	if err != nil {
-		t.Fatalf("%+v", *err.(*manifest.InvalidError))
+		t.Fatalf("%#v", err)
 	}
 	uid := cluster
 	if in == nil {

@@ -49,14 +49,14 @@ func (l *loop) run(ctx context.Context) {
 	defer func() { s.Client().Close() }()
 	defer l.snapshots.catchUp.running.Wait()
 	ctx = context.WithValue(ctx, loopKey{}, true)
-	defer s.saver.saveLast(ctx)
+	defer s.saveLast(ctx)
 	defer l.setProbed()
 	for ctx.Err() == nil {
 		switch what, until := l.state().next(time.Now()); what {
 		case wait:
 			l.wait(ctx, until)
 		case checkLeases:
-			l.tick.overdue = s.leasePoller.checkLeases(ctx) != nil
+			l.tick.overdue = s.checkLeases(ctx) != nil
 		default:
 			l.advance(ctx, what)
 		}
@@ -68,7 +68,7 @@ func (l *loop) wait(ctx context.Context, until time.Time) {
 	l.tick.phase = tickEnded
 	select {
 	case <-time.After(time.Until(until)):
-	case <-l.server.leasePoller.awaiting.added:
+	case <-l.server.awaiting.added:
 	case <-l.tickNow:
 		l.tick.requested = true
 	case <-ctx.Done():
@@ -138,10 +138,10 @@ func (l *loop) advance(ctx context.Context, what action) {
 		l.tick.phase = tickRead
 	case errors.Is(err, errUnsteady):
 		l.tick.phase = tickEnded
-		l.server.monitor.updateStatus(func(st *ServerStatus) { st.Err = err })
+		l.server.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
 		l.tick.phase = tickEnded
-		l.server.monitor.failed(withoutCommand(err))
+		l.server.failed(withoutCommand(err))
 	}
 	l.setProbed()
 }
@@ -173,7 +173,7 @@ func (l *loop) act(ctx context.Context, what action) error {
 		l.lastEnqueue = time.Now()
 		s.Notify(s.takeOnReturn())
 	case save:
-		s.saver.save(ctx)
+		s.save(ctx)
 	case wait, checkLeases: // These are not part of a tick.
 	}
 	return nil
@@ -193,7 +193,7 @@ func (l *loop) ask(ctx context.Context) error {
 	}
 	if restarted {
 		l.snapshots.reader.Restarted()
-		s.saver.retrySave()
+		s.retrySave()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
 	if err != nil {
@@ -204,7 +204,7 @@ func (l *loop) ask(ctx context.Context) error {
 		l.refusalsTried = time.Now()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
-	if s.monitor.answered(s.identity.balanced) {
+	if s.answered(s.identity.balanced) {
 		return errUnsteady
 	}
 	if err := s.checkDistinct(); err != nil {
@@ -245,12 +245,12 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	l.snapshots.roundTrip = min(cmp.Or(l.snapshots.roundTrip, answered.Sub(asked)), answered.Sub(asked))
 	first := s.identity.process.asked.IsZero()
 	restarted, another := s.identity.observe(ctx, st, asked, answered)
-	s.saver.confirmSave(restarted)
+	s.confirmSave(restarted)
 	haState := ""
 	if len(st.HA) > 0 {
 		haState = st.HA[0].State
 	}
-	s.monitor.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
+	s.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
 	if another {
 		return true, errSeveralProcesses
 	}
@@ -274,7 +274,7 @@ func (l *loop) probe(ctx context.Context) error {
 	}
 	c, err := l.snapshots.reader.Probe(ctx)
 	if err == nil {
-		s.monitor.updateStatus(func(st *ServerStatus) { st.Version, st.MissingHooks = c.Version, c.MissingHooks })
+		s.updateStatus(func(st *ServerStatus) { st.Version, st.MissingHooks = c.Version, c.MissingHooks })
 	}
 	return err
 }

@@ -123,9 +123,9 @@ func (l *loop) state() state {
 	s := l.server
 	out := state{
 		tick: l.tick, usable: s.CheckUsable() == nil, interval: s.current.Load().interval, snapshotEvery: l.snapshots.every(),
-		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.saver.nextSave(saveDelay),
+		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.nextSave(saveDelay),
 	}
-	if at, waits := s.leasePoller.nextLeaseCheck(); waits {
+	if at, waits := s.nextLeaseCheck(); waits {
 		out.leases = at
 	}
 	out.waiting = s.awaitsReturn()

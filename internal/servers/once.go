@@ -34,7 +34,7 @@ func ReadOnce(ctx context.Context, c Config, progress Progress) (*Set, error) {
 	ctx = context.WithValue(ctx, loopKey{}, true)
 	// Probe all servers first, so that two URLs of one process are detected in any order of answers.
 	probes := Each(set.All(), func(s *Server) error {
-		s.leasePoller.readOnce, s.loop.snapshots.progress = true, progress
+		s.readOnce, s.loop.snapshots.progress = true, progress
 		if err := s.loop.ask(ctx); err != nil {
 			return err
 		}
@@ -60,11 +60,11 @@ func (l *loop) readOnce(ctx context.Context, err error) {
 		err = s.checkDistinct()
 	}
 	if err != nil {
-		s.monitor.failed(withoutCommand(err))
+		s.failed(withoutCommand(err))
 		return
 	}
 	if err := l.snapshots.take(ctx); err != nil {
-		s.monitor.failed(withoutCommand(err))
+		s.failed(withoutCommand(err))
 		if !IsUnavailable(err) {
 			l.snapshots.reader.ReadConfiguration(ctx)
 		}

@@ -38,7 +38,7 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 			return nil, changes, err
 		}
 		s.notifyOnReturn(mirror.Changes{Everything: true})
-		s.monitor.addedLater()
+		s.addedLater()
 		next, added = append(next, s), append(added, s)
 	}
 	for i, sc := range c.Servers {

@@ -101,7 +101,7 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 		last.client.Close()
 	}
 	if !next.persist {
-		s.saver.reset()
+		s.reset()
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func (s *Server) CheckUnknownDatabase(ctx context.Context, at kea.Store) error {
 		return nil
 	}
 	if err := s.CheckDatabase(ctx); err != nil {
-		s.monitor.failed(err)
+		s.failed(err)
 		return err
 	}
 	return nil

@@ -49,21 +49,21 @@ func (sn *snapshots) take(ctx context.Context) error {
 	}
 	sn.took.Store(int64(sn.pagesTook))
 	sn.failed = false
-	s.leasePoller.snapshotRead(o)
+	s.snapshotRead(o)
 	var subnetsErr error
 	if s.mirror.LostAllSubnets(s.Name) {
 		subnetsErr = ErrSubnetsLost
 	}
 	warnings := s.warnings(o.Settings)
-	s.monitor.updateStatus(func(st *ServerStatus) {
+	s.updateStatus(func(st *ServerStatus) {
 		st.Storage, st.Warnings, st.SubnetsErr = o.Settings.Primary, warnings, subnetsErr
 	})
-	if s.saver.scheduleUnrecorded() {
+	if s.scheduleUnrecorded() {
 		sn.lastPage.Store(time.Now().UnixNano()) // The first snapshot is still making progress.
-		s.saver.save(ctx)
+		s.save(ctx)
 	}
-	s.saver.reportUnsaveable(o.Settings)
-	returned := s.monitor.recovered(s.mirror.LastSnapshot(s.Name), s.mirror.Reservations(s.Name))
+	s.reportUnsaveable(o.Settings)
+	returned := s.recovered(s.mirror.LastSnapshot(s.Name), s.mirror.Reservations(s.Name))
 	sn.catchUp.afterSnapshot(ctx, returned, o.Changes)
 	return nil
 }
@@ -109,7 +109,7 @@ func (sn *snapshots) PageRead(ctx context.Context, p snapshot.Page) error {
 	if sn.progress != nil {
 		sn.progress(sn.server.Name, p.Reservations, p.Leases)
 	}
-	return sn.server.leasePoller.checkLeases(ctx)
+	return sn.server.checkLeases(ctx)
 }
 
 // SharedDatabase implements snapshot.Hooks. The first usable server reads a shared hosts-database.

@@ -42,7 +42,7 @@ func (s *Server) forWarnings(storage kea.Target) *findings.Server {
 // ForChecks returns what was read from the server as the input of findings.Check. Call it only on a
 // set that ReadOnce returned.
 func (s *Server) ForChecks() *findings.Server {
-	status := s.monitor.currentStatus()
+	status := s.currentStatus()
 	out := s.forWarnings(status.Storage)
 	if s.Result().DatabaseUnknown {
 		out.Storage = ""

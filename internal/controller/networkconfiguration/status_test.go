@@ -359,7 +359,7 @@ func TestStatusOf(t *testing.T) {
 func TestStatusOfDuplicates(t *testing.T) {
 	here := At("10.0.0.0/24")
 	other := Machine("other", []string{MAC1}, Created("ns", -5))
-	otherHolds := []compose.OtherChild{{Reservation(other, here, MAC1, Holding), other}}
+	otherHolds := []compose.OtherChild{{KeaReservation: Reservation(other, here, MAC1, Holding), Owner: other}}
 	refused := []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/other"), Leased("10.0.0.5")}
 	for name, tc := range map[string]struct {
 		reason string
@@ -377,7 +377,7 @@ func TestStatusOfDuplicates(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			vm := Machine("vm", []string{MAC1}, WithStatus(tc.shows...))
-			s := &compose.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Others: tc.others, Rivals: []compose.Rival{{other, compose.Assignment{Ours: true, Target: At("10.0.0.0/24")}}}}
+			s := &compose.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Others: tc.others, Rivals: []compose.Rival{{Machine: other, Assignment: compose.Assignment{Ours: true, Target: At("10.0.0.0/24")}}}}
 			if tc.others == nil {
 				s.Rivals[0].Assignment.Target.Config = ClusterConfig("alias")
 			}

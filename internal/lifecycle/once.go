@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -38,7 +39,7 @@ type Outcome struct {
 // without an API server: the results stay in mg, which must not be deleted. It writes to Kea unless
 // the context carries a dry run. policiesEnabled is Options.ManagementPolicies.
 func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
-	policy := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies())
+	policy := policyOf(mg, policiesEnabled)
 	if meta.IsPaused(mg) || policy.IsPaused() {
 		return out, ErrPaused
 	}
@@ -64,6 +65,19 @@ func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, gran
 		}
 	}
 	return out, errors.Join(err, external.Disconnect(ctx))
+}
+
+// resolvers caches the few combinations of management policies, because each new resolver allocates
+// a table of all supported combinations.
+var resolvers sync.Map
+
+func policyOf(r Resource, enabled bool) managed.ManagementPoliciesChecker {
+	key := fmt.Sprint(enabled, r.GetManagementPolicies())
+	policy, cached := resolvers.Load(key)
+	if !cached {
+		policy, _ = resolvers.LoadOrStore(key, managed.NewManagementPoliciesResolver(enabled, r.GetManagementPolicies()))
+	}
+	return policy.(managed.ManagementPoliciesChecker)
 }
 
 func unsupportedPolicies(policies xpv2.ManagementPolicies, enabled bool) error {

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	fastjson "github.com/go-json-experiment/json"
 	metavalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -33,7 +32,6 @@ type decoder struct {
 	Options
 
 	schemas  map[string]*schema
-	block    blockParser
 	out      Manifests
 	problems []Problem
 }
@@ -47,10 +45,6 @@ func (d *decoder) report(source Source, messages ...string) {
 func (d *decoder) decode(doc document) {
 	text, err := doc.text, doc.err
 	if err == nil && !doc.isJSON {
-		if object, ok := d.block.parse(text); ok {
-			d.decodeValue(doc.source, object)
-			return
-		}
 		text, err = toJSON(doc)
 	}
 	var value any
@@ -148,8 +142,8 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 		r = &v1alpha1.KeaSubnet{ObjectMeta: meta}
 	}
 	if len(v.problems) == 0 {
-		text, err := fastjson.Marshal(object)
-		if err = cmp.Or(err, fastjson.Unmarshal(text, r)); err != nil {
+		text, err := json.Marshal(object)
+		if err = cmp.Or(err, json.Unmarshal(text, r)); err != nil {
 			v.report("", err.Error())
 		}
 	}
@@ -177,9 +171,8 @@ func (d *decoder) decodeMetadata(value any) (metav1.ObjectMeta, []string) {
 	if err != nil {
 		problems = append(problems, "metadata: "+strings.TrimPrefix(strings.TrimPrefix(err.Error(), "strict decoding error: "), "json: "))
 	}
-	// The clones keep the text of the document from staying in memory.
 	out := metav1.ObjectMeta{
-		Name: strings.Clone(in.Name), Namespace: cmp.Or(strings.Clone(in.Namespace), d.Namespace, metav1.NamespaceDefault),
+		Name: in.Name, Namespace: cmp.Or(in.Namespace, d.Namespace, metav1.NamespaceDefault),
 		Labels: in.Labels, Annotations: in.Annotations, OwnerReferences: in.OwnerReferences,
 	}
 	if d.EnforceNamespace && out.Namespace != d.Namespace {

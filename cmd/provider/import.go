@@ -9,11 +9,14 @@ import (
 	"os"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/importer"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/plan"
 )
 
 // importCommand prints manifests for the subnets and reservations in Kea.
@@ -36,6 +39,11 @@ func (c *importCommand) Run(ctx context.Context) error {
 	options, err := c.options(target.Ref)
 	if err != nil {
 		return err
+	}
+	if target.Kube != nil {
+		if options.Existing, err = existingResources(ctx, target, options); err != nil {
+			return err
+		}
 	}
 	set, err := readTarget(ctx, target)
 	if err != nil {
@@ -65,6 +73,24 @@ func (c *importCommand) Run(ctx context.Context) error {
 	}
 	return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run provider doctor with the same servers",
 		len(result.Unread), len(set.All()))
+}
+
+// existingResources returns the cluster's resources that use the provider configuration that is read,
+// or the one that the manifests refer to.
+func existingResources(ctx context.Context, t *connection.Target, o importer.Options) (out []lifecycle.Resource, _ error) {
+	limitGarbage()
+	stored, err := plan.ReadResources(ctx, t.Kube)
+	if kerrors.IsForbidden(err) {
+		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s", kea.Printable(err.Error(), kea.MaxMessage))
+		return nil, nil
+	}
+	referenced := connection.Ref{Kind: o.ProviderConfig.Kind, Name: o.ProviderConfig.Name}.In(o.Namespace)
+	for _, r := range stored {
+		if ref := connection.RefOf(r); ref == referenced || t.Stored && ref == t.Ref {
+			out = append(out, r)
+		}
+	}
+	return out, err
 }
 
 // options returns the options that the flags select. read is the provider configuration of the

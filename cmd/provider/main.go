@@ -10,6 +10,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/alecthomas/kong"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -52,6 +53,7 @@ func main() {
 	ctx, err := parser.Parse(os.Args[1:])
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
 		ctx = parseErr.Context
+		err = withArgumentHint(ctx, err)
 	}
 	switch {
 	case environmentErr != nil:
@@ -63,6 +65,22 @@ func main() {
 		os.Exit(exitStatusOf(os.Stderr, err))
 	}
 	parser.FatalIfErrorf(err)
+}
+
+// withArgumentHint adds the probable remedy to the error for a positional argument, which no command
+// accepts. A misspelled command is parsed as an argument of start.
+func withArgumentHint(ctx *kong.Context, err error) error {
+	if ctx == nil || ctx.Selected() == nil || !strings.HasPrefix(err.Error(), "unexpected argument") {
+		return err
+	}
+	switch ctx.Selected().Name {
+	case "plan":
+		return fmt.Errorf("%w: name a file with -f, and a server with --kea-url", err)
+	case "doctor", "import":
+		return fmt.Errorf("%w: name a server with --kea-url", err)
+	default:
+		return fmt.Errorf("%w: provider --help lists the commands", err)
+	}
 }
 
 // reportsByStatus reports whether the selected command reserves exit status 1 for its findings.

@@ -42,6 +42,8 @@ func TestProgramOutput(t *testing.T) {
 		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none"`},
 		"DotEnvOverridden":   {dotEnv: "KEA_URL=http://kea\nKEA_PORT=none\n", env: "KEA_PORT=8000", want: noCluster},
 		"DoctorUnknownFlag":  {args: "doctor --password=s3cret", want: "unknown flag --password", status: 2},
+		"DoctorArgument":     {args: "doctor kea1", want: "name a server with --kea-url", status: 2},
+		"PlanArgument":       {args: "plan a.yaml", want: "name a file with -f", status: 2},
 		"DoctorFormat":       {args: "doctor -o xml", want: "--output must be one of", status: 2},
 		"DoctorNoServer":     {args: "doctor", want: "no Kea server is selected", status: 2},
 		"DoctorNoCluster":    {args: "doctor --provider-config ClusterProviderConfig/default", want: noCluster, status: 2},

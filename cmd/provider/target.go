@@ -116,8 +116,11 @@ func nameFlagsInHints(t *connection.Target) {
 	for i := range t.Servers.Servers {
 		c := &t.Servers.Servers[i].Kea
 		c.TLSNames.CA, c.TLSNames.ServerName, c.TLSNames.ClientCertificate = "--ca-file", "--tls-server-name", "--cert-file and --key-file"
-		if c.Username == "" {
+		switch {
+		case c.Username == "":
 			c.LoginHint = "no login was sent: add --username, and add --password-file or set KEA_BASIC_AUTH_PASSWORD"
+		case c.Password == "":
+			c.LoginHint = "no password was given: add --password-file or set KEA_BASIC_AUTH_PASSWORD"
 		}
 	}
 }

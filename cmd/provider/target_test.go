@@ -125,11 +125,12 @@ func TestTargetTLS(t *testing.T) {
 		flags targetFlags
 		want  string
 	}{
-		"Complete": {targetFlags{CAFile: file, Username: "u", PasswordFile: "password"}, "<nil>"},
-		"Insecure": {targetFlags{InsecureSkipTLSVerify: true, Username: "u", PasswordFile: "password"}, "<nil>"},
-		"NoCA":     {targetFlags{}, "--ca-file"},
-		"NoLogin":  {targetFlags{CAFile: file}, "add --username"},
-		"Name":     {targetFlags{CAFile: file, TLSServerName: "kea.invalid"}, "--tls-server-name"},
+		"Complete":   {targetFlags{CAFile: file, Username: "u", PasswordFile: "password"}, "<nil>"},
+		"Insecure":   {targetFlags{InsecureSkipTLSVerify: true, Username: "u", PasswordFile: "password"}, "<nil>"},
+		"NoCA":       {targetFlags{}, "--ca-file"},
+		"NoLogin":    {targetFlags{CAFile: file}, "add --username"},
+		"NoPassword": {targetFlags{CAFile: file, Username: "u"}, "no password was given"},
+		"Name":       {targetFlags{CAFile: file, TLSServerName: "kea.invalid"}, "--tls-server-name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.flags.KeaURL, tc.flags.CertFile, tc.flags.KeyFile = []string{server.URL}, file, file

@@ -61,7 +61,7 @@ func (b *specBuilder[P]) build(validate func(P) error) (P, []Omission, error) {
 	var accepted []setting[P]
 	for _, s := range b.settings {
 		if err := validate(with(append(accepted, s))); err != nil {
-			reason := fmt.Sprintf("the API server would reject %.64q: %v", s.value, err)
+			reason := fmt.Sprintf("the API server would reject %s: %v", quoteShort(s.value), err)
 			b.omitted = append(b.omitted, Omission{Setting: s.name, Reason: reason})
 			continue
 		}
@@ -93,4 +93,12 @@ func classesProblem(names []string) string {
 		return "a class name is empty, repeated or surrounded by spaces"
 	}
 	return textProblem(names...)
+}
+
+// quoteShort quotes a value for an Omission. An ellipsis shows that a long value was cut.
+func quoteShort(value string) string {
+	if len([]rune(value)) > 64 {
+		return fmt.Sprintf("%.64q...", value)
+	}
+	return fmt.Sprintf("%q", value)
 }

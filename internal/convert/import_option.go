@@ -47,13 +47,13 @@ func importOption(o kea.OptionData) v1alpha1.OptionData {
 // contained it as want, or returns "". all are the options of the same object.
 func optionProblem(want, observed kea.OptionData, all []kea.OptionData, definitions []kea.OptionDefinition) string {
 	if observed.Opaque() {
-		return "Kea does not return the option's content"
+		return "Kea does not return the option's content: to import the option, define it with type binary in option-def"
 	}
 	if problem := cmp.Or(textProblem(observed.Name, observed.Space, observed.Data), classesProblem(observed.ClientClasses)); problem != "" {
 		return problem
 	}
 	if !option.Wanted(observed, []kea.OptionData{want}) {
-		return fmt.Sprintf("the provider would rewrite the data %.64q as %.64q", observed.Data, want.Data)
+		return fmt.Sprintf("the provider would rewrite the data %s as %s", quoteShort(observed.Data), quoteShort(want.Data))
 	}
 	for _, problem := range option.Check([]kea.OptionData{want}, all, definitions) {
 		if problem.Severity != option.Warning {

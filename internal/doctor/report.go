@@ -56,7 +56,10 @@ func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
 		s := server.ForChecks()
 		s.Persist = t.Servers.Persist
 		c := t.Servers.Servers[slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })]
-		s.URL, s.HasLogin = c.Kea.URL, c.Kea.Username != ""
+		s.URL, s.HasLogin = c.Kea.URL, c.Kea.Username != "" && c.Kea.Password != ""
+		if !t.Stored && !strings.Contains(c.Kea.Username, ":") { // A password may follow a colon.
+			s.Username = c.Kea.Username
+		}
 		s.PlainPassword = slices.ContainsFunc(spec.Servers, func(o v1alpha1.Server) bool {
 			return o.Name == s.Name && t.Network.SendsPasswordInClear(spec, &o)
 		})
@@ -96,7 +99,7 @@ func (r Report) Print(to io.Writer) error {
 	}
 	const indent = "           "
 	section := ""
-	for _, f := range r.Findings {
+	for _, f := range withUnreadMerged(r.Findings) {
 		if title := sectionOf(f); title != section {
 			if section != "" {
 				line("")
@@ -128,6 +131,25 @@ func (r Report) Print(to io.Writer) error {
 		return fmt.Errorf("cannot print the results: %w", err)
 	}
 	return nil
+}
+
+// withUnreadMerged replaces the checks that were skipped because of an unreadable server with their
+// number, so that the server's error stays on the screen.
+func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
+	type cause struct{ server, message string }
+	positions, counts := map[cause]int{}, map[cause]int{}
+	for _, f := range all {
+		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
+			c := cause{f.Server, f.Message}
+			if counts[c]++; counts[c] > 1 {
+				out[positions[c]].Code = findings.Count(counts[c], "check")
+				continue
+			}
+			positions[c] = len(out)
+		}
+		out = append(out, f)
+	}
+	return out
 }
 
 func sectionOf(f findings.Finding) string {

@@ -3,6 +3,7 @@
 package doctor
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"slices"
@@ -79,5 +80,15 @@ Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
 	}
 	if diff := cmp.Diff(want, got.String()); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestPrintUnreadServer(t *testing.T) {
+	var got strings.Builder
+	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, nil).Print(&got); err != nil {
+		t.Fatal(err)
+	}
+	if text := got.String(); strings.Count(text, "\n") > 10 || !regexp.MustCompile(`skipped +\d+ checks +the server could not be read`).MatchString(text) {
+		t.Errorf("want one line for the server's skipped checks, got:\n%s", text)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -27,6 +28,8 @@ type Options struct {
 	ProviderConfig xpv2.ProviderConfigReference
 	// Manage omits managementPolicies, which otherwise allows only Observe.
 	Manage bool
+	// Existing contains the cluster's resources that use the servers. Their objects are skipped.
+	Existing []lifecycle.Resource
 }
 
 // ParseSubnet parses a prefix, whose host bits it ignores, or a subnet ID.
@@ -81,14 +84,15 @@ type importer struct {
 
 	set *servers.Set
 	// servers are the servers that were read.
-	servers []*server
-	result  Result
+	servers  []*server
+	managers managers
+	result   Result
 }
 
 // Import returns the manifests for a set that servers.ReadOnce has read. It sends only the commands
 // that read subnets and shared networks.
 func Import(ctx context.Context, set *servers.Set, o Options) (Result, error) {
-	im := &importer{Options: o, set: set}
+	im := &importer{Options: o, set: set, managers: managersOf(o.Existing)}
 	for _, status := range set.Servers() {
 		if status.Err != nil {
 			im.result.Unread = append(im.result.Unread, fmt.Errorf("cannot read server %s: %w", status.Name, status.Err))
@@ -149,6 +153,14 @@ func (im *importer) note(kind NoteKind, subject, reason string) {
 func (im *importer) noteOmissions(subject string, omitted []convert.Omission) {
 	for _, o := range omitted {
 		im.note(Omitted, o.Setting+" of "+subject, o.Reason)
+	}
+}
+
+// noteUnmarkable warns about a managed object with an option that Kea does not return.
+func (im *importer) noteUnmarkable(subject string, options []kea.OptionData) {
+	if i := slices.IndexFunc(options, kea.OptionData.Opaque); i >= 0 && im.Manage {
+		im.note(Caution, subject, "it gets no ownership marker, because the write would erase "+kea.OptionName(options[i])+
+			"; deleting the resource still deletes the object and that option, which no manifest contains")
 	}
 }
 

@@ -66,7 +66,7 @@ func (im *importer) importReservations(ctx context.Context) error {
 	var parts []*importer
 	var wg sync.WaitGroup
 	for chunk := range slices.Chunk(hosts, len(hosts)/runtime.GOMAXPROCS(0)+1) {
-		part := &importer{Options: im.Options, set: im.set, servers: im.servers}
+		part := &importer{Options: im.Options, set: im.set, servers: im.servers, managers: im.managers}
 		parts = append(parts, part)
 		wg.Go(func() {
 			for _, h := range chunk {
@@ -128,6 +128,12 @@ func (im *importer) importReservation(h *host) error {
 	if err != nil {
 		return err
 	}
+	for _, c := range h.copies {
+		byPrefix, byID := kea.SubnetRef{Prefix: c.server.prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
+		if err := im.managers.checkUnmanaged(v1alpha1.KeaReservationKind, object{byPrefix, h.device}, object{byID, h.device}); err != nil {
+			return err
+		}
+	}
 	if r.SubnetID != 0 && !first.server.mayHave(kea.SubnetRef{ID: r.SubnetID}) {
 		return fmt.Errorf("server %s has no subnet with this ID", first.server.Name)
 	}
@@ -146,6 +152,7 @@ func (im *importer) importReservation(h *host) error {
 	}
 	if len(omitted) > 0 {
 		im.noteOmissions(h.String(), omitted)
+		im.noteUnmarkable(h.String(), r.OptionData)
 	}
 	im.result.Reservations = append(im.result.Reservations, newManifest(im.Options, v1alpha1.KeaReservationKind, reservationName(spec, r.Hostname), spec))
 	return nil

@@ -50,6 +50,7 @@ func (im *importer) importSubnets(ctx context.Context) error {
 			continue
 		}
 		im.noteOmissions(subject, omitted)
+		im.noteUnmarkable(subject, allOptions(views))
 		im.result.Subnets = append(im.result.Subnets, newManifest(im.Options, v1alpha1.KeaSubnetKind, subnetName(spec), spec))
 	}
 	return nil
@@ -68,6 +69,9 @@ func (im *importer) subnetSpec(prefix netip.Prefix, views []subnet.View) (spec v
 		if err := checkUnowned(v1alpha1.KeaSubnetKind, v.Config.UserContext); err != nil {
 			return spec, nil, err
 		}
+	}
+	if err := im.managers.checkUnmanaged(v1alpha1.KeaSubnetKind, object{subnet: kea.SubnetRef{Prefix: prefix}}); err != nil {
+		return spec, nil, err
 	}
 	bare := subnet.Desired{Prefix: prefix, ObserveOnly: true}
 	inherited := inheritedSettings(views, bare)
@@ -90,6 +94,17 @@ func (im *importer) subnetSpec(prefix netip.Prefix, views []subnet.View) (spec v
 	}
 	desired.ObserveOnly = true // The plan then has no step for the ownership marker alone.
 	return spec, append(omitted, unfit...), checkServed(subnet.Decide(views, desired, ownership.Owner{}))
+}
+
+// allOptions returns the options of a subnet and of its pools on all servers.
+func allOptions(views []subnet.View) (out []kea.OptionData) {
+	for _, v := range views {
+		out = append(out, v.Config.OptionData...)
+		for _, p := range v.Config.Pools {
+			out = append(out, p.OptionData...)
+		}
+	}
+	return out
 }
 
 // checkServed returns an error unless a plan changes nothing and leaves its resource Ready.

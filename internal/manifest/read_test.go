@@ -128,6 +128,10 @@ func TestRead(t *testing.T) {
 			input: host("a", "ip-address: 10.0.0.5", "colour: red"),
 			want:  []string{field + "colour: unknown field: check its spelling and indentation", field + "ip-address: unknown field: use ipAddress"},
 		},
+		"MisspelledFields": {
+			input: host("a", "ipAdress: 10.0.0.5", "id: 1"),
+			want:  []string{field + "id: unknown field: use subnetId", field + "ipAdress: unknown field: use ipAddress"},
+		},
 		"WrongTypes": {
 			input: host("a", "hostname: no", "clientClasses: [a, 1]", "optionData: {code: 6}"),
 			want: []string{
@@ -154,7 +158,7 @@ func TestRead(t *testing.T) {
 		// The unchanged hostname is accepted, although a new resource could not have it.
 		"Update": {
 			input: host("a", "hostname: not valid"), options: inCluster,
-			want: []string{field + "hwAddress: hwAddress is immutable: for a different client, create another KeaReservation"},
+			want: []string{field + "hwAddress is immutable: for a different client, create another KeaReservation"},
 		},
 	}
 	for name, tc := range cases {

@@ -116,7 +116,11 @@ type validation struct {
 }
 
 func (v *validation) report(field, message string) {
-	if path := strings.TrimPrefix(strings.Join(v.path, "")+field, "."); path != "" {
+	path := strings.TrimPrefix(strings.Join(v.path, "")+field, ".")
+	name := path[strings.LastIndex(path, ".")+1:]
+	if rest, repeats := strings.CutPrefix(message, name+" "); repeats {
+		message = path + " " + rest // The message of a rule often begins with the field's name.
+	} else if path != "" {
 		message = path + ": " + message
 	}
 	v.problems = append(v.problems, message)
@@ -188,7 +192,7 @@ func (v *validation) validateObject(s *schema, object map[string]any, stored any
 }
 
 // suggest returns the remedy for an unknown field. It recognizes the spelling of Kea's
-// configuration, such as hw-address.
+// configuration, such as hw-address, and a single wrong, missing or extra letter.
 func (s *schema) suggest(unknown string) string {
 	unknown = strings.NewReplacer("-", "", "_", "").Replace(unknown)
 	for name := range s.properties {
@@ -196,7 +200,23 @@ func (s *schema) suggest(unknown string) string {
 			return "use " + name
 		}
 	}
+	if unknown == "id" && s.properties["subnetId"] != nil {
+		return "use subnetId"
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.properties)) {
+		if differsByOneLetter(strings.ToLower(name), strings.ToLower(unknown)) {
+			return "use " + name
+		}
+	}
 	return "check its spelling and indentation"
+}
+
+func differsByOneLetter(a, b string) bool {
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	restA, restB := a[min(1, len(a)):], b[min(1, len(b)):]
+	return restA == restB || restA == b || a == restB
 }
 
 func (v *validation) validateList(s *schema, list []any) {

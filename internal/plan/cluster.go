@@ -32,18 +32,28 @@ type Cluster struct {
 
 // ReadCluster reads the cluster of a target. It works before the provider's CRDs are installed.
 func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
-	c := &Cluster{Stored: map[manifest.Key]lifecycle.Resource{}, config: t.Spec, labels: map[string]map[string]string{}}
-	store := func(r lifecycle.Resource) { c.Stored[manifest.KeyOf(r)] = r }
-	if err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
+	stored, err := ReadResources(ctx, t.Kube)
+	if err != nil {
 		return nil, err
 	}
-	if err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
-		return nil, err
-	}
+	c := &Cluster{Stored: stored, config: t.Spec, labels: map[string]map[string]string{}}
 	if err := c.readAccess(ctx, t); err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+// ReadResources returns the KeaSubnets and KeaReservations of all namespaces.
+func ReadResources(ctx context.Context, kube client.Reader) (map[manifest.Key]lifecycle.Resource, error) {
+	stored := map[manifest.Key]lifecycle.Resource{}
+	store := func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r }
+	if err := list(ctx, kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
+		return nil, err
+	}
+	if err := list(ctx, kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
+		return nil, err
+	}
+	return stored, nil
 }
 
 func (c *Cluster) readAccess(ctx context.Context, t *connection.Target) error {

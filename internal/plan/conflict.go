@@ -7,9 +7,13 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -37,6 +41,43 @@ func claimsOf(r lifecycle.Resource) (c claims) {
 	return c
 }
 
+// byObject returns the claims that identify the object in Kea.
+func byObject(c claims) claims {
+	if c.prefix.IsValid() {
+		return claims{prefix: c.prefix}
+	}
+	return claims{subnetID: c.subnetID, device: c.device}
+}
+
+// blockDuplicates blocks each resource whose object an older resource also manages. This happens only
+// if the object has no ownership marker. others are resources that exist but are not planned.
+func blockDuplicates(config connection.Ref, items []*item, others []lifecycle.Resource) {
+	oldest := map[claims]lifecycle.Resource{}
+	add := func(r lifecycle.Resource, c claims) {
+		if first := oldest[byObject(c)]; first == nil || lifecycle.Older(r, first) {
+			oldest[byObject(c)] = r
+		}
+	}
+	for _, r := range others {
+		if connection.RefOf(r) == config && !lifecycle.ObserveOnly(r) && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
+			add(r, claimsOf(r))
+		}
+	}
+	holding := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
+		return it.entry.Action != Unchanged || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource)
+	})
+	for _, it := range holding {
+		add(it.resource, it.claims)
+	}
+	for _, it := range holding {
+		if first := oldest[byObject(it.claims)]; first != it.resource {
+			it.entry.Action = Blocked
+			it.entry.Message = printable(it.entry.Kind + " " + lifecycle.Name(first) + " also manages this object, which has no ownership marker: " +
+				"set spec.managementPolicies of one resource to [Observe] before you delete that resource, or do not apply this manifest")
+		}
+	}
+}
+
 // linkConflicts adds to each blocked entry the planned resource that is in its way, so that the
 // report names both files. The controllers have already decided that there is a conflict.
 func linkConflicts(items []*item) {
@@ -44,12 +85,6 @@ func linkConflicts(items []*item) {
 		return
 	}
 	byAddress := func(c claims) claims { return claims{subnetID: c.subnetID, address: c.address} }
-	byObject := func(c claims) claims {
-		if c.prefix.IsValid() {
-			return claims{prefix: c.prefix}
-		}
-		return claims{subnetID: c.subnetID, device: c.device}
-	}
 	holders, subnets := map[claims]*item{}, []*item(nil)
 	for _, it := range items {
 		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
@@ -85,6 +120,10 @@ func linkConflicts(items []*item) {
 			continue
 		}
 		it.entry.ConflictsWith = &holder.entry.Reference
+		if holder.entry.Action == Create && it.entry.Reason == string(v1alpha1.ReasonAddressConflict) {
+			// The controller's message describes the other reservation as existing.
+			it.entry.Message = "another resource in this plan also asks for " + it.claims.address.String() + ": choose another spec.forProvider.ipAddress"
+		}
 		if holder.entry.Action == Create && !warned[holder] {
 			warned[holder] = true
 			holder.entry.Warnings = append(holder.entry.Warnings,

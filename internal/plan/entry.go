@@ -125,7 +125,7 @@ func (r reconciled) addWarnings(e *Entry) {
 		e.Warnings = append(e.Warnings, printable(text))
 	}
 	if r.outcome.Adopted && e.Action == Unchanged {
-		e.Warnings = append(e.Warnings, "the object gets no ownership marker, but deleting the resource deletes it from Kea")
+		e.Warnings = append(e.Warnings, "the resource adopts the object without a write, so deleting the resource deletes the object from Kea")
 	}
 	// A lease matters to the plan only if the write is about to compete with it.
 	lease := r.resource.GetCondition(v1alpha1.TypeLeaseConfirmed)

@@ -22,6 +22,8 @@ type item struct {
 	entry    *Entry
 	// claims describes the resource's object in Kea after its last reconcile.
 	claims claims
+	// refusal is the message of the stored Refused condition, which a reconcile overwrites.
+	refusal string
 	// reconciles counts how often the resource has been reconciled.
 	reconciles int
 	queued     bool
@@ -33,7 +35,7 @@ func newItem(r lifecycle.Resource, source *manifest.Source) *item {
 	if c := metav1.GetControllerOfNoCopy(r); c != nil {
 		ref.Controller = printable(c.Kind + " " + c.Name)
 	}
-	return &item{resource: r, entry: &Entry{Reference: ref}}
+	return &item{resource: r, entry: &Entry{Reference: ref}, refusal: storedRefusal(r)}
 }
 
 // asCreated fills in the metadata that the API server sets on a new resource.

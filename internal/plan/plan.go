@@ -99,6 +99,9 @@ func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, 
 	}
 	report.Entries = append(report.Entries, e.remarks...)
 	report.Entries = slices.DeleteFunc(report.Entries, func(e *Entry) bool { return namespace != "" && e.Namespace != namespace })
+	if namespace != "" && len(report.Entries) == 0 {
+		report.note("Namespace %q does not exist or has no resources to plan. Check --namespace.", namespace)
+	}
 	report.summarize()
 	return report, nil
 }
@@ -118,8 +121,10 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
 	}
+	blockDuplicates(o.Config, items, others)
 	linkConflicts(items)
 	for _, it := range items {
+		o.warnOfRefusal(it)
 		report.Entries = append(report.Entries, it.entry)
 	}
 	return nil

@@ -112,7 +112,8 @@ func TestOutput(t *testing.T) {
 		if err == nil {
 			err = c.AddSubnet(t.Context(), kea.SubnetConfig{
 				ID: 7, Prefix: netip.MustParsePrefix("10.0.4.0/24"), UserContext: existing(0, "", "c1:dhcp/net").UserContext, RenewTimer: new(uint32(600)),
-				Pools:      []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.0.4.10"), Last: netip.MustParseAddr("10.0.4.99")}}},
+				Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.0.4.10"), Last: netip.MustParseAddr("10.0.4.99")},
+					OptionData: []kea.OptionData{{Name: "tftp-server-name", Data: "a.example"}, {Name: "boot-file-name", Data: "kept"}}}},
 				OptionData: []kea.OptionData{{Name: "routers", Data: "10.0.4.1"}},
 			})
 		}
@@ -148,7 +149,7 @@ func TestOutput(t *testing.T) {
 		},
 		"widened-subnet": {
 			servers: [][]kea.Reservation{nil}, prepare: ownSubnet,
-			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/23, renewTimer: 15m, pools: [{first: 10.0.4.10, last: 10.0.5.99}], optionData: [{name: routers, data: 10.0.4.2}]"),
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/23, renewTimer: 15m, pools: [{first: 10.0.4.10, last: 10.0.5.99, optionData: [{name: tftp-server-name, data: b.example}]}], optionData: [{name: routers, data: 10.0.4.2}]"),
 			status:    1,
 		},
 		"conflicts": {
@@ -157,6 +158,11 @@ func TestOutput(t *testing.T) {
 				resource("KeaSubnet", "net", "subnet: 10.0.2.0/23, subnetId: 2") + resource("KeaSubnet", "overlaps", "subnet: 10.0.3.0/24") +
 				resource("KeaSubnet", "same-prefix", "subnet: 10.0.2.0/23") + resource("KeaSubnet", "same-id", "subnet: 10.0.8.0/24, subnetId: 2"),
 			status: 1,
+		},
+		"unknown-option": {
+			servers:   [][]kea.Reservation{nil},
+			manifests: host("a", 1, "ipAddress: 10.0.0.1, optionData: [{name: routerz, data: 10.0.0.9}, {name: time-servers, data: 10.0.0.9}]"),
+			status:    1,
 		},
 		"freed-address": {
 			servers:   [][]kea.Reservation{{existing(2, "", "c1:dhcp/b")}},

@@ -57,21 +57,29 @@ func FieldDifferences(step Step) (out []Difference) {
 	return append(out, poolDifferences(observed.Pools, want.Pools)...)
 }
 
+// poolDifferences compares a resized or moved pool with the pool whose settings it keeps.
 func poolDifferences(observed, want []kea.PoolConfig) (out []Difference) {
-	for _, p := range observed {
-		if indexOfRange(want, p.Range) < 0 {
-			out = append(out, Difference{Field: "pool", Observed: p.Range.String()})
-		}
-	}
+	removed := slices.DeleteFunc(slices.Clone(observed), func(p kea.PoolConfig) bool { return indexOfRange(want, p.Range) >= 0 })
 	for _, p := range want {
-		before := kea.PoolConfig{Range: p.Range}
+		var before kea.PoolConfig
 		if i := indexOfRange(observed, p.Range); i >= 0 {
 			before = observed[i]
 		} else {
-			out = append(out, Difference{Field: "pool", Want: p.Range.String()})
+			d := Difference{Field: "pool", Want: p.Range.String()}
+			if sources := predecessors(p.Range, observed, want); len(sources) > 0 {
+				if j := indexOfRange(removed, sources[0].Range); j >= 0 {
+					before, d.Observed = sources[0], sources[0].Range.String()
+					removed = slices.Delete(removed, j, j+1)
+				}
+			}
+			out = append(out, d)
 		}
+		before.Range = p.Range
 		prefix := "pool " + p.Range.String() + " "
 		out = slices.Concat(out, memberDifferences(prefix, before.Members(), p.Members()), optionDifferences(prefix, before.OptionData, p.OptionData))
+	}
+	for _, p := range removed {
+		out = append(out, Difference{Field: "pool", Observed: p.Range.String()})
 	}
 	return out
 }

@@ -21,7 +21,7 @@ func LoadTarget(ctx context.Context, kube client.Client, network connection.Netw
 	case apimeta.IsNoMatchError(err):
 		return nil, fmt.Errorf("cannot get %s because its CRD is not installed: install the provider, or name the servers with --kea-url: %w", ref, err)
 	case kerrors.IsNotFound(err):
-		return nil, errConfigNotFound(ref)
+		return nil, fmt.Errorf("%w; without a provider configuration, name the servers with --kea-url or KEA_URL", errConfigNotFound(ref))
 	case err != nil:
 		return nil, fmt.Errorf("cannot get %s: %w", ref, err)
 	}

@@ -164,11 +164,12 @@ func unmet(needs []need, s *Server) string {
 	return ""
 }
 
-const notRead = "the server could not be read"
+// NotRead ends the message of each check that is skipped because its server could not be read.
+const NotRead = "the server could not be read"
 
 func answer(s *Server) string {
 	if s.Err != nil {
-		return notRead
+		return NotRead
 	}
 	return ""
 }

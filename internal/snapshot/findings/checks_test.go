@@ -381,3 +381,19 @@ func TestShellQuote(t *testing.T) {
 		t.Errorf("the shell read %q, %v", out, err)
 	}
 }
+
+func TestRemedies(t *testing.T) {
+	rejected := &kea.UnauthorizedError{Status: 401, Hint: "no password was given"}
+	opaque := healthy("kea1")
+	opaque.Configuration.OpaqueOptions = []kea.ConfiguredOption{{Option: kea.OptionData{Code: 43}, Where: "class gold"}}
+	for want, found := range map[string][]Finding{
+		"curl --user 'admin' ":                         checkLogin(&Server{HasLogin: true, Username: "admin", Err: rejected}),
+		"curl --user 'USERNAME' ":                      checkLogin(&Server{HasLogin: true, Err: rejected}),
+		"a password (HTTP 401); no password was given": checkLogin(&Server{Username: "admin", Err: rejected}),
+		`"code": 43, "type": "binary"`:                 checkRestart(opaque),
+	} {
+		if !slices.ContainsFunc(found, func(f Finding) bool { return strings.Contains(f.Message+f.Paste, want) }) {
+			t.Errorf("want %q in %+v", want, found)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -49,7 +50,7 @@ func checkTLS(s *Server) []Finding {
 			Paste: "openssl s_client -connect " + ShellQuote(address) + " </dev/null",
 		}}
 	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
-		return report(Skipped, notRead)
+		return report(Skipped, NotRead)
 	case u.Scheme == "https":
 		return report(OK, "the connection is encrypted")
 	case s.PlainPassword:
@@ -60,11 +61,13 @@ func checkTLS(s *Server) []Finding {
 }
 
 func checkLogin(s *Server) []Finding {
-	switch {
-	case isUnauthorized(s.Err):
+	switch rejected, unauthorized := errors.AsType[*kea.UnauthorizedError](s.Err); {
+	case unauthorized && rejected.Status == http.StatusUnauthorized && !s.HasLogin && rejected.Hint != "":
+		return report(Error, "Kea requires a user name and a password (HTTP 401); %s", rejected.Hint)
+	case unauthorized:
 		return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the credentials; curl asks for the password", Paste: s.curl("version-get", "")}}
 	case s.Err != nil:
-		return report(Skipped, notRead)
+		return report(Skipped, NotRead)
 	case s.HasLogin:
 		return report(OK, "Kea accepts the credentials")
 	default:

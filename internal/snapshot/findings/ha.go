@@ -82,7 +82,7 @@ func (s *Server) isNamed(name string) bool {
 func checkPartners(servers []*Server) []Finding {
 	// A server that could not be read may be the missing partner.
 	if i := slices.IndexFunc(servers, func(s *Server) bool { return s.Err != nil }); i >= 0 {
-		return report(Skipped, "%s: %s", servers[i].Name, notRead)
+		return report(Skipped, "%s: %s", servers[i].Name, NotRead)
 	}
 	return orPassed(naming(missingPartners(servers), Finding{
 		Severity: Error, Message: "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",

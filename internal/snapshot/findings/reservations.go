@@ -89,11 +89,11 @@ func checkIgnoredReservations(s *Server) []Finding {
 	return slices.Concat(
 		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in kea-dhcp4.conf",
 			s.identifiersWith(slices.Sorted(maps.Keys(types))...)),
-		ignored(notInSubnet, "reservations-in-subnet is false", "set it to true for their subnets in kea-dhcp4.conf", pasteInSubnet),
+		ignored(notInSubnet, "reservations-in-subnet is false", "set reservations-in-subnet to true for their subnets in kea-dhcp4.conf", pasteInSubnet),
 		ignored(inPool, "reservations-out-of-pool is true and their addresses are inside a pool",
-			"set it to false for their subnets in kea-dhcp4.conf", pasteOutOfPool),
+			"set reservations-out-of-pool to false for their subnets in kea-dhcp4.conf", pasteOutOfPool),
 		ignored(global, "they are global and reservations-global is false in every subnet",
-			"set it to true in kea-dhcp4.conf", `"reservations-global": true`),
+			"set reservations-global to true in kea-dhcp4.conf", `"reservations-global": true`),
 		listing(stray, "reservation", Finding{
 			Severity: Warning, Message: "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
 			Remedy: "delete the reservations unless another server uses the same hosts-database and has these subnets",

@@ -20,6 +20,8 @@ type Server struct {
 	// HasLogin is whether a username and a password are sent, and PlainPassword whether they cross
 	// a network unencrypted.
 	HasLogin, PlainPassword bool
+	// Username is the user name for remedies. It is empty if it is unknown or comes from a Secret.
+	Username string
 	// Persist is whether the provider saves Kea's configuration file. Shared is hosts.shared.
 	Persist, Shared bool
 
@@ -109,7 +111,7 @@ func (s *Server) curl(command, arguments string) string {
 	}
 	login := ""
 	if s.HasLogin || isUnauthorized(s.Err) {
-		login = `--user "${KEA_BASIC_AUTH_USERNAME:?set it to the user name}" `
+		login = "--user " + ShellQuote(cmp.Or(s.Username, "USERNAME")) + " "
 	}
 	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(body), ShellQuote(s.URL))
 }

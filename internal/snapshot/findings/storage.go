@@ -60,9 +60,12 @@ func checkRestart(s *Server) []Finding {
 		})
 	}
 	unsaveable := naming(OpaqueOptions(c), Finding{
-		Severity: Info, Message: "hosts.persist: ConfigWrite cannot save the configuration, because config-write would erase the content of %s",
-		Remedy: "define the option with type binary in option-def, or remove it from Kea's configuration",
+		Severity: Info, Message: "with hosts.persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
+		Remedy: "if you use that setting, define the option with type binary in option-def, or remove the option from Kea's configuration",
 	})
+	if slices.ContainsFunc(c.OpaqueOptions, func(o kea.ConfiguredOption) bool { return o.Option.Code == 43 }) {
+		unsaveable[0].Paste = `{"name": "vendor-encapsulated-options", "code": 43, "type": "binary"}`
+	}
 	saveable := len(unsaveable) == 0 && !c.Backend
 	if s.Persist && saveable {
 		return orPassed(out, "the provider saves its changes with config-write, which needs a writable configuration file")

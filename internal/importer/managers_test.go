@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package importer
+
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+func notesOf(t *testing.T, o Options, r kea.Reservation) string {
+	t.Helper()
+	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
+	r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress("02:00:00:00:00:01"), netip.MustParseAddr("10.0.0.1")
+	k.PutReservation(kea.TargetMemory, r)
+	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
+	set, err := servers.ReadOnce(t.Context(), config, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer set.Close()
+	result, err := Import(t.Context(), set, o)
+	var notes strings.Builder
+	if err != nil || result.WriteNotes(&notes) != nil {
+		t.Fatal(err)
+	}
+	return notes.String()
+}
+
+func TestManagedObjectsAreSkipped(t *testing.T) {
+	network := &v1alpha1.KeaSubnet{}
+	network.Namespace, network.Name, network.Spec.ForProvider.Subnet = "dhcp", "net", "10.0.0.0/24"
+	network.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
+	vm := func(p v1alpha1.KeaReservationParameters, policies ...xpv2.ManagementAction) lifecycle.Resource {
+		r := &v1alpha1.KeaReservation{}
+		p.HWAddress = "02:00:00:00:00:01"
+		r.Namespace, r.Name, r.Spec.ForProvider, r.Spec.ManagementPolicies = "dhcp", "vm", p, policies
+		return r
+	}
+	const all, skipped = xpv2.ManagementActionAll, "belongs to KeaReservation dhcp/vm\nKeaSubnets: 1, KeaReservations: 0"
+	for name, tc := range map[string]struct {
+		existing lifecycle.Resource
+		want     string
+	}{
+		"Subnet":      {network, "belongs to KeaSubnet dhcp/net\nKeaSubnets: 0, KeaReservations: 1"},
+		"ByPrefix":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all), skipped},
+		"ByID":        {vm(v1alpha1.KeaReservationParameters{SubnetID: new(int64(1))}, all), skipped},
+		"OtherSubnet": {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.1.0/24"}, all), "skipped: 0"},
+		"Observer":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, xpv2.ManagementActionObserve), "skipped: 0"},
+	} {
+		if got := notesOf(t, Options{Existing: []lifecycle.Resource{tc.existing}}, kea.Reservation{}); !strings.Contains(got, tc.want) {
+			t.Errorf("%s: want %q in:\n%s", name, tc.want, got)
+		}
+	}
+}
+
+func TestNotesOfOmissions(t *testing.T) {
+	r := kea.Reservation{Hostname: strings.Repeat("a", 70), OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false)}}}
+	for _, manage := range []bool{false, true} {
+		got := notesOf(t, Options{Manage: manage}, r)
+		if strings.Contains(got, "gets no ownership marker") != manage {
+			t.Errorf("want a caution only with Manage, got with Manage %t:\n%s", manage, got)
+		}
+		for _, want := range []string{"type binary", fmt.Sprintf("%q...: hostname must", r.Hostname[:64])} {
+			if !strings.Contains(got, want) {
+				t.Errorf("want %q in:\n%s", want, got)
+			}
+		}
+	}
+}

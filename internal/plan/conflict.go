@@ -49,9 +49,9 @@ func byObject(c claims) claims {
 	return claims{subnetID: c.subnetID, device: c.device}
 }
 
-// blockDuplicates blocks each resource whose object an older resource also manages. This happens only
+// warnOfDuplicates warns each resource whose object an older resource also manages. This happens only
 // if the object has no ownership marker. others are resources that exist but are not planned.
-func blockDuplicates(config connection.Ref, items []*item, others []lifecycle.Resource) {
+func warnOfDuplicates(config connection.Ref, items []*item, others []lifecycle.Resource) {
 	oldest := map[claims]lifecycle.Resource{}
 	add := func(r lifecycle.Resource, c claims) {
 		if first := oldest[byObject(c)]; first == nil || lifecycle.Older(r, first) {
@@ -71,9 +71,10 @@ func blockDuplicates(config connection.Ref, items []*item, others []lifecycle.Re
 	}
 	for _, it := range holding {
 		if first := oldest[byObject(it.claims)]; first != it.resource {
-			it.entry.Action = Blocked
-			it.entry.Message = printable(it.entry.Kind + " " + lifecycle.Name(first) + " also manages this object, which has no ownership marker: " +
-				"set spec.managementPolicies of one resource to [Observe] before you delete that resource, or do not apply this manifest")
+			warnings := slices.DeleteFunc(it.entry.Warnings, func(w string) bool { return w == unmarkedAdoption })
+			warnings = append(warnings, printable(it.entry.Kind+" "+lifecycle.Name(first)+" also manages this object, "+
+				"which stays in Kea until both resources are deleted: keep only one of the resources"))
+			it.entry.Warnings = warnings
 		}
 	}
 }

@@ -18,6 +18,9 @@ import (
 	subnetapply "github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
+// unmarkedAdoption is the warning for an adopted object that gets no ownership marker.
+const unmarkedAdoption = "the resource adopts the object without a write, so deleting the resource deletes the object from Kea"
+
 // A reconciled is the result of one reconcile in the dry run.
 type reconciled struct {
 	// resource has the predicted status.
@@ -125,7 +128,7 @@ func (r reconciled) addWarnings(e *Entry) {
 		e.Warnings = append(e.Warnings, printable(text))
 	}
 	if r.outcome.Adopted && e.Action == Unchanged {
-		e.Warnings = append(e.Warnings, "the resource adopts the object without a write, so deleting the resource deletes the object from Kea")
+		e.Warnings = append(e.Warnings, unmarkedAdoption)
 	}
 	// A lease matters to the plan only if the write is about to compete with it.
 	lease := r.resource.GetCondition(v1alpha1.TypeLeaseConfirmed)

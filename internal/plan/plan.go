@@ -121,7 +121,7 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
 	}
-	blockDuplicates(o.Config, items, others)
+	warnOfDuplicates(o.Config, items, others)
 	linkConflicts(items)
 	for _, it := range items {
 		o.warnOfRefusal(it)

@@ -40,7 +40,7 @@ func TestDuplicateOfUnmarkedObject(t *testing.T) {
 	first, second := host("a", 1, ""), host("b, namespace: other", 1, "")
 	for name, tc := range map[string]struct {
 		stored, planned string
-		blocked         int
+		warnings        int
 	}{
 		"Stored":         {first, second, 1},
 		"BothPlanned":    {first, second + first, 1},
@@ -51,8 +51,8 @@ func TestDuplicateOfUnmarkedObject(t *testing.T) {
 	} {
 		report := planOf(t, tc.planned, clusterWith(t, tc.stored, xpv2.Available()), newKea(t, "10.0.0.0/24", opaque))
 		text := textOf(t, report)
-		if report.Summary[plan.Blocked] != tc.blocked || strings.Count(text, "KeaReservation dhcp/a also manages") != tc.blocked {
-			t.Errorf("%s: want %d blocked, got:\n%s", name, tc.blocked, text)
+		if report.HasChanges() || strings.Count(text, "KeaReservation dhcp/a also manages") != tc.warnings {
+			t.Errorf("%s: want no changes and %d warnings, got:\n%s", name, tc.warnings, text)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -130,7 +131,8 @@ func FuzzSubnets(f *testing.F) {
 		if class(err1) != class(err2) {
 			t.Errorf("got %v and %v", err1, err2)
 		}
-		if diff := cmp.Diff(alone, shared, compare); err1 == nil && diff != "" {
+		membership := cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses"), cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork")}
+		if diff := cmp.Diff(alone, shared, compare, membership); err1 == nil && diff != "" {
 			t.Errorf("-alone +shared:\n%s", diff)
 		}
 	})

@@ -97,7 +97,9 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 # Packages that start goroutines are tested with the race detector, which is several times slower. -short
 # skips the tests of internal/reservation/apply and internal/servers that test-others runs without the race
 # detector. The other packages use the provider's build flags to share Go's build cache. The slowest packages come first.
-CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle ./internal/controller/... ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
+# The API fault table runs one reconcile at a time, so it does not need the race detector.
+CONTROLLERS := $(addprefix ./internal/controller/,$(filter-out apifaults,$(notdir $(wildcard internal/controller/*))))
+CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle $(CONTROLLERS) ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
 SLOW := ./internal/integration ./internal/kea
 
 # Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.

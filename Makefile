@@ -114,10 +114,11 @@ test: servers ## Run all tests against real servers.
 test-concurrent:
 	CGO_ENABLED=1 go $(TEST) -race -short $(CONCURRENT)
 
+# Many of these packages wait for servers, so more of them run at once than there are cores.
 .PHONY: test-others
 test-others: export CGO_ENABLED = 0
 test-others:
-	go $(TEST) -trimpath ./internal/reservation/apply ./internal/servers $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
+	go $(TEST) -p $$(($$(getconf _NPROCESSORS_ONLN) + 2)) -trimpath ./internal/reservation/apply ./internal/servers $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
 	go -C hack/xpkg $(TEST) -trimpath ./...
 
 .PHONY: e2e

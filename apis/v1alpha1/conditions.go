@@ -85,8 +85,12 @@ const (
 	ReasonReserved xpv2.ConditionReason = "Reserved"
 	// ReasonAwaitingLease means that ipAddress is not set and the client has no active lease in
 	// the subnet. Start the machine so that it requests a lease, or set
-	// spec.forProvider.ipAddress.
+	// spec.forProvider.ipAddress or spec.forProvider.allocate.
 	ReasonAwaitingLease xpv2.ConditionReason = "AwaitingLease"
+	// ReasonNoFreeAddress means that spec.forProvider.allocate selects no free address. Free an
+	// address, enlarge the pools, or set a larger range in allocate.first and allocate.last. The
+	// provider proceeds as soon as an address is free.
+	ReasonNoFreeAddress xpv2.ConditionReason = "NoFreeAddress"
 	// ReasonSubnetNotFound means that Kea does not have the subnet. Create the subnet, for
 	// example with a KeaSubnet, or correct spec.forProvider.subnet. A subnet that disappears
 	// from Kea is reported after one minute.
@@ -192,10 +196,11 @@ const (
 	// ReasonSharedNetworkNotFound means that a server does not have the shared network. Add the
 	// network to that server's configuration, or correct spec.forProvider.sharedNetworkName.
 	ReasonSharedNetworkNotFound xpv2.ConditionReason = "SharedNetworkNotFound"
-	// ReasonAwaitingServer means that the provider cannot reach one server of a working
-	// high-availability pair and waits, because neither server would serve a subnet that exists on
-	// only one of them. Restore the connection, or add the missing partner to spec.servers. The
-	// provider also proceeds once the other server is in the partner-down state.
+	// ReasonAwaitingServer means that the provider cannot reach one of the servers and waits. A
+	// subnet would be served by neither server of a high-availability pair, and an allocated address
+	// might already be in use on the missing server. Restore the connection, or add the missing
+	// partner to spec.servers. The provider also proceeds once the other server is in the
+	// partner-down state.
 	ReasonAwaitingServer xpv2.ConditionReason = "AwaitingServer"
 )
 

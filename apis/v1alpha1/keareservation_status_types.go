@@ -111,6 +111,10 @@ type KeaReservationObservation struct {
 	// +optional
 	HWAddress string `json:"hwAddress,omitempty"`
 
+	// Identifier identifies the device if the reservation has no hardware address.
+	// +optional
+	Identifier *IdentifierObservation `json:"identifier,omitempty"`
+
 	// IPAddress is the IPv4 address that Kea has reserved for the device.
 	// +optional
 	IPAddress string `json:"ipAddress,omitempty"`

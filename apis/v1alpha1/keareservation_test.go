@@ -27,7 +27,7 @@ func TestKeaReservationSubnetAndDevice(t *testing.T) {
 		"SubnetIDZero":    {reason: "Kea keeps 0 for global reservations.", object: `{subnetId: 0, hwAddress: "00:02:12:34:56:78"}`, want: "greater than or equal to 1"},
 		"SubnetIDLargest": {reason: "Kea's largest id.", object: `{subnetId: 4294967294, hwAddress: "00:02:12:34:56:78"}`},
 		"SubnetIDTooBig":  {reason: "Kea keeps it to itself.", object: `{subnetId: 4294967295, hwAddress: "00:02:12:34:56:78"}`, want: "less than or equal to 4294967294"},
-		"NoMAC":           {reason: "A reservation is for a device.", object: `{subnetId: 1}`, want: "hwAddress: Required value"},
+		"NoMAC":           {reason: "A reservation is for a device.", object: `{subnetId: 1}`, want: "set exactly one of hwAddress"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { try(t, reservation(t, c.object), c) })

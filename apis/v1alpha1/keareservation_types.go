@@ -91,6 +91,10 @@ type OptionData struct {
 // managed and keep their values in Kea.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.subnet) != has(self.subnetId)",message="set exactly one of subnet (such as 10.123.0.0/24) and subnetId (such as 1)"
+// +kubebuilder:validation:XValidation:rule="has(self.hwAddress) != has(self.identifier)",message="set exactly one of hwAddress (such as 00:02:12:34:56:78) and identifier"
+// +kubebuilder:validation:XValidation:rule="has(self.identifier) == has(oldSelf.identifier)",message="hwAddress and identifier cannot replace each other: for a different identifier, create another KeaReservation"
+// +kubebuilder:validation:XValidation:rule="!has(self.identifier) || self.identifier.type in ['client-id', 'duid'] || has(self.ipAddress) || has(self.allocate)",message="Kea cannot find leases by circuit-id or flex-id: set ipAddress or allocate"
+// +kubebuilder:validation:XValidation:rule="!has(self.allocate) || !has(self.allocate.first) || !has(self.allocate.last) || !has(self.subnet) || !isCIDR(self.subnet) || !isIP(self.allocate.first) || !isIP(self.allocate.last) || (cidr(self.subnet).containsIP(self.allocate.first) && cidr(self.subnet).containsIP(self.allocate.last))",message="allocate.first and allocate.last must be inside the subnet: correct the range, or omit both to allocate from the pools"
 // +kubebuilder:validation:XValidation:rule="has(self.subnet) == has(oldSelf.subnet) && (!has(self.subnet) || self.subnet == oldSelf.subnet || (isCIDR(self.subnet) && isCIDR(oldSelf.subnet) && (cidr(self.subnet).containsIP(cidr(oldSelf.subnet).ip()) && cidr(self.subnet).prefixLength() <= cidr(oldSelf.subnet).prefixLength() || (has(oldSelf.ipAddress) && isIP(oldSelf.ipAddress) && cidr(self.subnet).containsIP(oldSelf.ipAddress)))))",message="subnet can be changed only to a prefix that contains the current prefix or ipAddress: for a different network, delete this KeaReservation and create a new one"
 // +kubebuilder:validation:XValidation:rule="has(self.subnetId) == has(oldSelf.subnetId) && (!has(self.subnetId) || self.subnetId == oldSelf.subnetId)",message="subnetId is immutable: for a different subnet, delete this KeaReservation and create a new one"
 // +kubebuilder:validation:XValidation:rule="!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 || cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)",message="ipAddress must be inside the subnet: choose another address, or omit ipAddress to reserve the address of the client's lease"
@@ -114,21 +118,35 @@ type KeaReservationParameters struct {
 	SubnetID *int64 `json:"subnetId,omitempty"`
 
 	// HWAddress is the client's hardware (MAC) address, for example 00:02:12:34:56:78. The forms
-	// 00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Immutable.
+	// 00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Set either hwAddress or
+	// identifier. Immutable.
+	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[[:ascii:]]*$')",message="hwAddress contains non-ASCII characters, such as dashes copied from a web page: retype the address"
 	// +kubebuilder:validation:XValidation:rule="!self.matches('^[[:ascii:]]*$') || self.matches('^\\\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\\\s*$')",message="hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
 	// +kubebuilder:validation:XValidation:rule="self.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim()",message="hwAddress is immutable: for a different client, create another KeaReservation"
-	HWAddress string `json:"hwAddress"`
+	HWAddress string `json:"hwAddress,omitempty"`
+
+	// Identifier identifies a client that Kea does not know by its hardware address. Set either
+	// hwAddress or identifier. Immutable.
+	// +optional
+	Identifier *Identifier `json:"identifier,omitempty"`
 
 	// IPAddress is the address to reserve, for example 10.123.0.50. If omitted, the provider keeps
 	// the address that Kea already reserves for the client, or else reserves the address of the
-	// client's lease as soon as there is one. The provider then writes that address to this field.
+	// client's lease. Without a lease, it waits for one unless allocate is set. The provider then
+	// writes the reserved address to this field.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="isIP(self) && ip(self).family() == 4",message="ipAddress must be an IPv4 address, such as 10.123.0.50: omit it to reserve the address of the client's lease"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['0.0.0.0', '255.255.255.255'])",message="ipAddress must not be 0.0.0.0 or 255.255.255.255: choose a host address, or omit ipAddress to reserve the address of the client's lease"
 	IPAddress string `json:"ipAddress,omitempty"`
+
+	// Allocate makes the provider reserve a free address instead of waiting for a lease. Use {} to
+	// allocate from the subnet's pools, or set first and last. It has no effect if ipAddress is set,
+	// or if the client already has a reservation or an active lease.
+	// +optional
+	Allocate *Allocation `json:"allocate,omitempty"`
 
 	// Hostname is the name that Kea assigns to the client, for example vm01. Non-ASCII letters are
 	// accepted. Kea sends them as UTF-8 and does not convert them to Punycode.

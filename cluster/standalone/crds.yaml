@@ -1028,6 +1028,41 @@ spec:
               forProvider:
                 description: ForProvider is the desired host reservation.
                 properties:
+                  allocate:
+                    description: |-
+                      Allocate makes the provider reserve a free address instead of waiting for a lease. Use {} to
+                      allocate from the subnet's pools, or set first and last. It has no effect if ipAddress is set,
+                      or if the client already has a reservation or an active lease.
+                    properties:
+                      first:
+                        description: First is the lowest address of the range, for
+                          example 10.123.0.10.
+                        maxLength: 64
+                        type: string
+                        x-kubernetes-validations:
+                        - message: first must be an IPv4 address, such as 10.123.0.10
+                          rule: isIP(self) && ip(self).family() == 4
+                      last:
+                        description: Last is the highest address of the range, for
+                          example 10.123.0.99.
+                        maxLength: 64
+                        type: string
+                        x-kubernetes-validations:
+                        - message: last must be an IPv4 address, such as 10.123.0.99
+                          rule: isIP(self) && ip(self).family() == 4
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set both first and last, or omit both to allocate from
+                        the pools
+                      rule: has(self.first) == has(self.last)
+                    - message: 'first must not be greater than last: swap the two
+                        addresses'
+                      rule: '!has(self.first) || !has(self.last) || !isIP(self.first)
+                        || !isIP(self.last) || ip(self.first).family() != 4 || ip(self.last).family()
+                        != 4 || ((int(self.first.split(''.'')[0]) * 256 + int(self.first.split(''.'')[1]))
+                        * 256 + int(self.first.split(''.'')[2])) * 256 + int(self.first.split(''.'')[3])
+                        <= ((int(self.last.split(''.'')[0]) * 256 + int(self.last.split(''.'')[1]))
+                        * 256 + int(self.last.split(''.'')[2])) * 256 + int(self.last.split(''.'')[3])'
                   bootFileName:
                     description: BootFileName is the file that the client boots (file
                       in RFC 2131). The limit is 127 bytes.
@@ -1074,7 +1109,8 @@ spec:
                   hwAddress:
                     description: |-
                       HWAddress is the client's hardware (MAC) address, for example 00:02:12:34:56:78. The forms
-                      00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Immutable.
+                      00-02-12-34-56-78, 0002.1234.5678 and 000212345678 are also accepted. Set either hwAddress or
+                      identifier. Immutable.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
@@ -1088,11 +1124,59 @@ spec:
                       rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
                         '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
                         '').replace('.', '').trim()
+                  identifier:
+                    description: |-
+                      Identifier identifies a client that Kea does not know by its hardware address. Set either
+                      hwAddress or identifier. Immutable.
+                    properties:
+                      type:
+                        description: |-
+                          Type is the kind of identifier: client-id (option 61), duid, circuit-id (option 82.1) or
+                          flex-id. Kea's host-reservation-identifiers must list the type; by default, it lacks flex-id.
+                        enum:
+                        - client-id
+                        - duid
+                        - circuit-id
+                        - flex-id
+                        type: string
+                      value:
+                        description: |-
+                          Value is the identifier in hexadecimal bytes, such as 01:02:03:aa or 010203AA, or as ASCII
+                          text in single quotes, such as "'eth0/1'".
+                        maxLength: 768
+                        type: string
+                        x-kubernetes-validations:
+                        - message: value must be whole hexadecimal bytes, such as
+                            01:02:03:aa, or ASCII text in single quotes
+                          rule: self.matches(r'^([0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2})*|(0x)?([0-9A-Fa-f]{2})+|\x27[
+                            -~]+\x27)$')
+                    required:
+                    - type
+                    - value
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'identifier is immutable: for a different client, create
+                        another resource'
+                      rule: self.type == oldSelf.type && self.value == oldSelf.value
+                    - fieldPath: .value
+                      message: 'a DUID must have at least 3 bytes: use the whole DUID,
+                        such as 00:03:00:01:52:54:00:00:00:10'
+                      rule: 'self.type != ''duid'' || (self.value.startsWith(''\x27'')
+                        ? size(self.value) - 2 : size(self.value.replace(''0x'', "").replace('':'',
+                        "")) / 2) >= 3'
+                    - fieldPath: .value
+                      message: 'value is too long: Kea accepts 255 bytes for a client-id,
+                        130 for a duid and 128 for other types'
+                      rule: '(self.value.startsWith(''\x27'') ? size(self.value) -
+                        2 : size(self.value.replace(''0x'', "").replace('':'', ""))
+                        / 2) <= (self.type == ''client-id'' ? 255 : self.type == ''duid''
+                        ? 130 : 128)'
                   ipAddress:
                     description: |-
                       IPAddress is the address to reserve, for example 10.123.0.50. If omitted, the provider keeps
                       the address that Kea already reserves for the client, or else reserves the address of the
-                      client's lease as soon as there is one. The provider then writes that address to this field.
+                      client's lease. Without a lease, it waits for one unless allocate is set. The provider then
+                      writes the reserved address to this field.
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
@@ -1251,13 +1335,27 @@ spec:
                     maximum: 4294967294
                     minimum: 1
                     type: integer
-                required:
-                - hwAddress
                 type: object
                 x-kubernetes-validations:
                 - message: set exactly one of subnet (such as 10.123.0.0/24) and subnetId
                     (such as 1)
                   rule: has(self.subnet) != has(self.subnetId)
+                - message: set exactly one of hwAddress (such as 00:02:12:34:56:78)
+                    and identifier
+                  rule: has(self.hwAddress) != has(self.identifier)
+                - message: 'hwAddress and identifier cannot replace each other: for
+                    a different identifier, create another KeaReservation'
+                  rule: has(self.identifier) == has(oldSelf.identifier)
+                - message: 'Kea cannot find leases by circuit-id or flex-id: set ipAddress
+                    or allocate'
+                  rule: '!has(self.identifier) || self.identifier.type in [''client-id'',
+                    ''duid''] || has(self.ipAddress) || has(self.allocate)'
+                - message: 'allocate.first and allocate.last must be inside the subnet:
+                    correct the range, or omit both to allocate from the pools'
+                  rule: '!has(self.allocate) || !has(self.allocate.first) || !has(self.allocate.last)
+                    || !has(self.subnet) || !isCIDR(self.subnet) || !isIP(self.allocate.first)
+                    || !isIP(self.allocate.last) || (cidr(self.subnet).containsIP(self.allocate.first)
+                    && cidr(self.subnet).containsIP(self.allocate.last))'
                 - message: 'subnet can be changed only to a prefix that contains the
                     current prefix or ipAddress: for a different network, delete this
                     KeaReservation and create a new one'
@@ -1394,6 +1492,18 @@ spec:
                   hwAddress:
                     description: HWAddress is the hardware (MAC) address of the device.
                     type: string
+                  identifier:
+                    description: Identifier identifies the device if the reservation
+                      has no hardware address.
+                    properties:
+                      type:
+                        description: Type is the kind of identifier.
+                        type: string
+                      value:
+                        description: Value is the identifier in hexadecimal bytes,
+                          separated by colons.
+                        type: string
+                    type: object
                   ipAddress:
                     description: IPAddress is the IPv4 address that Kea has reserved
                       for the device.

@@ -33,8 +33,11 @@ func DesiredReservation(mg *v1alpha1.KeaReservation) (reservation.Desired, error
 	if desired.Subnet, err = ReservationSubnet(p); err != nil {
 		return reservation.Desired{}, err
 	}
-	if desired.Device, err = kea.ParseHWAddress(p.HWAddress); err != nil {
-		return reservation.Desired{}, fmt.Errorf("cannot use spec.forProvider.hwAddress: %w", err)
+	if desired.Device, err = ReservationDevice(p); err != nil {
+		return reservation.Desired{}, err
+	}
+	if desired.Allocation, err = allocationOf(p.Allocate); err != nil {
+		return reservation.Desired{}, err
 	}
 	if p.IPAddress != "" {
 		if desired.Address, err = netip.ParseAddr(p.IPAddress); err != nil || !desired.Address.Is4() {
@@ -51,6 +54,35 @@ func DesiredReservation(mg *v1alpha1.KeaReservation) (reservation.Desired, error
 		desired.OptionData = append(desired.OptionData, OptionOf(o))
 	}
 	return desired, nil
+}
+
+// ReservationDevice returns the device that a spec names.
+func ReservationDevice(p v1alpha1.KeaReservationParameters) (kea.Identifier, error) {
+	field := "hwAddress"
+	id, err := kea.ParseHWAddress(p.HWAddress)
+	if p.Identifier != nil {
+		field = "identifier"
+		id, err = kea.ParseIdentifier(string(p.Identifier.Type), p.Identifier.Value)
+	}
+	if err != nil {
+		return kea.Identifier{}, fmt.Errorf("cannot use spec.forProvider.%s: %w", field, err)
+	}
+	return id, nil
+}
+
+// allocationOf returns the allocation that a spec asks for, or nil if it asks for none.
+func allocationOf(a *v1alpha1.Allocation) (*reservation.Allocation, error) {
+	if a == nil {
+		return nil, nil
+	}
+	out := &reservation.Allocation{}
+	if *a == (v1alpha1.Allocation{}) {
+		return out, nil
+	}
+	if err := out.Range.UnmarshalText([]byte(a.First + "-" + a.Last)); err != nil {
+		return nil, fmt.Errorf("cannot use spec.forProvider.allocate: set first and last to IPv4 addresses: %w", err)
+	}
+	return out, nil
 }
 
 // addLastSubnet adds the subnet-ids of the last observation. They identify the network when it has become wider or
@@ -101,7 +133,11 @@ func textFields(o *v1alpha1.KeaReservationObservation, r *kea.Reservation) []str
 
 // SetReservationStatus copies the fields of a reservation into a status.
 func SetReservationStatus(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
-	out.HWAddress = Printable(r.Identifier.Value)
+	if id := r.Identifier; id.Type == kea.TypeHWAddress {
+		out.HWAddress = Printable(id.Value)
+	} else if !id.IsZero() {
+		out.Identifier = &v1alpha1.IdentifierObservation{Type: v1alpha1.IdentifierType(id.Type.String()), Value: Printable(id.Bytes())}
+	}
 	if r.IPAddress.IsValid() {
 		out.IPAddress = r.IPAddress.String()
 	}
@@ -118,6 +154,9 @@ func SetReservationStatus(out *v1alpha1.KeaReservationObservation, r *kea.Reserv
 // valid UTF-8.
 func ReservationFromStatus(p v1alpha1.KeaReservationObservation) *kea.Reservation {
 	r := &kea.Reservation{Identifier: kea.HWAddress(p.HWAddress), ClientClasses: slices.Clone(p.ClientClasses)}
+	if p.Identifier != nil {
+		r.Identifier, _ = kea.ParseIdentifier(string(p.Identifier.Type), p.Identifier.Value)
+	}
 	for _, f := range textFields(&p, r) {
 		*f.kea = whole(*f.status)
 	}

@@ -92,6 +92,7 @@ type Login struct{ Username, Password string }
 // context is cancelled or the timeout expires.
 type Client struct {
 	url    string
+	host   string
 	https  bool
 	family Family
 	// logins has at least one entry, which is empty if there is no authentication. accepted is the
@@ -99,6 +100,7 @@ type Client struct {
 	logins    []Login
 	accepted  *atomic.Int32
 	clock     *clock
+	address   *atomic.Pointer[netip.Addr]
 	loginHint string
 	caHint    string
 	tlsNames  TLSNames
@@ -122,11 +124,13 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	c := &Client{
 		url:       u.String(),
+		host:      u.Hostname(),
 		https:     u.Scheme == "https",
 		family:    cfg.Family,
 		logins:    append([]Login{{cfg.Username, cfg.Password}}, cfg.OtherLogins...),
 		accepted:  new(atomic.Int32),
 		clock:     new(clock),
+		address:   new(atomic.Pointer[netip.Addr]),
 		loginHint: cfg.LoginHint,
 		caHint:    cfg.CAHint,
 		tlsNames:  cfg.TLSNames,
@@ -154,7 +158,12 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	transport := cfg.Transport
 	if transport == nil {
-		transport = newTransport(cfg, u)
+		t := newTransport(cfg, u)
+		c.recordAddress(t)
+		transport = t
+	}
+	if literal, err := netip.ParseAddr(u.Hostname()); err == nil {
+		c.address.Store(&literal)
 	}
 	c.http = &http.Client{
 		Transport: transport,
@@ -162,6 +171,31 @@ func NewClient(cfg Config) (*Client, error) {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return c, nil
+}
+
+// Address returns the IP address in the URL, or else the address that the client last connected to.
+// It returns the zero Addr if neither is known.
+func (c *Client) Address() netip.Addr {
+	if a := c.address.Load(); a != nil {
+		return *a
+	}
+	return netip.Addr{}
+}
+
+// recordAddress makes a transport report the addresses that it connects to, for Address.
+func (c *Client) recordAddress(t *http.Transport) {
+	dial := t.DialContext
+	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		host, _, _ := net.SplitHostPort(address)
+		if err != nil || host != c.host {
+			return conn, err // The connection may lead to a proxy.
+		}
+		if remote, ok := conn.RemoteAddr().(*net.TCPAddr); ok {
+			c.address.Store(new(remote.AddrPort().Addr().Unmap()))
+		}
+		return conn, nil
+	}
 }
 
 // Close closes idle connections. The client can still be used, and then opens new ones.

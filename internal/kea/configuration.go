@@ -30,7 +30,10 @@ type Configuration struct {
 	Backend bool
 	// VolatileLeases is whether Kea keeps its leases only in memory (memfile with persist: false).
 	VolatileLeases bool
-	Globals        Globals
+	// ServerAddresses contains the addresses that Kea is configured to listen on, and the global
+	// next-server.
+	ServerAddresses []netip.Addr
+	Globals         Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]SubnetPolicy
 	// Outlines contains the outline of every subnet by ID.
@@ -179,7 +182,11 @@ type wireConfiguration struct {
 	Classes        []wireClass        `json:"client-classes"`
 	Networks       []wireNetwork      `json:"shared-networks"`
 	Subnets        []wireSubnet       `json:"subnet4"`
-	Control        struct {
+	NextServer     string             `json:"next-server"`
+	Listens        struct {
+		Interfaces []string `json:"interfaces"`
+	} `json:"interfaces-config"`
+	Control struct {
 		Databases []struct{} `json:"config-databases"`
 	} `json:"config-control"`
 	Leases struct {
@@ -287,7 +294,7 @@ var defaultIdentifiers = []string{memberHWAddress, memberDUID, memberCircuitID, 
 // configuration converts the answer, using Kea's defaults for missing members.
 func (w *wireConfiguration) configuration() (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
-	out.Backend = len(w.Control.Databases) > 0
+	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
 	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
 	out.Globals = Globals{

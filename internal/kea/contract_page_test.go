@@ -154,9 +154,9 @@ func contractLeases(t *testing.T, st stand) {
 	want := addLeases(t, s)
 	wantResult(t, "a lease that is there already", s.raw(t, "lease4-add", `{"ip-address": "10.123.0.150", "hw-address": "00:00:00:00:00:02"}`), 4)
 	for _, hw := range []kea.Identifier{hw1, kea.HWAddress("00:00:00:00:0A:01")} {
-		got, err := s.LeasesByHWAddress(t.Context(), hw)
+		got, err := s.LeasesOf(t.Context(), hw)
 		if err != nil {
-			t.Fatalf("LeasesByHWAddress(%s): %v", hw, err)
+			t.Fatalf("LeasesOf(%s): %v", hw, err)
 		}
 		checkLeases(t, "all leases, of any state", want, got)
 		active := make([]bool, 0, len(got))
@@ -167,14 +167,14 @@ func contractLeases(t *testing.T, st stand) {
 			t.Errorf("Active: -want +got:\n%s", diff)
 		}
 	}
-	got, err := s.LeasesByHWAddress(t.Context(), hw2)
+	got, err := s.LeasesOf(t.Context(), hw2)
 	if err != nil || len(got) != 0 {
 		t.Errorf("no leases: got %v, %v", got, err)
 	}
-	_, err = s.LeasesByHWAddress(t.Context(), kea.HWAddress("000000000001"))
+	_, err = s.LeasesOf(t.Context(), kea.HWAddress("000000000001"))
 	wantClass(t, "Kea wants colons", err, "rejected")
 	wantClass(t, "a host for a client with a lease", s.AddReservation(t.Context(), s.target, host(hw1, "10.123.0.9")), "ok")
-	got, err = s.LeasesByHWAddress(t.Context(), hw1)
+	got, err = s.LeasesOf(t.Context(), hw1)
 	if err != nil || len(got) != len(want) {
 		t.Errorf("a reservation does not touch leases: got %v, %v", got, err)
 	}

@@ -232,7 +232,7 @@ func contractDeleteSubnet(t *testing.T, st stand) {
 	wantClass(t, "a subnet in use", s.DeleteSubnet(t.Context(), subnetA), "ok")
 	wantClass(t, "once more", s.DeleteSubnet(t.Context(), subnetA), "not found")
 	wantClass(t, "a member of a shared network", s.DeleteSubnet(t.Context(), subnetB), "ok")
-	leases, err := s.LeasesByHWAddress(t.Context(), kea.HWAddress("00:00:00:00:00:02"))
+	leases, err := s.LeasesOf(t.Context(), kea.HWAddress("00:00:00:00:00:02"))
 	if err != nil || len(leases) != 1 {
 		t.Errorf("the lease: got %v, %v", leases, err)
 	}

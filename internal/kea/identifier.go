@@ -72,6 +72,61 @@ func (i Identifier) String() string {
 	return i.Type.String() + " " + i.Value
 }
 
+// Bytes returns the value as lower-case hexadecimal bytes with colons, whatever the type.
+func (i Identifier) Bytes() string {
+	raw, err := hex.DecodeString(i.Value)
+	if err != nil {
+		return i.Value // It has colons already.
+	}
+	return withColons(raw)
+}
+
+// ExternalName returns a hardware address unchanged, and other identifiers in the form
+// "client-id=01:02:03:aa".
+func (i Identifier) ExternalName() string {
+	if i.IsZero() || i.Type == TypeHWAddress {
+		return i.Value
+	}
+	return i.Type.String() + "=" + i.Bytes()
+}
+
+// ParseExternalName is the inverse of ExternalName. It accepts any spelling of the value.
+func ParseExternalName(name string) (Identifier, error) {
+	if typeName, value, ok := strings.Cut(name, "="); ok {
+		return ParseIdentifier(typeName, value)
+	}
+	return ParseHWAddress(name)
+}
+
+// identifierBytes contains the lengths that Kea accepts in every store (contract test Identifiers).
+var identifierBytes = map[IdentifierType]struct{ least, most int }{
+	TypeClientID: {1, 255}, TypeDUID: {3, 130}, TypeCircuitID: {1, 128}, TypeFlexID: {1, 128},
+}
+
+// ParseIdentifier parses an identifier other than a hardware address. The value consists of whole
+// hexadecimal bytes ("01:02:03:aa", "010203AA" or "0x010203AA") or of text in single quotes.
+func ParseIdentifier(typeName, value string) (Identifier, error) {
+	t := identifierType(typeName)
+	length, ok := identifierBytes[t]
+	if !ok {
+		return Identifier{}, fmt.Errorf("unknown identifier type %q: use client-id, duid, circuit-id or flex-id", typeName)
+	}
+	raw, err := hex.DecodeString(withoutSeparators(strings.TrimPrefix(value, "0x")))
+	if len(value) >= len("''") && value[0] == '\'' && value[len(value)-1] == '\'' {
+		raw, err = []byte(value[1:len(value)-1]), nil
+	}
+	if err != nil {
+		return Identifier{}, fmt.Errorf("cannot read %q as a %s: write whole hexadecimal bytes, as in 01:02:03:aa, or text in single quotes", value, t)
+	}
+	if len(raw) < length.least || len(raw) > length.most {
+		return Identifier{}, fmt.Errorf("cannot use %q as a %s: it has %d bytes, but must have %d to %d", value, t, len(raw), length.least, length.most)
+	}
+	if t == TypeDUID {
+		return Identifier{t, withColons(raw)}, nil
+	}
+	return Identifier{t, strings.ToUpper(hex.EncodeToString(raw))}, nil
+}
+
 // Compare orders identifiers by type and value.
 func (i Identifier) Compare(o Identifier) int {
 	return cmp.Or(cmp.Compare(i.Type, o.Type), cmp.Compare(i.Value, o.Value))
@@ -157,7 +212,7 @@ func ParseHWAddress(s string) (Identifier, error) {
 	if len(raw) != macBytes {
 		return Identifier{}, &LengthError{Bytes: len(raw), text: text}
 	}
-	return formatHWAddress(raw), nil
+	return HWAddress(withColons(raw)), nil
 }
 
 // withoutSeparators removes the separators from an address. If the groups differ in length, a digit
@@ -188,10 +243,10 @@ func isCanonical(s string) bool {
 	return true
 }
 
-func formatHWAddress(raw []byte) Identifier {
+func withColons(raw []byte) string {
 	parts := make([]string, len(raw))
 	for i, b := range raw {
 		parts[i] = hex.EncodeToString([]byte{b})
 	}
-	return HWAddress(strings.Join(parts, ":"))
+	return strings.Join(parts, ":")
 }

@@ -68,6 +68,43 @@ func (l Lease) Active(now time.Time) bool {
 	return !ends || now.Before(end)
 }
 
+// InLeases reports whether a lease can show an identifier of this type. Kea does not record a
+// circuit-id or a flex-id in a lease.
+func (t IdentifierType) InLeases() bool {
+	return t == TypeHWAddress || t == TypeClientID || t == TypeDUID
+}
+
+// Identifiers returns the identifiers under which Kea finds a reservation for the lease's client.
+func (l Lease) Identifiers() iter.Seq[Identifier] {
+	return func(yield func(Identifier) bool) {
+		for _, t := range [...]IdentifierType{TypeHWAddress, TypeClientID, TypeDUID} {
+			if id := l.Identifier(t); !id.IsZero() && !yield(id) {
+				return
+			}
+		}
+	}
+}
+
+// Identifier returns the client's identifier of a type, or the zero value if the lease does not
+// show one.
+func (l Lease) Identifier(t IdentifierType) Identifier {
+	// A client-id of type 255 consists of a four-byte IAID and a DUID (RFC 4361, section 6.1).
+	const beforeDUID = len("ff:00:00:00:00:")
+	switch {
+	case t == TypeHWAddress:
+		return l.HWAddress
+	case t == TypeClientID && l.ClientID != "":
+		return Identifier{t, strings.ToUpper(strings.ReplaceAll(l.ClientID, ":", ""))}
+	case t == TypeDUID && strings.HasPrefix(l.ClientID, "ff:") && len(l.ClientID) > beforeDUID:
+		return Identifier{t, l.ClientID[beforeDUID:]}
+	default:
+		return Identifier{}
+	}
+}
+
+// BelongsTo reports whether the lease shows an identifier.
+func (l Lease) BelongsTo(id Identifier) bool { return !id.IsZero() && l.Identifier(id.Type) == id }
+
 // LeasePage is one page of the leases of all subnets.
 type LeasePage struct {
 	Leases []Lease
@@ -79,12 +116,33 @@ type LeasePage struct {
 	Took time.Duration
 }
 
-// LeasesByHWAddress returns the leases of a hardware address in all subnets and states
-// (lease4-get-by-hw-address). Having no leases is not an error. If some leases cannot be parsed, it
-// returns the others together with a *MalformedError.
-func (c *Client) LeasesByHWAddress(ctx context.Context, hw Identifier) ([]Lease, error) {
-	const command = "lease4-get-by-hw-address"
-	list, err := c.leases(ctx, command, map[string]any{memberHWAddress: hw.Value}, maxOwned, nil)
+// CanLookUpLeases reports whether LeasesOf works for an identifier. The leases of other devices can
+// be found only by reading all leases.
+func (c *Client) CanLookUpLeases(id Identifier) bool {
+	// Kea reserves for a client-id of one byte, but refuses to look up its leases.
+	return id.Type == TypeHWAddress || id.Type == TypeClientID && len(id.Value) > len("01")
+}
+
+// LeaseOfAddress returns the lease of an address in any state (lease4-get), or ErrNotFound.
+func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, error) {
+	const command = "lease4-get"
+	var raw jsontext.Value
+	if err := c.run(ctx, request{Command: command, Arguments: map[string]any{memberIPAddress: ip}}, &raw); err != nil {
+		return Lease{}, err
+	}
+	l, err := parseLease(raw)
+	if err != nil {
+		return Lease{}, shapeError(command, err)
+	}
+	l.CLTT = l.CLTT.Add(-c.clock.get())
+	return l, nil
+}
+
+// LeasesOf returns the leases of a device in all subnets and states (lease4-get-by-hw-address or
+// lease4-get-by-client-id); see CanLookUpLeases. Having no leases is not an error. If some leases
+// cannot be parsed, it returns the others together with a *MalformedError.
+func (c *Client) LeasesOf(ctx context.Context, id Identifier) ([]Lease, error) {
+	list, err := c.leases(ctx, "lease4-get-by-"+id.Type.String(), map[string]any{id.Type.String(): id.Bytes()}, maxOwned, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,8 @@ var readCommands = map[string]bool{
 	"subnet4-list": true, "subnet4-get": true, "network4-get": true,
 	commandGet: true, commandHostPage: true, "reservation-get-all": true,
 	"reservation-get-by-address": true, "reservation-get-by-id": true,
-	"lease4-get": true, "lease4-get-page": true, "lease4-get-all": true, "lease4-get-by-hw-address": true,
+	"lease4-get": true, "lease4-get-page": true, "lease4-get-all": true,
+	"lease4-get-by-hw-address": true, "lease4-get-by-client-id": true,
 }
 
 // ReadOnly returns a client that behaves as if Config.ReadOnly were set. It shares the connections

@@ -41,7 +41,7 @@ const (
 type Reservation struct {
 	// SubnetID is Kea's subnet-id; 0 is a global reservation.
 	SubnetID uint32 `json:"subnet-id"`
-	// Identifier identifies the device. The provider writes only hardware addresses.
+	// Identifier identifies the device.
 	Identifier Identifier `json:"-"` // encoded by wireReservation
 	// IPAddress is the reserved address, or the zero Addr if there is none.
 	IPAddress     netip.Addr `json:"ip-address,omitzero"`

@@ -117,7 +117,7 @@ func reads(ctx context.Context, c *kea.Client) map[string]func() error {
 		"ReservationPages":      func() error { return firstError(c.ReservationPages(ctx, 1)) },
 		"Configuration":         func() error { _, err := c.Configuration(ctx); return err },
 		"Probe":                 func() error { _, err := c.Probe(ctx); return err },
-		"LeasesByHWAddress":     func() error { _, err := c.LeasesByHWAddress(ctx, hw1); return err },
+		"LeasesByHWAddress":     func() error { _, err := c.LeasesOf(ctx, hw1); return err },
 		"LeasePages":            func() error { return firstError(c.LeasePages(ctx, 1)) },
 	}
 }

@@ -72,7 +72,7 @@ func TestUnreadable(t *testing.T) {
 	if diff := cmp.Diff([]string{"10.123.0.100", "10.123.0.104"}, addresses); diff != "" || len(problems) != 3 {
 		t.Errorf("LeasePages: %v, -want +got:\n%s", problems, diff)
 	}
-	leases, err := c.LeasesByHWAddress(ctx, hw1)
+	leases, err := c.LeasesOf(ctx, hw1)
 	wantClass(t, "LeasesByHWAddress", err, "malformed")
 	if len(leases) != 2 {
 		t.Errorf("LeasesByHWAddress: got %v, want the two that can be parsed", leases)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -49,7 +50,10 @@ func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, gran
 	if err := k.SetExternalName(mg); err != nil {
 		return out, &SpecError{err}
 	}
-	scope := Scope{Servers: set, Grant: grant, CheckNew: func() error { return nil }, Admits: func(Resource) bool { return true }}
+	scope := Scope{
+		Servers: set, Grant: grant, CheckNew: func() error { return nil },
+		Admits: func(Resource) bool { return true }, MayUse: func(Resource, netip.Prefix) bool { return true },
+	}
 	open := func(context.Context, Resource) (Scope, error) { return scope, nil }
 	external, err := k.Connector(open, outcomeRecorder{&out}).Connect(ctx, mg)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -32,6 +33,8 @@ type Scope struct {
 	CheckNew func() error
 	// Admits reports whether another resource of the kind uses its ProviderConfig, or may start to.
 	Admits func(Resource) bool
+	// MayUse reports whether another resource of the kind has access to a subnet.
+	MayUse func(Resource, netip.Prefix) bool
 
 	// endUsage is set if the scope keeps the ProviderConfig from being deleted.
 	endUsage func()
@@ -130,6 +133,15 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 				return &WaitError{err}
 			}
 			return nil
+		},
+		MayUse: func(other Resource, subnet netip.Prefix) bool {
+			pc, err := configOf(ctx, c.reader, connection.RefOf(other))
+			if err != nil {
+				return false
+			}
+			grant, err := c.grantOf(ctx, pc, other.GetNamespace())
+			_, allowed := grant.Allows(subnet)
+			return err == nil && allowed
 		},
 		Admits: func(other Resource) bool {
 			if !c.kind.isNew(other) {

@@ -43,7 +43,7 @@ func SubnetIDTopic(id uint32) Topic {
 }
 
 // ConfigTopic returns the topic of a subnet's configuration, such as subnet-config/10.0.0.0/24.
-// Only KeaSubnets depend on it.
+// Only KeaSubnets and pending allocations depend on it.
 func ConfigTopic(p netip.Prefix) Topic { return Topic(configTopics + p.String()) }
 
 // IsDevice reports whether the topic is a device.
@@ -75,6 +75,23 @@ func TopicsChanged(topics ...Topic) Changes {
 
 // Empty reports whether there is no change.
 func (c *Changes) Empty() bool { return !c.Everything && !c.Servers && len(c.Topics) == 0 }
+
+// Concerns reports whether the changes may affect which addresses of a subnet are free.
+func (c *Changes) Concerns(subnet netip.Prefix) bool {
+	_, changed := c.Topics[PrefixTopic(subnet)]
+	_, configured := c.Topics[ConfigTopic(subnet)]
+	if c.Everything || c.Servers || changed || configured {
+		return true
+	}
+	for t := range c.Topics {
+		if text, ok := strings.CutPrefix(string(t), addressTopics); ok {
+			if a, err := netip.ParseAddr(text); err == nil && subnet.Contains(a) {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // Merge adds other changes.
 func (c *Changes) Merge(o Changes) {

@@ -3,6 +3,7 @@
 package mirror
 
 import (
+	"hash/maphash"
 	"net/netip"
 	"slices"
 	"time"
@@ -16,15 +17,28 @@ import (
 // holder of its address without a command.
 type leases struct {
 	byAddress map[netip.Addr]kea.Lease
-	// byDevice contains the addresses of each device's active leases. Some may belong to other
-	// devices by now.
-	byDevice map[kea.Identifier][]netip.Addr
+	// byDevice contains the addresses of each device's active leases, under each of its identifiers.
+	// Some may belong to other devices by now.
+	byDevice map[deviceHash][]netip.Addr
+	// ended contains the addresses whose lease has expired or was released.
+	ended map[netip.Addr]struct{}
 	// asked is when all leases were last read. askedOf records later reads of single devices.
 	asked   time.Time
 	askedOf map[kea.Identifier]time.Time
 	// memory is the approximate size of the added leases in bytes.
 	memory int
 }
+
+// deviceHash stands for an identifier, which a lease does not contain in the form of a key. A
+// collision is harmless, because the leases that are found are compared with the identifier.
+type deviceHash uint64
+
+var deviceSeed = maphash.MakeSeed()
+
+func hashOf(id kea.Identifier) deviceHash { return deviceHash(maphash.Comparable(deviceSeed, id)) }
+
+// endedMemory is the approximate size of an entry of leases.ended.
+const endedMemory = 50
 
 // leaseMemory is the approximate size of a lease and its map entries, without its strings. See
 // TestMemoryPerLease.
@@ -33,7 +47,7 @@ const leaseMemory = 380
 func newLeases(asked time.Time) *leases {
 	return &leases{
 		asked: asked, askedOf: map[kea.Identifier]time.Time{},
-		byAddress: map[netip.Addr]kea.Lease{}, byDevice: map[kea.Identifier][]netip.Addr{},
+		byAddress: map[netip.Addr]kea.Lease{}, byDevice: map[deviceHash][]netip.Addr{}, ended: map[netip.Addr]struct{}{},
 	}
 }
 
@@ -53,15 +67,22 @@ func (l *LeaseListing) Add(page []kea.Lease) {
 // Memory returns the approximate size of the listing in bytes.
 func (l *LeaseListing) Memory() int { return l.leases.memory }
 
-// add adds a lease, if it is active or declined.
+// add adds a lease. Of a lease that is neither active nor declined, it keeps only the address.
 func (l *leases) add(lease *kea.Lease, now time.Time) {
-	if !lease.IPAddress.Is4() || lease.State != kea.LeaseStateDeclined && !lease.Active(now) {
+	if !lease.IPAddress.Is4() {
+		return
+	}
+	if lease.State != kea.LeaseStateDeclined && !lease.Active(now) {
+		l.ended[lease.IPAddress] = struct{}{}
+		l.memory += endedMemory
 		return
 	}
 	old := l.byAddress[lease.IPAddress]
 	l.byAddress[lease.IPAddress] = *lease
-	if lease.State == kea.LeaseStateDefault && (old.State != lease.State || old.HWAddress != lease.HWAddress) {
-		l.byDevice[lease.HWAddress] = append(l.byDevice[lease.HWAddress], lease.IPAddress)
+	for id := range lease.Identifiers() {
+		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
+			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)
+		}
 	}
 	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.Hostname)
 }
@@ -70,8 +91,8 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 // duplicates.
 func (l *leases) ofDevice(id kea.Identifier) []kea.Lease {
 	var out []kea.Lease
-	for _, a := range l.byDevice[id] {
-		if lease := l.byAddress[a]; lease.HWAddress == id && lease.State == kea.LeaseStateDefault && len(out) < maxLeasesOf {
+	for _, a := range l.byDevice[hashOf(id)] {
+		if lease := l.byAddress[a]; lease.BelongsTo(id) && lease.State == kea.LeaseStateDefault && len(out) < maxLeasesOf {
 			out = append(out, lease)
 		}
 	}
@@ -88,9 +109,8 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 	before := map[netip.Addr]kea.Lease{}
 	for _, old := range l.ofDevice(id) {
 		before[old.IPAddress] = old
-		delete(l.byAddress, old.IPAddress)
+		l.remove(old.IPAddress)
 	}
-	delete(l.byDevice, id)
 	for i := range all {
 		a := all[i].IPAddress
 		if _, own := before[a]; !own {
@@ -102,6 +122,17 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 	for a, old := range before {
 		compareLease(c, a, old, l.byAddress[a])
 	}
+}
+
+// remove removes the lease of an address, if there is one.
+func (l *leases) remove(a netip.Addr) {
+	for id := range l.byAddress[a].Identifiers() {
+		k := hashOf(id)
+		if l.byDevice[k] = slices.DeleteFunc(l.byDevice[k], func(o netip.Addr) bool { return o == a }); len(l.byDevice[k]) == 0 {
+			delete(l.byDevice, k)
+		}
+	}
+	delete(l.byAddress, a)
 }
 
 // age returns the time since a device's leases were last read.
@@ -153,10 +184,13 @@ func compareLeases(c *Changes, older, newer *leases) {
 // compareLease compares the leases of one address. The zero lease means no lease. A renewal does
 // not count as a change, so an idle fleet enqueues nothing.
 func compareLease(c *Changes, a netip.Addr, older, newer kea.Lease) {
-	if older.HWAddress == newer.HWAddress && older.SubnetID == newer.SubnetID && older.State == newer.State {
+	if older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.SubnetID == newer.SubnetID && older.State == newer.State {
 		return
 	}
 	c.address(a, "")
-	c.device(older.HWAddress, "")
-	c.device(newer.HWAddress, "")
+	for _, l := range [...]kea.Lease{older, newer} {
+		for id := range l.Identifiers() {
+			c.device(id, "")
+		}
+	}
 }

@@ -39,7 +39,9 @@ type server struct {
 	putSubnets map[uint32]*kea.Subnet
 	// options contains the options of the subnets that were read individually. It is empty if the
 	// settings contain the subnets' policies.
-	options      map[uint32]kea.SubnetOptions
+	options map[uint32]kea.SubnetOptions
+	// layouts contains the layouts of the subnets that were read individually, by ID.
+	layouts      map[uint32]layout
 	stores       map[kea.Target]*store
 	leases       *leases
 	lastSnapshot time.Time
@@ -77,6 +79,16 @@ func (s Settings) storeAt(name string, place kea.Target) kea.Store {
 		name = ""
 	}
 	return kea.Store{Server: name, Place: place}
+}
+
+// leasesShow reports whether the leases of a subnet show identifiers of a type. With
+// match-client-id: false, Kea records only the hardware address (contract test Identifiers).
+func (s Settings) leasesShow(t kea.IdentifierType, subnetID uint32) bool {
+	if t == kea.TypeHWAddress || s.Configuration == nil {
+		return t.InLeases()
+	}
+	outline, known := s.Configuration.Outlines[subnetID]
+	return t.InLeases() && (!known || outline.MatchClientID)
 }
 
 // places returns where the server keeps hosts.

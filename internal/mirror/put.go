@@ -222,6 +222,25 @@ func (m *Mirror) PutLeasesOf(name string, id kea.Identifier, all []kea.Lease, as
 	return c
 }
 
+// PutLeaseOfAddress records the lease of an address that Kea returned at the given time. lease is nil
+// if the address has none.
+func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, asked time.Time) Changes {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var c Changes
+	s, ok := m.servers[name]
+	if !ok || asked.Before(s.leases.asked) {
+		return c
+	}
+	old := s.leases.byAddress[a]
+	s.leases.remove(a)
+	if lease != nil {
+		s.leases.add(lease, asked)
+	}
+	compareLease(&c, a, old, s.leases.byAddress[a])
+	return c
+}
+
 // KeepHost preserves the known state of a host, whatever the running snapshot has read. unreadable
 // means that Kea itself cannot read the host.
 func (m *Mirror) KeepHost(at kea.Store, k Key, unreadable bool) Changes {

@@ -31,6 +31,7 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 	if !ok {
 		return c
 	}
+	s.outdateLayout(&c, sub, cause)
 	put := &sub
 	if gone {
 		put = nil

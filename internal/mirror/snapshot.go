@@ -225,7 +225,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	var c Changes
 	snapshot.SetSubnets(last.withPut(snapshot.subnets))
 	next := &server{
-		settings: settings, subnets: last.subnets, missing: last.missing, options: last.options,
+		settings: settings, subnets: last.subnets, missing: last.missing, options: last.options, layouts: last.layouts,
 		stores: map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began,
 		maxSize: max(last.maxSize, snapshot.Memory()),
 	}
@@ -238,6 +238,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	if !slices.Equal(last.subnets, next.subnets) {
 		next.index = indexOf(next.subnets)
 	}
+	maps.DeleteFunc(next.layouts, func(id uint32, _ layout) bool { return !snapshot.has(id) })
 	compareSettings(&c, last, next)
 	c.Servers = last.settings.Primary != settings.Primary
 	switch {
@@ -281,7 +282,8 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	s := &server{
 		settings: settings, subnets: snapshot.subnets, index: indexOf(snapshot.subnets), missing: map[kea.Subnet]time.Time{}, options: map[uint32]kea.SubnetOptions{},
-		stores: map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
+		layouts: map[uint32]layout{},
+		stores:  map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
 	}
 	for _, place := range settings.places() {
 		s.stores[place] = m.commitStore(snapshot, place, nil, s)

@@ -55,6 +55,9 @@ type View struct {
 	// Leases contains the device's active leases in the subnet, newest first. Occupants contains
 	// other devices' active leases of the addresses, and the declined leases of the addresses.
 	Leases, Occupants []kea.Lease
+	// Anonymous means that the subnet's leases do not show the device's kind of identifier. Occupants
+	// then contains only declined leases, because any other lease may be the device's own.
+	Anonymous bool
 }
 
 // Views returns a view of each store of the named servers, in server order with the primary store
@@ -87,6 +90,7 @@ func (s *server) views(name string, q Query, now time.Time) []View {
 	base.Subnet, base.SubnetFound = s.resolve(ref)
 	if base.SubnetFound {
 		base.Leases = s.leases.in(base.Subnet, q.Device, now)
+		base.Anonymous = !s.settings.leasesShow(q.Device.Type, base.Subnet.ID)
 	}
 	k := Key{base.Subnet.ID, q.Device}
 	out := make([]View, 0, len(s.stores))
@@ -151,7 +155,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			for _, id := range subnets {
 				v.Holders = append(v.Holders, st.holdersBut(addressKey{id, a}, q.Device)...)
 			}
-			if l, ok := s.leases.byAddress[a]; ok && (l.State == kea.LeaseStateDeclined || (l.HWAddress != q.Device && l.Active(now))) {
+			if l, ok := s.leases.byAddress[a]; ok && (l.State == kea.LeaseStateDeclined || !v.Anonymous && !l.BelongsTo(q.Device) && l.Active(now)) {
 				v.Occupants = append(v.Occupants, l)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -35,7 +36,7 @@ func claimsOf(r lifecycle.Resource) (c claims) {
 	case *v1alpha1.KeaReservation:
 		spec, status := r.Spec.ForProvider, r.Status.AtProvider
 		c.subnetID = ptr.Deref(status.SubnetID, 0)
-		c.device, _ = kea.ParseHWAddress(spec.HWAddress)
+		c.device, _ = convert.ReservationDevice(spec)
 		c.address, _ = netip.ParseAddr(cmp.Or(spec.IPAddress, status.IPAddress, ptr.Deref(status.Lease, v1alpha1.Lease{}).IPAddress))
 	}
 	return c

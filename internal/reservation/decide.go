@@ -13,12 +13,15 @@ import (
 
 // situation is the input of the checks.
 type situation struct {
-	views   []View
-	desired Desired
-	owner   ownership.Owner
-	address netip.Addr
+	// views are those of the reachable servers, and allViews those of all servers.
+	views, allViews []View
+	desired         Desired
+	owner           ownership.Owner
+	address         netip.Addr
 	// promised is the address of the device's current or former reservation, if any.
 	promised netip.Addr
+	// contested means that the resource must give up the address, which it has not published yet.
+	contested bool
 	// takeover says which reservations may be taken over in the subnet.
 	takeover ownership.Takeover
 	allowed  bool
@@ -52,6 +55,8 @@ var checks = []func(*situation) *finding{
 	checkOwner,
 	checkUnmarked,
 	checkPromised,
+	checkOffer,
+	checkContested,
 	checkAwaitingLease,
 	checkAddressInSubnet,
 	checkConflict,
@@ -76,7 +81,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	views = s.withoutOthersLosses(views)
 	available, unavailable := split(views)
 	s.views, s.unavailable, s.address = available, byServer(unavailable), Address(views, desired)
-	s.promised = desired.promisedBy(views)
+	s.allViews, s.promised = views, desired.promisedBy(views)
 	all := byServer(available)
 	s.servers = all[:0]
 	for _, server := range all {
@@ -92,6 +97,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	for _, server := range s.unavailable {
 		s.pending = append(s.pending, s.changeOf(server))
 	}
+	s.contested = s.isContested()
 	found := &finding{state: Reserved}
 	for _, check := range checks {
 		if f := check(s); f != nil {
@@ -150,6 +156,9 @@ func checkAwaitingLease(s *situation) *finding {
 		}
 	}
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
+	if s.servers[0].primary.Anonymous {
+		f.message = fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false", s.desired.Subnet, s.desired.Device.Type)
+	}
 	known := false
 	for _, c := range s.changes {
 		known = known || c.server.primary.LeasesKnown

@@ -38,12 +38,23 @@ type Desired struct {
 	Device    kea.Identifier
 
 	// Address is the address to reserve. The zero Addr selects the address that is already reserved
-	// for the device, or else the address of its active lease.
+	// for the device, or else the address of its active lease, or else that of the Offer.
 	Address netip.Addr
 	// LateInitialized means that Address was just filled in from the device's last known
 	// reservation or lease. If another reservation of the device is found, its address takes
 	// precedence.
 	LateInitialized bool
+
+	// Allocation is nil if a device without an address waits for a lease. Offer is the result of
+	// the allocation, which the caller supplies if NeedsAllocation reports that one is needed.
+	Allocation *Allocation
+	Offer      Offer
+
+	// Published is the address that the resource has reported as reserved, or the zero Addr.
+	// MayWithdraw means that any other address under the resource's own marker is tentative: the
+	// resource has only just written it, and gives it up if another device has it too.
+	Published   netip.Addr
+	MayWithdraw bool
 
 	// Texts contains the text fields, keyed by the names of kea.TextField.
 	Texts map[string]*string

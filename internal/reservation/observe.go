@@ -3,6 +3,8 @@
 package reservation
 
 import (
+	"cmp"
+
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -29,6 +31,8 @@ type Observation struct {
 	Leases []ServerLease
 	// LeasesKnown is true if a reachable server has the subnet and can list its leases.
 	LeasesKnown bool
+	// Anonymous means that those leases do not show the device's kind of identifier.
+	Anonymous bool
 	// Ignored explains why Kea ignores the observed reservation; "" if no reason is known.
 	Ignored string
 	// Occupant is another device's active or declined lease of the address, or nil.
@@ -54,7 +58,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	o.Lease = newestLease(views)
 	if all := byServer(views); len(all) > 0 {
-		o.Subnet = all[0].primary.Subnet
+		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
 		o.OptionWarnings = optionProblems(all[0], desired).Messages(option.Warning)
 	}
 	available, unavailable := split(views)
@@ -73,11 +77,15 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 			o.Exists = o.Exists || !other
 		}
 	}
+	if o.Provisional && isTentative(o.Observed, desired, owner) {
+		o.Observed = withoutContested(o.Observed, desired)
+		o.Exists = o.Observed != nil
+	}
 	s := situation{desired: Desired{Device: desired.Device}, views: available, servers: byServer(available), address: o.Address}
 	o.Occupant = s.occupant()
 	if o.Observed != nil {
 		s.address = o.Observed.IPAddress
-		if f := checkHonored(&s); f != nil {
+		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {
 			o.Ignored = f.message
 		}
 	}

@@ -32,6 +32,8 @@ type Step struct {
 	// Restore marks a step that restores the last good reservation while the desired one cannot be
 	// written.
 	Restore bool
+	// Withdraw marks a step that gives up a tentative address; see withdraw.go.
+	Withdraw bool
 }
 
 // Plan contains the steps for a desired reservation in all stores.
@@ -42,6 +44,9 @@ type Plan struct {
 	Message string
 	// Address is the address that is or will be reserved; the zero Addr if there is none.
 	Address netip.Addr
+	// Provisional means that Address must not be published, because it is an offer that Kea has not
+	// confirmed, or because it is contested.
+	Provisional bool
 	// Steps bring Kea to the desired state, in order for each server. If any store objects, there
 	// are at most steps that restore the last good reservation.
 	Steps []Step
@@ -53,6 +58,9 @@ type Plan struct {
 	// Warnings name lost values that the steps cannot restore.
 	Warnings []string
 }
+
+// Withdraws reports whether the steps give up a tentative address.
+func (p Plan) Withdraws() bool { return len(p.Steps) > 0 && p.Steps[0].Withdraw }
 
 // Difference describes how Kea differs from the desired reservation, for example "hostname a,
 // wanted b". It returns "" if nothing differs. The ownership marker is of little interest to users,
@@ -87,6 +95,7 @@ func (s *situation) plan(f *finding) Plan {
 		return Plan{State: f.state, Message: f.message} // Nothing else is the resource's to know.
 	}
 	p := Plan{State: f.state, Message: f.message, Address: s.address, Steps: onceForStore(f.steps)}
+	p.Provisional = s.contested || s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
 	if f.state == Reserved {
 		p.Message = s.note()
 	}

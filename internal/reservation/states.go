@@ -15,6 +15,10 @@ const (
 	Pending State = "Pending"
 	// AwaitingLease means that the spec has no address and the device has no lease yet.
 	AwaitingLease State = "AwaitingLease"
+	// NoFreeAddress means that the allocation selects no free address.
+	NoFreeAddress State = "NoFreeAddress"
+	// AwaitingServer means that an allocation waits for a server that may have given addresses away.
+	AwaitingServer State = "AwaitingServer"
 	// IgnoredByKea means that Kea has the reservation, but all or part of it has no effect.
 	IgnoredByKea State = "IgnoredByKea"
 	// HookMissing means that Kea lacks a hook library that the reservation needs.
@@ -92,7 +96,12 @@ var states = map[State]Info{
 	Pending:  {},
 	AwaitingLease: {
 		Blocked: true, Reason: "AwaitingLease",
-		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress",
+		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress or spec.forProvider.allocate",
+	},
+	NoFreeAddress: {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
+	AwaitingServer: {
+		Blocked: true, Reason: string(AwaitingServer), Server: serverBlocked,
+		Remedy: "the address is allocated when the server returns or its partner reaches partner-down; to reserve an address now, set spec.forProvider.ipAddress",
 	},
 	IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
 	HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},

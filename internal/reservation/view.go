@@ -66,6 +66,8 @@ type View struct {
 	// Leases are the device's active leases in the subnet, the newest first.
 	Leases      []kea.Lease
 	LeasesKnown bool
+	// Anonymous means that the subnet's leases do not show the device's kind of identifier.
+	Anonymous bool
 	// Occupants are the declined leases, and the active leases of other devices, of the addresses
 	// which the desired reservation might use.
 	Occupants []kea.Lease
@@ -193,9 +195,9 @@ func split(views []View) (available, unavailable []View) {
 }
 
 // Address returns the address to reserve. In order of precedence, that is the desired address, the
-// address of the device's current or former reservation, or the address of its newest active lease.
-// It returns the zero Addr if there is none. Reachable servers take precedence over unreachable
-// ones.
+// address of the device's current or former reservation, the address of its newest active lease, or
+// the offered address. It returns the zero Addr if there is none. Reachable servers take precedence
+// over unreachable ones.
 func Address(views []View, desired Desired) netip.Addr {
 	if a := promisedAddress(views, desired); a.IsValid() {
 		return a
@@ -203,7 +205,7 @@ func Address(views []View, desired Desired) netip.Addr {
 	if lease := newestLease(views); lease != nil {
 		return lease.IPAddress
 	}
-	return netip.Addr{}
+	return desired.Offer.Address
 }
 
 // AddressComesFromLease reports whether only a lease determines the address to reserve.
@@ -216,8 +218,8 @@ func AddressComesFromLease(views []View, desired Desired) bool {
 func NeedsLease(views []View, desired Desired) bool {
 	available, _ := split(views)
 	for _, s := range byServer(available) {
-		if s.primary.LeasesKnown {
-			return !Address(views, desired).IsValid()
+		if s.primary.LeasesKnown && !s.primary.Anonymous {
+			return desired.Allocation == nil && !Address(views, desired).IsValid()
 		}
 	}
 	return false

@@ -228,7 +228,8 @@ func (p *leasePoller) readAwaited(ctx context.Context) error {
 	p.checks.changed = changed
 	// A device that was checked before counts a quarter. Such devices may be looked up repeatedly,
 	// and a lookup takes Kea much less time than a page.
-	if !p.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
+	needsAll := func(id kea.Identifier) bool { return !p.source.CanLookUpLeases(id) }
+	if slices.ContainsFunc(due, needsAll) || !p.lookups.AllowN(time.Now(), added+(len(due)-added)/4) {
 		return p.readAllLeases(ctx)
 	}
 	slices.SortFunc(due, kea.Identifier.Compare) // A fixed order makes Kea's log easier to follow.

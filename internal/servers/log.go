@@ -35,13 +35,13 @@ type Change struct {
 	Servers []string
 	// Address is the reserved address or the subnet's prefix.
 	Address string
-	// HWAddress is set for a reservation.
-	HWAddress string
+	// Device is set for a reservation.
+	Device kea.Identifier
 }
 
 // ReservationChange describes a change of a host reservation.
 func ReservationChange(op Operation, resource string, r kea.Reservation, servers ...string) Change {
-	c := Change{Kind: "KeaReservation", Resource: resource, Operation: op, Servers: servers, HWAddress: r.Identifier.Value}
+	c := Change{Kind: "KeaReservation", Resource: resource, Operation: op, Servers: servers, Device: r.Identifier}
 	if r.IPAddress.IsValid() {
 		c.Address = r.IPAddress.String()
 	}
@@ -83,8 +83,11 @@ func (c Change) serverNames() []string {
 
 func (c Change) fields() []any {
 	fields := []any{"kind", c.Kind, "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
-	if c.HWAddress != "" {
-		fields = append(fields, "hwAddress", c.HWAddress)
+	switch {
+	case c.Device.Type == kea.TypeHWAddress:
+		fields = append(fields, "hwAddress", c.Device.Value)
+	case !c.Device.IsZero():
+		fields = append(fields, "identifier", c.Device.ExternalName())
 	}
 	return fields
 }

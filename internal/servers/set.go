@@ -79,9 +79,11 @@ type Set struct {
 	newRestorers []NewRestorer
 	lock         *Lock
 
-	notify   func(mirror.Changes)
-	log      logs.Logger
-	restores *logs.Summarizer
+	notify          func(mirror.Changes)
+	log             logs.Logger
+	restores        *logs.Summarizer
+	awaitingAddress awaitingAddress
+
 	// begun is when the set was created.
 	begun time.Time
 
@@ -96,8 +98,16 @@ type Set struct {
 
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
-	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), notify: c.Notify, shared: c.Shared, begun: time.Now()}
+	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), shared: c.Shared, begun: time.Now()}
 	set.newRestorers = c.Restorers
+	if c.Notify != nil {
+		set.notify = func(changes mirror.Changes) {
+			c.Notify(changes)
+			if due := set.awaitingAddress.take(changes); !due.Empty() {
+				c.Notify(due)
+			}
+		}
+	}
 	if set.lock = c.Lock; c.Lock == nil {
 		set.lock = NewLock()
 	}
@@ -158,6 +168,17 @@ func (set *Set) All() []*Server {
 	set.mu.RLock()
 	defer set.mu.RUnlock()
 	return set.servers
+}
+
+// Addresses returns the known IP addresses of the servers.
+func (set *Set) Addresses() []netip.Addr {
+	var out []netip.Addr
+	for _, s := range set.All() {
+		if a := s.Client().Address(); a.IsValid() {
+			out = append(out, a)
+		}
+	}
+	return out
 }
 
 // Servers returns the status of each server, in the order of the configuration.

@@ -55,6 +55,7 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if err != nil || !r.inspection.due && now.changed == r.inspection.subnets.changed && slices.Equal(now.list, r.inspection.subnets.list) {
 		return err
 	}
+	r.notify(r.mirror.OutdateLayouts(r.name))
 	reloaded := r.inspection.due
 	var c kea.Configuration
 	limit := r.options().ConfigurationLimit

@@ -4,7 +4,9 @@ package snapshot
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -31,10 +33,33 @@ func (s *Source) ReadLeases(ctx context.Context) (pages int, err error) {
 	return n.(int), err
 }
 
+// ReadLeaseOfAddress reads the lease of one address into the mirror, and reports whether it is
+// active or declined.
+func (s *Source) ReadLeaseOfAddress(ctx context.Context, a netip.Addr) (inUse bool, _ error) {
+	asked := time.Now()
+	lease, err := s.client().LeaseOfAddress(ctx, a)
+	switch {
+	case errors.Is(err, kea.ErrNotFound):
+		s.notify(s.mirror.PutLeaseOfAddress(s.name, a, nil, asked))
+		return false, nil
+	case err != nil:
+		return false, fmt.Errorf("cannot look up the lease of %s: %w", a, err)
+	}
+	s.notify(s.mirror.PutLeaseOfAddress(s.name, a, &lease, asked))
+	return lease.State == kea.LeaseStateDeclined || lease.Active(asked), nil
+}
+
+// CanLookUpLeases reports whether ReadLeasesOf can read a device's leases without reading all leases.
+func (s *Source) CanLookUpLeases(id kea.Identifier) bool { return s.client().CanLookUpLeases(id) }
+
 // ReadLeasesOf reads the leases of one device into the mirror.
 func (s *Source) ReadLeasesOf(ctx context.Context, id kea.Identifier) error {
+	if !s.CanLookUpLeases(id) {
+		_, err := s.ReadLeases(ctx)
+		return err
+	}
 	asked := time.Now()
-	leases, err := s.client().LeasesByHWAddress(ctx, id)
+	leases, err := s.client().LeasesOf(ctx, id)
 	if err != nil {
 		return fmt.Errorf("cannot look up the lease of %s: %w", id, err)
 	}

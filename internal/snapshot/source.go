@@ -111,6 +111,23 @@ func (s *Source) AskSubnetOptions(ctx context.Context, id uint32) {
 	})
 }
 
+// AskLayout reads a subnet's layout into the mirror, unless the mirror has the current layout or the
+// server cannot return single subnets.
+func (s *Source) AskLayout(ctx context.Context, id uint32) error {
+	if s.mirror.HasCurrentLayout(s.name, id) || !s.mirror.Settings(s.name).SubnetsKnown {
+		return nil
+	}
+	_, err, _ := s.shared.Do(fmt.Sprintf("layout %d", id), func() (any, error) {
+		subnet, err := s.client().SubnetConfig(ctx, id)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the pools of subnet-id %d on server %s: %w", id, s.name, err)
+		}
+		s.mirror.PutLayout(s.name, id, subnet.Layout())
+		return nil, nil
+	})
+	return err
+}
+
 // isThere reports whether an error means that Kea has a reservation that cannot be read.
 func isThere(err error) bool {
 	_, malformed := errors.AsType[*kea.MalformedError](err)

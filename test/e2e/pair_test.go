@@ -112,7 +112,7 @@ func (m *pairMember) awaitReserved(t *testing.T, mac string, want netip.Addr) {
 func (m *pairMember) awaitReleased(t *testing.T, mac string) {
 	t.Helper()
 	testenv.Eventually(t, "the release of "+mac, func(ctx context.Context) error {
-		leases, err := m.at.LeasesByHWAddress(ctx, kea.HWAddress(mac))
+		leases, err := m.at.LeasesOf(ctx, kea.HWAddress(mac))
 		if err == nil && slices.ContainsFunc(leases, func(l kea.Lease) bool { return l.Active(time.Now()) }) {
 			err = fmt.Errorf("it has %+v", leases)
 		}

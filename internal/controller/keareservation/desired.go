@@ -4,6 +4,7 @@ package keareservation
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -25,22 +26,35 @@ func desiredOf(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
 	}
 	desired.Adopt, desired.Abandon = lifecycle.Adopts(mg), lifecycle.Abandoned(mg)
 	desired.Begun, desired.Accepted, desired.LastObserved = hasBegun(mg), acceptedOf(mg), lastObservedOf(mg)
+	desired.Published = publishedAddress(mg)
+	// A resource that was restored from a backup has no status, but its address is long established.
+	isRestored := lifecycle.IsRestored(mg) && !desired.Published.IsValid()
+	desired.MayWithdraw = !meta.GetExternalCreatePending(mg).IsZero() && !isRestored && !lifecycle.ObserveOnly(mg)
+	if lifecycle.ObserveOnly(mg) {
+		desired.Allocation = nil
+	}
 	return desired, nil
 }
 
-// setExternalName sets the external name to the hardware address in its canonical form. It returns
+// publishedAddress returns the address in the status, or the zero Addr.
+func publishedAddress(mg *v1alpha1.KeaReservation) netip.Addr {
+	address, _ := netip.ParseAddr(mg.Status.AtProvider.IPAddress)
+	return address
+}
+
+// setExternalName sets the external name to the device's identifier in its canonical form. It returns
 // an error if the resource already has a different external name.
 func setExternalName(mg *v1alpha1.KeaReservation) error {
-	id, err := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
+	id, err := convert.ReservationDevice(mg.Spec.ForProvider)
 	if err != nil {
-		return fmt.Errorf("cannot use spec.forProvider.hwAddress: %w", err)
+		return err
 	}
 	name := meta.GetExternalName(mg)
-	if parsed, _ := kea.ParseHWAddress(name); name != "" && parsed != id {
-		return fmt.Errorf("cannot use the external name %q: it must be the hardware address %s; correct the annotation %s or leave it out",
-			name, id, meta.AnnotationKeyExternalName)
+	if parsed, _ := kea.ParseExternalName(name); name != "" && parsed != id {
+		return fmt.Errorf("cannot use the external name %q: it must be %s, which identifies the device; correct the annotation %s or leave it out",
+			name, id.ExternalName(), meta.AnnotationKeyExternalName)
 	}
-	meta.SetExternalName(mg, id.Value)
+	meta.SetExternalName(mg, id.ExternalName())
 	return nil
 }
 

@@ -6,6 +6,7 @@
 //	spec ──desired.go──▶ reservation.Desired ──external.go──▶ package apply ──▶ apply.Observation ──status.go──▶ status
 //
 // kind.go describes the kind to package lifecycle. late_init.go copies the leased address into the
-// spec. adopt.go and inherit.go apply lifecycle.Rivals to reservations. last_known.go reads the
+// spec. allocate.go tells an allocation which addresses other resources name.
+// adopt.go and inherit.go apply lifecycle.Rivals to reservations. last_known.go reads the
 // previous observation from the status.
 package keareservation

@@ -48,6 +48,9 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaReservation) (m
 		return nil, err
 	}
 	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
+	if desired.Allocation != nil {
+		desired.Allocation.Named = c.namedByAnother(mg, scope)
+	}
 	return &external{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(mg.Status.Conditions)}, nil
 }
 
@@ -169,6 +172,8 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 	desired := e.desired
 	desired.Address, _ = netip.ParseAddr(mg.Spec.ForProvider.IPAddress)
 	desired.LateInitialized = e.pinned
+	// Observe has put any address that Kea already had into the status. Every other address is new.
+	desired.Published, desired.MayWithdraw = publishedAddress(mg), true
 	result, err := apply.Reserve(ctx, e.scope.Servers, desired)
 	if result.Adopted {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
@@ -181,7 +186,7 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 	}
 
 	desired.LateInitialized, desired.Begun = false, hasBegun(mg)
-	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil {
+	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil && !result.Unconfirmed {
 		o.Servers = lastSeen(mg, o.Servers)
 		setStatus(mg, o, time.Now(), afterWrite)
 		keepTransitions(mg, e.conditions)

@@ -58,9 +58,9 @@ func (s *shared) kind() lifecycle.Kind[*v1alpha1.KeaReservation] {
 
 func isBlocked(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) }
 
-// externalKeyOf returns the topic of the device, or "" if the hardware address is invalid.
+// externalKeyOf returns the topic of the device, or "" if its identifier is invalid.
 func externalKeyOf(mg *v1alpha1.KeaReservation) mirror.Topic {
-	device, err := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
+	device, err := convert.ReservationDevice(mg.Spec.ForProvider)
 	if err != nil {
 		return ""
 	}
@@ -88,6 +88,9 @@ func TopicsOf(mg *v1alpha1.KeaReservation) []mirror.Topic {
 	}
 	address, err := netip.ParseAddr(text)
 	add(mirror.AddressTopic(address), err == nil)
+	if published := publishedAddress(mg); published.IsValid() && published != address {
+		out = append(out, mirror.AddressTopic(published))
+	}
 	if subnet, err := convert.ReservationSubnet(p); err == nil {
 		add(mirror.PrefixTopic(subnet.Prefix), subnet.Prefix.IsValid())
 		add(mirror.SubnetIDTopic(subnet.ID), !subnet.Prefix.IsValid())
@@ -121,7 +124,8 @@ func creationStateOf(mg *v1alpha1.KeaReservation) lifecycle.CreationState {
 
 // wasInKea reports whether Kea had the reservation, with or without an address, when it was last observed.
 func wasInKea(mg *v1alpha1.KeaReservation) bool {
-	return mg.Status.AtProvider.IPAddress != "" || mg.Status.AtProvider.HWAddress != ""
+	p := &mg.Status.AtProvider
+	return p.IPAddress != "" || p.HWAddress != "" || p.Identifier != nil
 }
 
 // hasBegun reports whether a create is known to have started. The external-create-pending annotation
@@ -145,7 +149,7 @@ func hasExpectedAddress(mg *v1alpha1.KeaReservation) bool {
 // neverReserved reports whether nothing has been reserved yet, according to the status.
 func neverReserved(mg *v1alpha1.KeaReservation) bool {
 	switch mg.GetCondition(xpv2.TypeReady).Reason {
-	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease:
+	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAwaitingServer:
 		return !wasInKea(mg)
 	default:
 		return false

@@ -32,8 +32,8 @@ func TestTopicsOf(t *testing.T) {
 		want   []mirror.Topic
 	}{
 		"New":      {"Nothing is known but the spec.", p, v1alpha1.KeaReservationObservation{}, "", []mirror.Topic{device, "subnet/10.1.0.0/24"}},
-		"SubnetID": {"The subnet is named by its id, and the address counts that is wanted.", byID, leased, "", []mirror.Topic{device, "ip/10.1.0.7", "subnet/12"}},
-		"Leased":   {"It would get the address of the lease.", p, leased, "", []mirror.Topic{device, "ip/10.1.0.9", "subnet/10.1.0.0/24"}},
+		"SubnetID": {"The subnet is named by its id, and the address counts that is wanted.", byID, leased, "", []mirror.Topic{device, "ip/10.1.0.7", "ip/10.1.0.8", "subnet/12"}},
+		"Leased":   {"It would get the address of the lease.", p, leased, "", []mirror.Topic{device, "ip/10.1.0.9", "ip/10.1.0.8", "subnet/10.1.0.0/24"}},
 		"Seen":     {"It has an address and subnet-ids.", p, seen, v1alpha1.ReasonReserved, []mirror.Topic{device, "ip/10.1.0.8", "subnet/10.1.0.0/24", "subnet/7", "subnet/8"}},
 		"NoSubnet": {"It waits for a subnet.", p, v1alpha1.KeaReservationObservation{}, v1alpha1.ReasonSubnetNotFound, []mirror.Topic{device, "subnet/10.1.0.0/24", mirror.AnySubnet}},
 		"Invalid":  {"Nothing in it can be read.", v1alpha1.KeaReservationParameters{HWAddress: "x", IPAddress: "x"}, v1alpha1.KeaReservationObservation{}, "", nil},

@@ -40,7 +40,7 @@ func lastKnownOf(mg *v1alpha1.KeaReservation) lastKnown {
 	out := lastKnown{
 		allowed:      ready.Reason != v1alpha1.ReasonNotAllowed,
 		reserved:     p.IPAddress != "" && (ready.Status == corev1.ConditionTrue || ready.Reason == xpv2.ReasonDeleting) && !blocked,
-		noAddress:    ready.Reason == v1alpha1.ReasonAwaitingLease && p.HWAddress != "",
+		noAddress:    ready.Reason == v1alpha1.ReasonAwaitingLease && wasInKea(mg),
 		createFailed: mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse && !meta.GetExternalCreatePending(mg).IsZero(),
 	}
 	switch ready.Reason {

@@ -13,14 +13,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// pin late-initializes the address: the one that Kea has reserved, or the one of the device's lease
-// that is about to be reserved. The API server has it then before Kea does, with the write that
-// precedes a create. The address of a lease that the management policies keep from being reserved
-// is not filled in: the device may get another one tomorrow. Nor is it before a create that is tried
-// again, but after that: filled in and taken out each time, it would enqueue the resource each time,
-// whatever its backoff.
+// pin late-initializes the address, and reports whether it did. A leased address is saved with the
+// write that precedes the create, unless the management policies prevent its reservation. An
+// allocated address is saved only after Kea has confirmed it. So is the address of a create that is
+// retried, because setting and clearing the field would enqueue the resource despite its backoff.
 func pin(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	if mg.Spec.ForProvider.IPAddress != "" || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
+	if mg.Spec.ForProvider.IPAddress != "" || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
 	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && o.Observed.IPAddress == o.Address

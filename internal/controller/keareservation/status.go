@@ -32,6 +32,7 @@ const (
 
 // setStatus puts an observation into the status of a KeaReservation.
 func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, m moment) {
+	o = withLastCounts(mg, o)
 	mg.Status.AtProvider = atProvider(mg, o, now)
 	conditions := []xpv2.Condition{leaseConfirmed(o), replicated(mg, o)}
 	if c, ok := ready(mg, o, m); ok {
@@ -45,6 +46,23 @@ func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, 
 	}
 	mg.SetConditions(conditions...)
 	setWarnings(mg, o)
+}
+
+// withLastCounts keeps the message of a resource that still finds no free address. Otherwise every
+// change in a full subnet would cause a status write for each resource that waits.
+func withLastCounts(mg *v1alpha1.KeaReservation, o apply.Observation) apply.Observation {
+	last := mg.GetCondition(xpv2.TypeReady)
+	if o.State != reservation.NoFreeAddress || last.Reason != v1alpha1.ReasonNoFreeAddress || !reservation.SameShortage(last.Message, o.Message) {
+		return o
+	}
+	o.Servers = slices.Clone(o.Servers)
+	for i := range o.Servers {
+		if o.Servers[i].Message == o.Message {
+			o.Servers[i].Message = last.Message
+		}
+	}
+	o.Message = last.Message
+	return o
 }
 
 // setWarnings reports settings that Kea honors but that are probably mistakes.
@@ -79,10 +97,10 @@ func keepTransitions(mg *v1alpha1.KeaReservation, before []xpv2.Condition) {
 // subnet, only the subnet and the addresses remain, to show that Kea still has a reservation.
 func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time) v1alpha1.KeaReservationObservation {
 	if last := mg.Status.AtProvider; o.State == reservation.NotAllowed {
-		if last.IPAddress == "" && last.HWAddress == "" {
+		if !wasInKea(mg) {
 			return v1alpha1.KeaReservationObservation{}
 		}
-		return v1alpha1.KeaReservationObservation{SubnetID: last.SubnetID, Subnet: last.Subnet, HWAddress: last.HWAddress, IPAddress: last.IPAddress}
+		return v1alpha1.KeaReservationObservation{SubnetID: last.SubnetID, Subnet: last.Subnet, HWAddress: last.HWAddress, Identifier: last.Identifier, IPAddress: last.IPAddress}
 	}
 	out := v1alpha1.KeaReservationObservation{
 		SubnetID: subnetID(firstSubnetID(o.Servers)),
@@ -319,6 +337,8 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition")
 	case !o.LeasesKnown:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up")
+	case o.Anonymous && o.Occupant == nil:
+		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea's leases in this subnet do not show this type of identifier")
 	case o.Lease == nil && o.Occupant != nil:
 		return condition(corev1.ConditionUnknown, occupantReason(o), reservation.Occupied(*o.Occupant))
 	case o.Lease == nil:

@@ -26,6 +26,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
@@ -167,9 +168,9 @@ func subnetExists(ctx context.Context, reader client.Reader) func(resource strin
 	}
 }
 
-// deviceOf returns the hardware address of a KeaReservation, or the zero value if it is invalid.
+// deviceOf returns the device of a KeaReservation, or the zero value if it is invalid.
 func deviceOf(mg *v1alpha1.KeaReservation) kea.Identifier {
-	id, _ := kea.ParseHWAddress(mg.Spec.ForProvider.HWAddress)
+	id, _ := convert.ReservationDevice(mg.Spec.ForProvider)
 	return id
 }
 

@@ -46,6 +46,8 @@ func commands() map[string]command {
 		"network4-subnet-add":        {kea.HookSubnetCmds, (*Server).networkSubnetAdd},
 		"network4-subnet-del":        {kea.HookSubnetCmds, (*Server).networkSubnetDel},
 		"lease4-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
+		"lease4-get":                 {kea.HookLeaseCmds, (*Server).leaseGet},
+		"lease4-get-by-client-id":    {kea.HookLeaseCmds, (*Server).leaseGetByClientID},
 		"lease4-get-all":             {kea.HookLeaseCmds, (*Server).leaseGetAll},
 		"lease4-get-by-hw-address":   {kea.HookLeaseCmds, (*Server).leaseGetByHWAddress},
 		"lease4-get-page":            {kea.HookLeaseCmds, (*Server).leaseGetPage},

@@ -165,12 +165,12 @@ func TestRestartReloadAndSubnets(t *testing.T) {
 	if err != nil || len(subnets) != 1 || subnets[0].ID != 7 {
 		t.Errorf("Subnets: got %v, %v", subnets, err)
 	}
-	leases, err := c.LeasesByHWAddress(t.Context(), hw)
+	leases, err := c.LeasesOf(t.Context(), hw)
 	if err != nil || len(leases) != 1 {
 		t.Errorf("leases: got %v, %v", leases, err)
 	}
 	k.RemoveLease(leases[0].IPAddress)
-	if leases, err = c.LeasesByHWAddress(t.Context(), hw); err != nil || len(leases) != 0 {
+	if leases, err = c.LeasesOf(t.Context(), hw); err != nil || len(leases) != 0 {
 		t.Errorf("leases: got %v, %v", leases, err)
 	}
 }

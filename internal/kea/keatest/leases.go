@@ -70,6 +70,31 @@ func (s *Server) leaseGetByHWAddress(raw json.RawMessage) answer {
 	return leaseList(s.leasesWhere(func(l lease) bool { return strings.EqualFold(l.HWAddress.Value, args.HWAddress) }), nil)
 }
 
+func (s *Server) leaseGetByClientID(raw json.RawMessage) answer {
+	var args struct {
+		ClientID string `json:"client-id"`
+	}
+	if err := json.Unmarshal(raw, &args); err != nil {
+		return failure("bad arguments: %v", err)
+	}
+	return leaseList(s.leasesWhere(func(l lease) bool { return strings.EqualFold(l.ClientID, args.ClientID) }), nil)
+}
+
+// leaseGet implements lease4-get by address.
+func (s *Server) leaseGet(raw json.RawMessage) answer {
+	var args struct {
+		IPAddress netip.Addr `json:"ip-address"`
+	}
+	if err := json.Unmarshal(raw, &args); err != nil {
+		return failure("bad arguments: %v", err)
+	}
+	l, ok := s.leases[args.IPAddress]
+	if !ok {
+		return empty("Lease not found.", nil)
+	}
+	return success("IPv4 lease found.", l.object())
+}
+
 func (s *Server) leaseGetAll(raw json.RawMessage) answer {
 	var args struct {
 		Subnets []uint32 `json:"subnets"`
@@ -117,17 +142,7 @@ func (s *Server) leasesWhere(keep func(lease) bool) []lease {
 func leaseList(leases []lease, args object) answer {
 	list := make([]object, 0, len(leases))
 	for _, l := range leases {
-		o := object{
-			"cltt": l.CLTT.Unix(), "fqdn-fwd": false, "fqdn-rev": false, "hostname": l.Hostname, kindHWAddress: l.HWAddress.Value, "ip-address": l.IPAddress,
-			"state": l.State, "subnet-id": l.SubnetID, "valid-lft": int64(l.ValidLifetime / time.Second),
-		}
-		if l.ClientID != "" {
-			o[kindClientID] = l.ClientID
-		}
-		if l.unreadable {
-			o["state"] = "unreadable"
-		}
-		list = append(list, o)
+		list = append(list, l.object())
 	}
 	out := object{"leases": list}
 	maps.Copy(out, args)
@@ -136,4 +151,19 @@ func leaseList(leases []lease, args object) answer {
 		return empty(text, out)
 	}
 	return success(text, out)
+}
+
+// object returns the lease as Kea writes it.
+func (l lease) object() object {
+	o := object{
+		"cltt": l.CLTT.Unix(), "fqdn-fwd": false, "fqdn-rev": false, "hostname": l.Hostname, kindHWAddress: l.HWAddress.Value, "ip-address": l.IPAddress,
+		"state": l.State, "subnet-id": l.SubnetID, "valid-lft": int64(l.ValidLifetime / time.Second),
+	}
+	if l.ClientID != "" {
+		o[kindClientID] = l.ClientID
+	}
+	if l.unreadable {
+		o["state"] = "unreadable"
+	}
+	return o
 }

@@ -98,7 +98,7 @@ func TestLog(t *testing.T) {
 	_, _ = c.ReservationsByAddress(ctx, kea.TargetDatabase, 1, r.IPAddress)
 	_, _ = c.ReservationsByID(ctx, hw)
 	_ = c.DeleteReservation(ctx, kea.TargetMemory, 1, hw)
-	_, _ = c.LeasesByHWAddress(ctx, hw)
+	_, _ = c.LeasesOf(ctx, hw)
 	_, _ = c.SubnetOptions(ctx, 1)
 	_ = c.WriteConfig(ctx)
 	for range c.LeasePages(ctx, 10) {

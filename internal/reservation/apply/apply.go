@@ -27,12 +27,20 @@ func (e *BlockedError) Error() string { return e.Message }
 // example with an update if another client has just added the host.
 const attempts = 2
 
+// maxRounds limits how many addresses Reserve tries while other clients take each of them first.
+const maxRounds = 8
+
+var errContended = errors.New("cannot reserve an address yet, because other clients took each candidate at the same time: the provider tries again")
+
 // Result describes what Reserve did. It is valid even after an error.
 type Result struct {
 	// Adopted is true if the resource took over an existing reservation.
 	Adopted bool
 	// Warnings name the fields that could not be restored with a lost reservation.
 	Warnings []string
+	// Unconfirmed means that Kea may have a new address that could not be checked for a duplicate. The
+	// address must not be published before a Refresh has succeeded.
+	Unconfirmed bool
 }
 
 // Reserve writes the desired reservation to all servers in parallel and reads it back. If something
@@ -43,31 +51,56 @@ func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired)
 	warnings, err := e.reserve(ctx)
 	op := e.operation()
 	e.logChange(op)
-	return Result{Adopted: op == servers.OperationAdopt, Warnings: warnings}, err
+	return Result{Adopted: op == servers.OperationAdopt, Warnings: warnings, Unconfirmed: e.unconfirmed}, err
 }
 
-func (e *executor) reserve(ctx context.Context) (warnings []string, err error) {
+// reserve writes the reservation. It starts over if another client takes an allocated address first,
+// or if a tentative address has to be withdrawn.
+func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 	if run := dryrun.From(ctx); run != nil {
 		return e.simulate(&run.Write)
 	}
+	for range maxRounds {
+		if err := e.allocate(ctx); err != nil {
+			return nil, err
+		}
+		plan, err := e.write(ctx)
+		if err == nil && plan.Withdraws() {
+			e.accepted.steps = nil // The resource's net change is what follows.
+			continue
+		}
+		if plan.State == reservation.AddressConflict && plan.Address == e.desired.Offer.Address {
+			continue
+		}
+		read, failed := e.confirm(ctx)
+		e.unconfirmed = failed != nil
+		if failed != nil || !read || !e.decide(e.views((*servers.Server).CheckAnswers)).Withdraws() {
+			return plan.Warnings, cmp.Or(err, failed)
+		}
+	}
+	return nil, errContended
+}
+
+// write plans and executes the steps, and returns the last plan. The plan has no warnings unless its
+// steps succeeded.
+func (e *executor) write(ctx context.Context) (_ reservation.Plan, err error) {
 	for attempt := range attempts {
 		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {
-			return nil, cmp.Or(err, failed) // The first error is more informative.
+			return reservation.Plan{}, cmp.Or(err, failed) // The first error is more informative.
 		}
 		if len(plan.Steps) == 0 {
-			return nil, blocked(plan)
+			return plan, blocked(plan)
 		}
-		err = e.execute(ctx, plan.Steps)
-		if err == nil {
-			return plan.Warnings, nil
+		if err = e.execute(ctx, plan.Steps); err == nil {
+			return plan, nil
 		}
 		// A server that does not answer is left out of the next plan.
 		if !isRefusal(err) && !servers.IsUnavailable(err) {
-			return nil, err
+			break
 		}
 	}
-	return nil, err
+	return reservation.Plan{}, err
 }
 
 // blocked returns why a plan has no steps; nil if none are needed.

@@ -13,6 +13,9 @@
 // reads the host back. Hosts that are restored after a Kea restart are not read back one by one,
 // because there may be very many; the next snapshot confirms them.
 //
+// A new address is read back by address too, and is withdrawn if another device has it (confirm.go).
+// An allocation chooses an address from the mirror and checks its lease in Kea (allocate.go).
+//
 // The package keeps no state between calls. The mirror stores what is known about Kea, and the
 // servers track the resources that wait for them.
 package apply

@@ -18,6 +18,7 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	e.setOffer(v)
 	p := e.decide(v)
 	if len(p.Steps) == 0 {
 		return nil, blocked(p)

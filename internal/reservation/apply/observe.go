@@ -33,7 +33,8 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 	if err != nil {
 		return Observation{}, err
 	}
-	o := Observation{Observation: reservation.Observe(v.stores, desired, e.owner)}
+	e.setOffer(v)
+	o := Observation{Observation: reservation.Observe(v.stores, e.desired, e.owner)}
 	e.enqueueForPlan(o.Plan, v)
 	if o.State == reservation.NotAllowed {
 		return o, nil
@@ -48,7 +49,7 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 			}
 			o.Servers = append(o.Servers, sp)
 			if sp.SubnetID != 0 && !sp.Unavailable {
-				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State == reservation.AwaitingLease)
+				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State == reservation.AwaitingLease && !o.Anonymous)
 			}
 		}
 		if slices.Contains(v.unread, s.Name) {
@@ -80,20 +81,39 @@ func (e *executor) forgetRefusals(state reservation.State, views []reservation.V
 // next. That add detects an existing reservation (see Desired.LateInitialized), so Refresh then
 // reads the reservation only if something blocks the add. Refresh sends no command for a resource
 // that may not use its subnet.
+//
+// Refresh also reads the pools for an allocation, and the other holders of a tentative address.
 func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired, adds bool) error {
-	if dryrun.From(ctx) != nil {
-		return nil // A dry run has just taken its snapshot.
+	isDryRun := dryrun.From(ctx) != nil // A dry run has just taken its snapshot.
+	if isDryRun && desired.Allocation == nil {
+		return nil
 	}
 	e := newExecutor(set, desired)
 	v, err := e.viewsOrLastKnown()
-	if err != nil {
+	if err != nil || !reservation.Allowed(v.stores, desired) {
 		return err
 	}
-	if !reservation.Allowed(v.stores, desired) {
-		return nil
+	if e.allocates(v) {
+		err = e.askLayouts(ctx, v)
 	}
+	if err != nil || isDryRun {
+		return err
+	}
+	unconfirmed := slices.ContainsFunc(v.stores, func(v reservation.View) bool { return e.mirror.Unconfirmed(v.Server, e.key(v)) })
+	if err := e.refresh(ctx, v, adds); err != nil {
+		return err
+	}
+	if unconfirmed || reservation.TentativeAddress(v.stores, desired, e.owner).IsValid() {
+		_, err = e.confirm(ctx)
+	}
+	return err
+}
+
+// refresh reads the device's reservation and lease for Refresh.
+func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
+	desired := e.desired
 	fromLease, adopts := reservation.AddressComesFromLease(v.stores, desired), e.adoptsAddress(v)
-	err = e.onEach(v, func(s server, v reservation.View) error {
+	err := e.onEach(v, func(s server, v reservation.View) error {
 		s.AskSubnetOptions(ctx, v.Subnet.ID)
 		if adds && v.Host == nil && s.PassedOverHosts() {
 			// An unreadable host would count as the resource's own once a create has started.
@@ -164,11 +184,13 @@ func ExpectedAddress(set *servers.Set, desired reservation.Desired) netip.Addr {
 }
 
 // Forget drops the tombstones, normalized forms and refusals of a reservation whose resource no
-// longer exists, and calls StopWaiting.
+// longer exists, and calls StopWaiting. It enqueues the resources that wait for a free address,
+// because an allocation skips the addresses that a resource names.
 func Forget(set *servers.Set, desired reservation.Desired) {
 	e := newExecutor(set, desired)
 	e.mirror.Forget(e.query(), e.owner)
 	StopWaiting(set, desired)
+	set.AddressesReleased(desired.Address, desired.Published)
 }
 
 // StopWaiting stops asking the servers for the lease that a desired reservation was waiting for.

@@ -25,6 +25,8 @@ type executor struct {
 	owner ownership.Owner
 
 	accepted acceptedSteps
+	// unconfirmed is Result.Unconfirmed.
+	unconfirmed bool
 }
 
 func newExecutor(set *servers.Set, desired reservation.Desired) *executor {
@@ -43,6 +45,9 @@ func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.De
 // query selects the content of the mirror that concerns the desired reservation.
 func (e *executor) query() mirror.Query {
 	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: []netip.Addr{e.desired.Address}}
+	if a := e.desired.Offer.Address; a.IsValid() {
+		q.Addresses = append(q.Addresses, a)
+	}
 	if r := cmp.Or(e.desired.Accepted, e.desired.LastObserved); r != nil {
 		q.Addresses = append(q.Addresses, r.IPAddress)
 	}
@@ -94,7 +99,7 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 		Subnet: v.Subnet, SubnetFound: v.SubnetFound, SubnetsKnown: v.Settings.SubnetsKnown, Subnets: v.Subnets,
 		Identifiers: v.Settings.Identifiers, Host: v.Host, Unreadable: v.Unreadable,
 		NormalizedForm: (*reservation.NormalizedForm)(v.NormalizedForm), Refusal: (*reservation.Refusal)(v.Refusal), Holders: v.Holders,
-		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Occupants: v.Occupants,
+		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants,
 	}
 	if c := v.Settings.Configuration; c != nil {
 		out.OptionDefinitions = c.Globals.OptionDefinitions

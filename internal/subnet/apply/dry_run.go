@@ -33,6 +33,7 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		w.Add(s.Name, fields)
 		run.PutSubnet(s.Name, step.Want)
 		e.record(s, step.Want, step.To)
+		e.set.Mirror.PutLayout(s.Name, step.Want.ID, step.Want.Layout())
 	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)

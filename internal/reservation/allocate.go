@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package reservation
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/allocation"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// An Allocation asks for a free address.
+type Allocation struct {
+	// Range contains the addresses to choose from. The zero value selects the subnet's pools.
+	Range kea.Pool
+	// Named reports whether another resource names an address of a subnet. Kea may lack that
+	// resource's reservation, for example after a restart. Named may be nil.
+	Named func(subnet netip.Prefix, address netip.Addr) bool
+}
+
+// An Offer is a free address, or the reason why none can be allocated.
+type Offer struct {
+	Address netip.Addr
+
+	// State and Message are set if there is no address.
+	State   State
+	Message string
+}
+
+// NeedsAllocation reports whether the device is to get a free address, because it has no address in
+// its spec, in a reservation or in a lease.
+func NeedsAllocation(views []View, desired Desired) bool {
+	return desired.Allocation != nil && !promisedAddress(views, desired).IsValid() && newestLease(views) == nil
+}
+
+// OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.
+func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
+	wanted, named := desired.Allocation.Range, desired.Allocation.Named
+	where := "the pools of " + subnet.String()
+	if wanted != (kea.Pool{}) {
+		where = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last)
+		if !subnet.Contains(wanted.First) || !subnet.Contains(wanted.Last) {
+			return Offer{State: NoFreeAddress, Message: fmt.Sprintf("%s is not inside %s: correct %s", where, subnet, rangeFields)}
+		}
+	}
+	space := allocation.SpaceOf(subnet, wanted, layouts...)
+	if space.Size() == 0 {
+		return Offer{State: NoFreeAddress, Message: whyEmpty(subnet, where, layouts, wanted)}
+	}
+	address, usage := space.Pick(desired.Device, func(a netip.Addr) (use allocation.Use) {
+		for _, useOnServer := range uses {
+			use = max(use, useOnServer(a))
+		}
+		if use < allocation.Leased && named != nil && named(subnet, a) {
+			return allocation.Reserved
+		}
+		return use
+	})
+	if address.IsValid() {
+		return Offer{Address: address}
+	}
+	return Offer{State: NoFreeAddress, Message: fmt.Sprintf(
+		"all %d usable addresses in %s are in use%s%d reserved, %d leased or declined): "+
+			"free an address, add a pool, or set a larger range in %s", usage.Total, where, countsBegin, usage.Reserved, usage.Leased, rangeFields)}
+}
+
+const (
+	rangeFields = "spec.forProvider.allocate.first and last"
+	// countsBegin separates the cause in a message from its counts.
+	countsBegin = " ("
+)
+
+// SameShortage reports whether two messages of the state NoFreeAddress differ at most in their counts.
+func SameShortage(a, b string) bool {
+	a, _, _ = strings.Cut(a, countsBegin)
+	b, _, _ = strings.Cut(b, countsBegin)
+	return a == b
+}
+
+// whyEmpty explains why an allocation selects no address at all.
+func whyEmpty(subnet netip.Prefix, where string, layouts []kea.Layout, wanted kea.Pool) string {
+	const remedy = ": set " + rangeFields + " to a range"
+	switch hasRange := wanted != (kea.Pool{}); {
+	case !hasRange && len(layouts[0].Pools) == 0:
+		return fmt.Sprintf("%s has no pool to allocate from", subnet) + remedy + " in the subnet"
+	case slices.ContainsFunc(layouts, allocation.OutOfPool):
+		return fmt.Sprintf("reservations-out-of-pool is true for %s, so Kea ignores reservations inside its pools", subnet) + remedy + " outside the pools"
+	default:
+		return "every address in " + where + " is restricted to a client class or belongs to the network itself" + remedy + " of other addresses"
+	}
+}
+
+// checkOffer finds that no address can be allocated. Nothing is written then, because a device
+// without an address is not expected to boot.
+func checkOffer(s *situation) *finding {
+	if offer := s.desired.Offer; !s.address.IsValid() && offer.State != "" {
+		return &finding{state: offer.State, message: offer.Message}
+	}
+	return nil
+}

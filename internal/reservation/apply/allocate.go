@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/allocation"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// allocates reports whether the device is to get a free address.
+func (e *executor) allocates(v views) bool {
+	return reservation.NeedsAllocation(v.stores, e.desired) && reservation.Allowed(v.stores, e.desired)
+}
+
+// askLayouts reads the subnet's pools from the servers for which the mirror lacks them.
+func (e *executor) askLayouts(ctx context.Context, v views) error {
+	return e.onEach(v, func(s server, v reservation.View) error { return s.AskLayout(ctx, v.Subnet.ID) })
+}
+
+// allocate sets the offer for a write. Leases change faster than the mirror, so it first reads the
+// device's own leases, and then the lease of each candidate.
+func (e *executor) allocate(ctx context.Context) error {
+	e.desired.Offer = reservation.Offer{}
+	if e.desired.Allocation == nil {
+		return nil
+	}
+	v, err := e.viewsOfAnswering()
+	if err != nil || !e.allocates(v) {
+		return err
+	}
+	if err := cmp.Or(e.askLayouts(ctx, v), e.refreshLeases(ctx, v)); err != nil {
+		return err
+	}
+	for range maxRounds {
+		e.setOffer(e.views((*servers.Server).CheckAnswers))
+		if !e.desired.Offer.Address.IsValid() {
+			return nil
+		}
+		if leased, err := e.readLeaseOfAddress(ctx, v, e.desired.Offer.Address); err != nil || !leased {
+			return err
+		}
+	}
+	return errContended
+}
+
+// refreshLeases reads the device's leases unless they were read recently.
+func (e *executor) refreshLeases(ctx context.Context, v views) error {
+	return e.onEach(v, func(s server, v reservation.View) error {
+		if !v.LeasesKnown || v.Anonymous {
+			return nil
+		}
+		return s.RefreshLeases(ctx, e.desired.Device)
+	})
+}
+
+// readLeaseOfAddress reads the lease of an address from every server, and reports whether the address
+// is leased or declined on any of them.
+func (e *executor) readLeaseOfAddress(ctx context.Context, v views, a netip.Addr) (bool, error) {
+	var leased atomic.Bool
+	err := e.onEach(v, func(s server, v reservation.View) error {
+		if !v.LeasesKnown {
+			return nil
+		}
+		inUse, err := s.ReadLeaseOfAddress(ctx, a)
+		leased.CompareAndSwap(false, inUse)
+		return err
+	})
+	return leased.Load(), err
+}
+
+// setOffer sets the offer according to the mirror, if the device needs one. Without a free address,
+// the device is enqueued when that may have changed.
+func (e *executor) setOffer(v views) {
+	e.desired.Offer = reservation.Offer{}
+	hasSubnet := func(store reservation.View) bool { return store.Primary && store.SubnetFound && !store.Unavailable }
+	first := slices.IndexFunc(v.stores, hasSubnet)
+	if first < 0 || !e.allocates(v) {
+		return
+	}
+	prefix := v.stores[first].Subnet.Prefix
+	if policy := v.stores[first].Policy; !prefix.IsValid() && policy != nil {
+		prefix = policy.Prefix
+	}
+	// Register first, so that a change during the search is not missed.
+	e.set.AwaitAddress(e.topic(), prefix, true)
+	e.desired.Offer = e.offer(v, prefix)
+	e.set.AwaitAddress(e.topic(), prefix, !e.desired.Offer.Address.IsValid())
+}
+
+// offer returns a free address of the subnet, or the reason why there is none.
+func (e *executor) offer(v views, prefix netip.Prefix) reservation.Offer {
+	if name := e.awaitedServer(v); name != "" {
+		e.enqueueOnReturn(v)
+		return refusal(reservation.AwaitingServer, "server %s is unreachable, and may have reserved or leased any address of %s", name, e.desired.Subnet)
+	}
+	var layouts []kea.Layout
+	var uses []func(netip.Addr) allocation.Use
+	for _, store := range v.stores {
+		if !store.Primary || !store.SubnetFound {
+			continue
+		}
+		layout, known := e.mirror.Layout(store.Server, store.Subnet.ID)
+		switch {
+		case store.Unavailable: // Its last known content still counts.
+		case !store.LeasesKnown:
+			return hookMissing(store.Server, kea.HookLeaseCmds, "leases")
+		case !known && store.SubnetsKnown:
+			return refusal(reservation.AwaitingServer, "the pools of %s on server %s have not been read yet", e.desired.Subnet, store.Server)
+		case !known:
+			return hookMissing(store.Server, kea.HookSubnetCmds, "pools")
+		default:
+			layouts = append(layouts, layout)
+		}
+		uses = append(uses, e.mirror.Use(store.Server, store.Subnet.ID, time.Now()))
+	}
+	layouts = append(layouts, kea.Layout{Infrastructure: e.set.Addresses()})
+	return reservation.OfferFrom(prefix, layouts, uses, e.desired)
+}
+
+func refusal(state reservation.State, format string, args ...any) reservation.Offer {
+	return reservation.Offer{State: state, Message: fmt.Sprintf(format, args...)}
+}
+
+func hookMissing(server, hook, what string) reservation.Offer {
+	return refusal(reservation.HookMissing, "server %s does not load %s, so the provider cannot read the %s to find a free address: "+
+		"add the library to hooks-libraries, or set ipAddress", server, hook, what)
+}
+
+// awaitedServer returns the name of an unreachable server that may give away addresses of the subnet
+// without the other servers knowing, or "".
+func (e *executor) awaitedServer(v views) string {
+	for _, s := range v.servers {
+		lacksSubnet := slices.ContainsFunc(v.stores, func(store reservation.View) bool { return store.Server == s.Name && !store.SubnetFound })
+		if v.errs[s.Name] != nil && !lacksSubnet && !e.set.IsShared() && !isTakenOver(s, v) {
+			return s.Name
+		}
+	}
+	return ""
+}
+
+// isTakenOver reports whether a reachable server has taken over the clients of an unreachable server.
+func isTakenOver(down *servers.Server, v views) bool {
+	isPeer := func(r kea.HAStatus) bool {
+		// A server that has not answered since the provider started has no known name in its pair.
+		return r.State == "partner-down" && (len(v.servers) == 2 || r.PeerName == down.Name ||
+			slices.ContainsFunc(down.HA(), func(own kea.HAStatus) bool { return own.ServerName == r.PeerName }))
+	}
+	return slices.ContainsFunc(v.servers, func(s *servers.Server) bool {
+		return v.errs[s.Name] == nil && slices.ContainsFunc(s.HA(), isPeer)
+	})
+}

@@ -27,6 +27,10 @@ func TestWideColumns(t *testing.T) {
 			inSubnet1(t, ""), map[string]any{"lease": map[string]any{"ipAddress": "10.123.0.9"}},
 			map[string]any{"REASON": "Refused", "LEASE": "10.123.0.9"},
 		},
+		"keareservation6s": {
+			reservation6(t, subnet6+mac6), map[string]any{"lease": map[string]any{"ipAddress": "2001:db8:66::9"}},
+			map[string]any{"REASON": "Refused", "LEASE": "2001:db8:66::9"},
+		},
 	} {
 		create(t, tc.object)
 		tc.object.Object["status"] = map[string]any{"conditions": ready, "atProvider": tc.atProvider}

@@ -57,7 +57,7 @@ type ServerObservation struct {
 	Message string `json:"message,omitempty"`
 }
 
-// OptionObservation is a DHCPv4 option of a reservation, as Kea returns it.
+// OptionObservation is a DHCP option of a reservation, as Kea returns it.
 type OptionObservation struct {
 	// Name is the option name. Empty if Kea has no definition for the option.
 	// +optional
@@ -67,7 +67,7 @@ type OptionObservation struct {
 	// +optional
 	Code *int32 `json:"code,omitempty"`
 
-	// Space is the option space, for example dhcp4.
+	// Space is the option space, for example dhcp4 or dhcp6.
 	// +optional
 	Space string `json:"space,omitempty"`
 

@@ -12,6 +12,8 @@ import (
 var (
 	_ resource.ModernManaged  = &KeaReservation{}
 	_ resource.ManagedList    = &KeaReservationList{}
+	_ resource.ModernManaged  = &KeaReservation6{}
+	_ resource.ManagedList    = &KeaReservation6List{}
 	_ resource.ModernManaged  = &KeaSubnet{}
 	_ resource.ManagedList    = &KeaSubnetList{}
 	_ resource.ProviderConfig = &ProviderConfig{}
@@ -72,6 +74,67 @@ func (r *KeaReservation) SetLastHandledReconcileAt(t string) { r.Status.SetLastH
 
 // GetItems of this list.
 func (l *KeaReservationList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+	return items
+}
+
+// GetCondition of this KeaReservation6.
+func (r *KeaReservation6) GetCondition(ct xpv2.ConditionType) xpv2.Condition {
+	return r.Status.GetCondition(ct)
+}
+
+// SetConditions of this KeaReservation6.
+func (r *KeaReservation6) SetConditions(c ...xpv2.Condition) { r.Status.SetConditions(c...) }
+
+// GetManagementPolicies of this KeaReservation6.
+func (r *KeaReservation6) GetManagementPolicies() xpv2.ManagementPolicies {
+	return r.Spec.ManagementPolicies
+}
+
+// SetManagementPolicies of this KeaReservation6.
+func (r *KeaReservation6) SetManagementPolicies(p xpv2.ManagementPolicies) {
+	r.Spec.ManagementPolicies = p
+}
+
+// GetProviderConfigReference of this KeaReservation6.
+func (r *KeaReservation6) GetProviderConfigReference() *xpv2.ProviderConfigReference {
+	return r.Spec.ProviderConfigReference
+}
+
+// SetProviderConfigReference of this KeaReservation6.
+func (r *KeaReservation6) SetProviderConfigReference(p *xpv2.ProviderConfigReference) {
+	r.Spec.ProviderConfigReference = p
+}
+
+// GetWriteConnectionSecretToReference of this KeaReservation6.
+func (r *KeaReservation6) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference {
+	return r.Spec.WriteConnectionSecretToReference
+}
+
+// SetWriteConnectionSecretToReference of this KeaReservation6.
+func (r *KeaReservation6) SetWriteConnectionSecretToReference(s *xpv2.LocalSecretReference) {
+	r.Spec.WriteConnectionSecretToReference = s
+}
+
+// GetObservedGeneration of this KeaReservation6.
+func (r *KeaReservation6) GetObservedGeneration() int64 { return r.Status.GetObservedGeneration() }
+
+// SetObservedGeneration of this KeaReservation6.
+func (r *KeaReservation6) SetObservedGeneration(g int64) { r.Status.SetObservedGeneration(g) }
+
+// GetLastHandledReconcileAt of this KeaReservation6.
+func (r *KeaReservation6) GetLastHandledReconcileAt() string {
+	return r.Status.GetLastHandledReconcileAt()
+}
+
+// SetLastHandledReconcileAt of this KeaReservation6.
+func (r *KeaReservation6) SetLastHandledReconcileAt(t string) { r.Status.SetLastHandledReconcileAt(t) }
+
+// GetItems of this list.
+func (l *KeaReservation6List) GetItems() []resource.Managed {
 	items := make([]resource.Managed, len(l.Items))
 	for i := range l.Items {
 		items[i] = &l.Items[i]

@@ -14,6 +14,7 @@ const Group = "kea.crossplane.io"
 // Kinds of this package, as used in references and owner references.
 const (
 	KeaReservationKind        = "KeaReservation"
+	KeaReservation6Kind       = "KeaReservation6"
 	KeaSubnetKind             = "KeaSubnet"
 	ProviderConfigKind        = "ProviderConfig"
 	ClusterProviderConfigKind = "ClusterProviderConfig"
@@ -25,6 +26,7 @@ var SchemeGroupVersion = schema.GroupVersion{Group: Group, Version: "v1alpha1"}
 // GroupVersionKinds of the kinds that have a controller.
 var (
 	KeaReservationGroupVersionKind        = SchemeGroupVersion.WithKind(KeaReservationKind)
+	KeaReservation6GroupVersionKind       = SchemeGroupVersion.WithKind(KeaReservation6Kind)
 	KeaSubnetGroupVersionKind             = SchemeGroupVersion.WithKind(KeaSubnetKind)
 	ProviderConfigGroupVersionKind        = SchemeGroupVersion.WithKind(ProviderConfigKind)
 	ClusterProviderConfigGroupVersionKind = SchemeGroupVersion.WithKind(ClusterProviderConfigKind)
@@ -32,14 +34,16 @@ var (
 
 // GroupResources of the managed resources, as used in CRD names and RBAC rules.
 var (
-	KeaReservationGroupResource = schema.GroupResource{Group: Group, Resource: "keareservations"}
-	KeaSubnetGroupResource      = schema.GroupResource{Group: Group, Resource: "keasubnets"}
+	KeaReservationGroupResource  = schema.GroupResource{Group: Group, Resource: "keareservations"}
+	KeaReservation6GroupResource = schema.GroupResource{Group: Group, Resource: "keareservation6s"}
+	KeaSubnetGroupResource       = schema.GroupResource{Group: Group, Resource: "keasubnets"}
 )
 
 // AddToScheme adds the kinds of this package to a scheme.
 func AddToScheme(s *runtime.Scheme) error {
 	s.AddKnownTypes(SchemeGroupVersion,
 		&KeaReservation{}, &KeaReservationList{},
+		&KeaReservation6{}, &KeaReservation6List{},
 		&KeaSubnet{}, &KeaSubnetList{},
 		&ProviderConfig{}, &ProviderConfigList{},
 		&ClusterProviderConfig{}, &ClusterProviderConfigList{},

@@ -579,7 +579,7 @@ spec:
                   optionData:
                     description: OptionData lists the DHCPv4 options of the reservation.
                     items:
-                      description: OptionObservation is a DHCPv4 option of a reservation,
+                      description: OptionObservation is a DHCP option of a reservation,
                         as Kea returns it.
                       properties:
                         alwaysSend:
@@ -617,7 +617,8 @@ spec:
                             to the device.
                           type: boolean
                         space:
-                          description: Space is the option space, for example dhcp4.
+                          description: Space is the option space, for example dhcp4
+                            or dhcp6.
                           type: string
                       type: object
                     type: array

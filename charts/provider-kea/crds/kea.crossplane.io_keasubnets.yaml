@@ -942,7 +942,7 @@ spec:
                   optionData:
                     description: OptionData lists the subnet's DHCPv4 options.
                     items:
-                      description: OptionObservation is a DHCPv4 option of a reservation,
+                      description: OptionObservation is a DHCP option of a reservation,
                         as Kea returns it.
                       properties:
                         alwaysSend:
@@ -980,7 +980,8 @@ spec:
                             to the device.
                           type: boolean
                         space:
-                          description: Space is the option space, for example dhcp4.
+                          description: Space is the option space, for example dhcp4
+                            or dhcp6.
                           type: string
                       type: object
                     type: array
@@ -1031,8 +1032,8 @@ spec:
                         optionData:
                           description: OptionData lists the pool's DHCPv4 options.
                           items:
-                            description: OptionObservation is a DHCPv4 option of a
-                              reservation, as Kea returns it.
+                            description: OptionObservation is a DHCP option of a reservation,
+                              as Kea returns it.
                             properties:
                               alwaysSend:
                                 description: AlwaysSend is true if Kea sends the option
@@ -1070,7 +1071,7 @@ spec:
                                 type: boolean
                               space:
                                 description: Space is the option space, for example
-                                  dhcp4.
+                                  dhcp4 or dhcp6.
                                 type: string
                             type: object
                           type: array

@@ -22,7 +22,8 @@ type keaObject struct {
 
 // A lifecycleKind adapts a kind of managed resource to the life-cycle suite.
 type lifecycleKind struct {
-	name string
+	// name is the kind. variant distinguishes several entries for one kind in the names of the tests.
+	name, variant string
 	// resource returns a resource that names the suite's object. unrelated names another object.
 	resource, unrelated func(fx *fixture, name string) lifecycle.Resource
 	// fields returns the fields of the spec that the suite changes.
@@ -54,40 +55,12 @@ type lifecycleKind struct {
 
 // lifecycleKinds lists every kind of managed resource.
 var lifecycleKinds = []lifecycleKind{
-	{
-		name:      v1alpha1.KeaReservationKind,
-		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.static(name, "10.123.0.50") },
-		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
-		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
-			p := &r.(*v1alpha1.KeaReservation).Spec.ForProvider
-			return &p.BootFileName, &p.OptionData
-		},
-		observedBootFile: func(r lifecycle.Resource) string {
-			return r.(*v1alpha1.KeaReservation).Status.AtProvider.BootFileName
-		},
-		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
-			r, err := c.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
-			return keaObject{r.BootFileName, r.NextServer, r.OptionData, r.UserContext}, err
-		},
-		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
-			r := kea.Reservation{
-				SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50"),
-				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
-			}
-			if _, err := c.Reservation(ctx, kea.TargetMemory, 1, r.Identifier); errors.Is(err, kea.ErrNotFound) {
-				return c.AddReservation(ctx, kea.TargetMemory, r)
-			}
-			return c.UpdateReservation(ctx, kea.TargetMemory, r)
-		},
-		remove: func(ctx context.Context, c *kea.Client) error {
-			return c.DeleteReservation(ctx, kea.TargetMemory, 1, kea.HWAddress(mac))
-		},
-		writeCommands: []string{"reservation-add", "reservation-update"},
-		orphans:       func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
-		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: mac + " 10.123.0.50 1 kea1 memory",
-		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
-		objectsMetric: "provider_kea_reservations",
-	},
+	reservationKind("", kea.HWAddress(mac), params{HWAddress: mac, IPAddress: "10.123.0.50"}),
+	// The range has one address, so a case fails if a resource's own history blocks the allocation.
+	reservationKind("AllocatedByClientID", kea.Identifier{Type: kea.TypeClientID, Value: "010203AA"}, params{
+		Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeClientID, Value: "01:02:03:aa"},
+		Allocate:   &v1alpha1.Allocation{First: "10.123.0.50", Last: "10.123.0.50"},
+	}),
 	{
 		name: v1alpha1.KeaSubnetKind,
 		resource: func(fx *fixture, name string) lifecycle.Resource {
@@ -130,4 +103,42 @@ var lifecycleKinds = []lifecycleKind{
 		orphansMetric: "provider_kea_orphan_subnets", conditionsMetric: "provider_kea_keasubnet_conditions",
 		objectsMetric: "provider_kea_subnets", objectsInEmptyKea: 1,
 	},
+}
+
+// reservationKind adapts a KeaReservation to the suite. p must reserve 10.123.0.50 for the device.
+func reservationKind(variant string, device kea.Identifier, p params) lifecycleKind {
+	return lifecycleKind{
+		name: v1alpha1.KeaReservationKind, variant: variant,
+		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.reservation(name, *p.DeepCopy()) },
+		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
+		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
+			p := &r.(*v1alpha1.KeaReservation).Spec.ForProvider
+			return &p.BootFileName, &p.OptionData
+		},
+		observedBootFile: func(r lifecycle.Resource) string {
+			return r.(*v1alpha1.KeaReservation).Status.AtProvider.BootFileName
+		},
+		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
+			r, err := c.Reservation(ctx, kea.TargetMemory, 1, device)
+			return keaObject{r.BootFileName, r.NextServer, r.OptionData, r.UserContext}, err
+		},
+		write: func(ctx context.Context, c *kea.Client, o keaObject) error {
+			r := kea.Reservation{
+				SubnetID: 1, Identifier: device, IPAddress: addr("10.123.0.50"),
+				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
+			}
+			if _, err := c.Reservation(ctx, kea.TargetMemory, 1, r.Identifier); errors.Is(err, kea.ErrNotFound) {
+				return c.AddReservation(ctx, kea.TargetMemory, r)
+			}
+			return c.UpdateReservation(ctx, kea.TargetMemory, r)
+		},
+		remove: func(ctx context.Context, c *kea.Client) error {
+			return c.DeleteReservation(ctx, kea.TargetMemory, 1, device)
+		},
+		writeCommands: []string{"reservation-add", "reservation-update"},
+		orphans:       func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
+		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: device.String() + " 10.123.0.50 1 kea1 memory",
+		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
+		objectsMetric: "provider_kea_reservations",
+	}
 }

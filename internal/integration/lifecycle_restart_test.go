@@ -38,7 +38,7 @@ func TestLifecycleProviderRestart(t *testing.T) {
 			"DeletedMeanwhile": prepareDeletedMeanwhile,
 			"RenamedMeanwhile": prepareRenamedMeanwhile,
 		} {
-			p := prepared{name: kind.name + "/" + name, suite: newSuite(t, c.environment, kind)}
+			p := prepared{name: kind.name + kind.variant + "/" + name, suite: newSuite(t, c.environment, kind)}
 			p.whileStopped, p.afterStart = prepare(p.suite)
 			all = append(all, p)
 		}

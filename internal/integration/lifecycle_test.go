@@ -44,7 +44,7 @@ func TestLifecycle(t *testing.T) {
 	}
 	for _, kind := range lifecycleKinds {
 		for name, run := range cases {
-			t.Run(kind.name+"/"+name, func(t *testing.T) {
+			t.Run(kind.name+kind.variant+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				run(newSuite(t, &shared.environment, kind))
 			})

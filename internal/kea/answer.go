@@ -66,9 +66,9 @@ func decodeAnswer(req request, raw []byte, out any) error {
 		return tooLarge(req.Command, req.maxAnswer())
 	}
 	if err != nil {
-		return &MalformedError{Command: req.Command, Reason: "it is not valid Kea JSON or is truncated: check that the URL points to kea-dhcp4's control socket", cause: err}
+		return &MalformedError{Command: req.Command, Reason: "it is not valid Kea JSON or is truncated: check that the URL points to " + req.family.Daemon() + "'s control socket", cause: err}
 	}
-	if err := a.failure(req.Command); err != nil {
+	if err := a.failure(req); err != nil {
 		return err
 	}
 	if req.text != nil {
@@ -117,19 +117,20 @@ func readAnswer(raw []byte, out any, options json.Options) (answer, error) {
 var answerOptions = json.JoinOptions(readOptions, jsontext.AllowDuplicateNames(true))
 
 // failure converts the result code to an error, or nil for success.
-func (a *answer) failure(command string) error {
+func (a *answer) failure(req request) error {
+	command := req.Command
 	switch *a.Result {
 	case resultSuccess:
 		return nil
 	case resultUnsupported:
-		return &UnsupportedError{Command: command, Hook: hookOf(command)}
+		return &UnsupportedError{Command: command, Hook: hookOf(req.family, command), Family: req.family}
 	case resultEmpty:
 		return fmt.Errorf("%s: %w", command, ErrNotFound)
 	}
 	if strings.Contains(strings.ToLower(a.Text), "unable to forward command") {
-		// The Control Agent responds with this text when it cannot reach kea-dhcp4.
+		// The Control Agent responds with this text when it cannot reach the daemon.
 		return &UnreachableError{
-			Reason: "the Control Agent responds but cannot reach kea-dhcp4: start kea-dhcp4, and check the Control Agent's control-sockets",
+			Reason: fmt.Sprintf("the Control Agent responds but cannot reach %[1]s: start %[1]s, and check the Control Agent's control-sockets", req.family.Daemon()),
 		}
 	}
 	return &RejectedError{Command: command, Text: a.Text}
@@ -137,5 +138,5 @@ func (a *answer) failure(command string) error {
 
 // shapeError returns the error for arguments that are valid JSON with an unexpected structure.
 func shapeError(command string, cause error) error {
-	return &MalformedError{Command: command, Reason: "its arguments have an unexpected format: check that the URL points to kea-dhcp4 3.0 or newer", cause: cause}
+	return &MalformedError{Command: command, Reason: "its arguments have an unexpected format: check that the URL points to Kea 3.0 or newer", cause: cause}
 }

@@ -4,6 +4,7 @@ package kea
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -30,15 +31,16 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	if err != nil {
 		return Capabilities{}, err
 	}
-	if slices.Contains(commands, commandOfDHCPv6) {
-		// kea-dhcp6 would answer DHCPv4 commands like an empty kea-dhcp4.
-		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: "the server is kea-dhcp6: set the URL to kea-dhcp4's control socket"}
+	if other := c.family.Other(); slices.Contains(commands, other.Name(commandOfDaemon)) {
+		// Each daemon answers the commands of the other family as if it had no subnets and no leases.
+		reason := fmt.Sprintf("the server is %s: set the URL to %s's control socket", other.Daemon(), c.family.Daemon())
+		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: reason}
 	}
 	short, extended, err := c.version(ctx)
 	if err != nil {
 		return Capabilities{}, err
 	}
-	loaded, missing := loadedHooks(commands)
+	loaded, missing := loadedHooks(c.family, commands)
 	return Capabilities{
 		Version:      short,
 		MissingHooks: missing,
@@ -47,13 +49,14 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	}, nil
 }
 
-// commandOfDHCPv6 is a command that is built into kea-dhcp6 and absent from kea-dhcp4.
-const commandOfDHCPv6 = "subnet6-select-test"
+// commandOfDaemon is a built-in command that each daemon has only in its own family. The hook
+// libraries register their commands in both families.
+const commandOfDaemon = "subnet4-select-test"
 
 // hasHostBackend reports whether the extended version text lists a host backend.
 func hasHostBackend(extended string) bool { return strings.Contains(extended, "host backends:") }
 
-// File names of the kea-dhcp4 hook libraries that the provider checks for (ARM, "Hook Libraries").
+// File names of the hook libraries that the provider checks for (ARM, "Hook Libraries").
 const (
 	// HookHostCmds provides the reservation-* commands.
 	HookHostCmds = "libdhcp_host_cmds.so"
@@ -68,7 +71,7 @@ const (
 // hooks lists the hook libraries, starting with the required ones.
 var hooks = []struct {
 	file string
-	// prefixes are the prefixes of the library's commands.
+	// prefixes are the prefixes of the library's commands in DHCPv4.
 	prefixes []string
 	// command exists only if the library is loaded. A prefix is not enough to tell, because
 	// kea-dhcp4 has built-in commands such as subnet4-select-test.
@@ -82,9 +85,9 @@ var hooks = []struct {
 }
 
 // hookOf returns the hook library that provides a command, or "" for a built-in command.
-func hookOf(command string) string {
+func hookOf(f Family, command string) string {
 	for _, h := range hooks {
-		if slices.ContainsFunc(h.prefixes, func(prefix string) bool { return strings.HasPrefix(command, prefix) }) {
+		if slices.ContainsFunc(h.prefixes, func(prefix string) bool { return strings.HasPrefix(command, f.Name(prefix)) }) {
 			return h.file
 		}
 	}
@@ -93,10 +96,10 @@ func hookOf(command string) string {
 
 // loadedHooks uses a server's command list to find the loaded hook libraries, and the required
 // libraries that are missing.
-func loadedHooks(commands []string) (loaded, missing []string) {
+func loadedHooks(f Family, commands []string) (loaded, missing []string) {
 	for _, h := range hooks {
 		switch {
-		case slices.Contains(commands, h.command):
+		case slices.Contains(commands, f.Name(h.command)):
 			loaded = append(loaded, h.file)
 		case h.needed:
 			missing = append(missing, h.file)

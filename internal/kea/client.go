@@ -31,7 +31,7 @@ const (
 
 // Config describes how to connect to one Kea server.
 type Config struct {
-	// URL is the http or https URL of kea-dhcp4's control socket, or of a Control Agent in front of
+	// URL is the http or https URL of the daemon's control socket, or of a Control Agent in front of
 	// it.
 	URL string
 	// Family is the version of DHCP that the server serves.
@@ -172,6 +172,9 @@ func NewClient(cfg Config) (*Client, error) {
 	}
 	return c, nil
 }
+
+// Family returns Config.Family.
+func (c *Client) Family() Family { return c.family }
 
 // Address returns the IP address in the URL, or else the address that the client last connected to.
 // It returns the zero Addr if neither is known.

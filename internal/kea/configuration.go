@@ -146,7 +146,7 @@ func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
 	}
 	daemon := [...]*wireConfiguration{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}[c.family]
 	if daemon == nil {
-		return Configuration{}, shapeError(commandConfigGet, errors.New("there is no "+c.family.name("Dhcp4")))
+		return Configuration{}, shapeError(commandConfigGet, errors.New("there is no "+c.family.Name("Dhcp4")))
 	}
 	cfg, err := daemon.configuration()
 	if err != nil {

@@ -29,23 +29,24 @@ type UnsupportedError struct {
 	Hook string
 	// Version is the server's version, if known.
 	Version string
+	Family  Family
 }
 
 // Error names the command and the remedy.
 func (e *UnsupportedError) Error() string {
 	if e.Hook == "" {
-		return fmt.Sprintf("Kea does not support the command %s: the URL must point to kea-dhcp4 3.0 or newer", e.Command)
+		return fmt.Sprintf("Kea does not support the command %s: the URL must point to %s 3.0 or newer", e.Command, e.Family.Daemon())
 	}
-	return fmt.Sprintf("Kea does not support the command %s: %s", e.Command, LoadHook(e.Hook, e.Version))
+	return fmt.Sprintf("Kea does not support the command %s: %s", e.Command, e.Family.LoadHook(e.Hook, e.Version))
 }
 
 // LoadHook returns the remedy for a server that lacks a hook library's commands. The server may
 // also be too old, or may hide the commands from the account (libdhcp_rbac).
-func LoadHook(hook, version string) string {
+func (f Family) LoadHook(hook, version string) string {
 	if IsTooOld(version) {
 		return fmt.Sprintf("this is Kea %s: upgrade to 3.0 or newer", version)
 	}
-	return fmt.Sprintf("load %s in hooks-libraries of kea-dhcp4, or allow the account its commands", hook)
+	return fmt.Sprintf("load %s in hooks-libraries of %s, or allow the account its commands", hook, f.Daemon())
 }
 
 // IsTooOld reports whether a version is older than Kea 3.0. It returns false for an unknown version.
@@ -90,13 +91,14 @@ type UnauthorizedError struct {
 	Hint string
 	// PlainHTTP is true if the credentials were sent without TLS, which libdhcp_rbac can require.
 	PlainHTTP bool
+	Family    Family
 }
 
 // Error names the command and the remedies.
 func (e *UnauthorizedError) Error() string {
 	if e.Status == http.StatusForbidden {
 		return fmt.Sprintf("Kea forbids %s (HTTP 403): if the URL points to the high-availability hook's listener, "+
-			"use the URL of kea-dhcp4's control socket instead; otherwise allow the account to run this command", e.Command)
+			"use the URL of %s's control socket instead; otherwise allow the account to run this command", e.Command, e.Family.Daemon())
 	}
 	text := fmt.Sprintf("Kea did not accept the credentials for %s (HTTP 401): check username and password", e.Command)
 	if e.PlainHTTP {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"iter"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,16 +27,21 @@ const (
 // 2131, section 3.3).
 const InfiniteLifetime = 4294967295 * time.Second
 
-// Lease is an IPv4 lease. Kea also lists expired and released leases; see Active.
+// Lease is the lease of an address. Kea also lists expired and released leases; see Active. This
+// package never returns the lease of a delegated prefix.
 type Lease struct {
 	// IPAddress can be outside the subnet with SubnetID if subnets have been renumbered.
 	IPAddress netip.Addr
 	// HWAddress is the address that the client sent. It is not always six bytes long, and is empty
-	// for some reclaimed leases.
+	// for some reclaimed leases. In DHCPv6, it is empty unless Kea could derive it (mac-sources).
 	HWAddress Identifier
 	// ClientID is the client identifier in hex with colons, as Kea writes it for leases; empty if
 	// the client sent none.
 	ClientID string
+	// DUID, in hex with colons, and IAID identify the holder of a DHCPv6 lease. DUID is empty in
+	// DHCPv4 and for a declined lease; Identifier finds a DUID in both families.
+	DUID     string
+	IAID     uint32
 	SubnetID uint32
 	// State is one of the LeaseState constants. Newer versions of Kea may add states.
 	State int
@@ -95,6 +101,8 @@ func (l Lease) Identifier(t IdentifierType) Identifier {
 		return l.HWAddress
 	case t == TypeClientID && l.ClientID != "":
 		return Identifier{t, strings.ToUpper(strings.ReplaceAll(l.ClientID, ":", ""))}
+	case t == TypeDUID && l.DUID != "":
+		return Identifier{t, l.DUID}
 	case t == TypeDUID && strings.HasPrefix(l.ClientID, "ff:") && len(l.ClientID) > beforeDUID:
 		return Identifier{t, l.ClientID[beforeDUID:]}
 	default:
@@ -104,6 +112,12 @@ func (l Lease) Identifier(t IdentifierType) Identifier {
 
 // BelongsTo reports whether the lease shows an identifier.
 func (l Lease) BelongsTo(id Identifier) bool { return !id.IsZero() && l.Identifier(id.Type) == id }
+
+// MayBelongTo is like BelongsTo, but also accepts a DHCPv6 lease that does not show the type of the
+// identifier. Such a lease is not known to belong to another device.
+func (l Lease) MayBelongTo(id Identifier) bool {
+	return l.BelongsTo(id) || l.IPAddress.Is6() && l.Identifier(id.Type).IsZero()
+}
 
 // LeasePage is one page of the leases of all subnets.
 type LeasePage struct {
@@ -119,6 +133,9 @@ type LeasePage struct {
 // CanLookUpLeases reports whether LeasesOf works for an identifier. The leases of other devices can
 // be found only by reading all leases.
 func (c *Client) CanLookUpLeases(id Identifier) bool {
+	if c.family == DHCPv6 {
+		return id.Type == TypeDUID // Kea 3.0 has no lease6-get-by-hw-address.
+	}
 	// Kea reserves for a client-id of one byte, but refuses to look up its leases.
 	return id.Type == TypeHWAddress || id.Type == TypeClientID && len(id.Value) > len("01")
 }
@@ -130,23 +147,26 @@ func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, erro
 	if err := c.run(ctx, request{Command: command, Arguments: map[string]any{memberIPAddress: ip}}, &raw); err != nil {
 		return Lease{}, err
 	}
-	l, err := parseLease(raw)
-	if err != nil {
-		return Lease{}, shapeError(command, err)
+	l, err := c.family.parseLease(raw)
+	switch {
+	case err != nil:
+		return Lease{}, shapeError(c.family.Name(command), err)
+	case l.isPrefix():
+		return Lease{}, fmt.Errorf("%s: %w", c.family.Name(command), ErrNotFound)
 	}
 	l.CLTT = l.CLTT.Add(-c.clock.get())
 	return l, nil
 }
 
-// LeasesOf returns the leases of a device in all subnets and states (lease4-get-by-hw-address or
-// lease4-get-by-client-id); see CanLookUpLeases. Having no leases is not an error. If some leases
-// cannot be parsed, it returns the others together with a *MalformedError.
+// LeasesOf returns the leases of a device in all subnets and states (lease4-get-by-hw-address,
+// lease4-get-by-client-id or lease6-get-by-duid); see CanLookUpLeases. Having no leases is not an
+// error. If some leases cannot be parsed, it returns the others together with a *MalformedError.
 func (c *Client) LeasesOf(ctx context.Context, id Identifier) ([]Lease, error) {
 	list, err := c.leases(ctx, "lease4-get-by-"+id.Type.String(), map[string]any{id.Type.String(): id.Bytes()}, maxOwned, nil)
 	if err != nil {
 		return nil, err
 	}
-	return list.parsed, errors.Join(list.unreadable...)
+	return slices.DeleteFunc(list.parsed, Lease.isPrefix), errors.Join(list.unreadable...)
 }
 
 // LeasePages returns an iterator over all leases in ascending address order (lease4-get-page). Each
@@ -171,12 +191,12 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 				yield(LeasePage{}, err)
 				return
 			}
-			page.Leases, page.Unreadable = list.parsed, list.unreadable
+			page.Leases, page.Unreadable = slices.DeleteFunc(list.parsed, Lease.isPrefix), list.unreadable
 			if list.count() > 0 && !yield(page, nil) || list.count() < limit {
 				return
 			}
 		}
-		yield(LeasePage{}, endless(command))
+		yield(LeasePage{}, endless(c.family.Name(command)))
 	}
 }
 
@@ -201,7 +221,7 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 	var answer struct {
 		Leases leaseList `json:"leases"`
 	}
-	answer.Leases = leaseList{command: command, limit: limit, kind: "leases", parse: parseLease, name: nameLease}
+	answer.Leases = leaseList{command: c.family.Name(command), limit: limit, kind: "leases", parse: c.family.parseLease, name: nameLease}
 	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*leaseAnswer, took: took}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
@@ -209,7 +229,7 @@ func (c *Client) leases(ctx context.Context, command string, args map[string]any
 	case err != nil:
 		return nil, err
 	case !answer.Leases.found:
-		return nil, shapeError(command, errors.New("the leases member is missing"))
+		return nil, shapeError(c.family.Name(command), errors.New("the leases member is missing"))
 	}
 	if ahead := c.clock.get(); ahead != 0 {
 		for i := range answer.Leases.parsed {
@@ -231,11 +251,22 @@ func nameLease(raw []byte) string {
 	return "the lease of " + Printable(string(lease.IPAddress), maxName)
 }
 
-func parseLease(raw []byte) (Lease, error) {
+// isPrefix reports whether parseLease found the lease of a delegated prefix.
+func (l Lease) isPrefix() bool { return !l.IPAddress.IsValid() }
+
+// emptyDUID is the DUID that Kea stores in a declined lease.
+const emptyDUID = "00:00:00"
+
+// parseLease parses a lease. For a delegated prefix it returns the zero Lease, which still counts
+// towards the size of a page.
+func (f Family) parseLease(raw []byte) (Lease, error) {
 	var w struct {
 		IPAddress netip.Addr `json:"ip-address"`
 		HWAddress string     `json:"hw-address"`
 		ClientID  string     `json:"client-id"`
+		DUID      string     `json:"duid"`
+		IAID      uint32     `json:"iaid"`
+		Type      string     `json:"type"`
 		SubnetID  uint32     `json:"subnet-id"`
 		State     int        `json:"state"`
 		CLTT      int64      `json:"cltt"`
@@ -245,13 +276,20 @@ func parseLease(raw []byte) (Lease, error) {
 	if err := decode(raw, &w); err != nil {
 		return Lease{}, err
 	}
-	if !w.IPAddress.Is4() {
-		return Lease{}, errors.New("the lease has no IPv4 address")
+	switch {
+	case !f.Has(w.IPAddress):
+		return Lease{}, errors.New("the lease has no " + f.Name("IPv4") + " address")
+	case w.Type == "IA_PD":
+		return Lease{}, nil
+	case w.DUID == emptyDUID:
+		w.DUID = ""
 	}
 	return Lease{
 		IPAddress:     w.IPAddress,
 		HWAddress:     HWAddress(strings.ToLower(w.HWAddress)),
 		ClientID:      w.ClientID,
+		DUID:          strings.ToLower(w.DUID),
+		IAID:          w.IAID,
 		SubnetID:      w.SubnetID,
 		State:         w.State,
 		CLTT:          time.Unix(w.CLTT, 0).UTC(),

@@ -17,7 +17,8 @@ type OptionData struct {
 	Name string `json:"name,omitempty"`
 	// Code is 0 if not set.
 	Code uint16 `json:"code,omitzero"`
-	// Space is the option space; "" is Kea's default, dhcp4.
+	// Space is the option space; "" is Kea's default, see Family.Space. The methods of OptionData
+	// assume dhcp4, so a DHCPv6 option must name its space.
 	Space string `json:"space,omitempty"`
 	Data  string `json:"data,omitempty"`
 	// AlwaysSend, NeverSend and CSVFormat are nil if not set. Kea omits csv-format only for a
@@ -83,7 +84,7 @@ func (o OptionData) MarshalJSON() ([]byte, error) {
 	return encode(plain(o))
 }
 
-// DefaultSpace is the option space that Kea uses if an option names none.
+// DefaultSpace is the option space that kea-dhcp4 uses if an option names none.
 const DefaultSpace = "dhcp4"
 
 // Unreadable explains why Kea would accept the option into a hosts-database and then fail to read
@@ -135,7 +136,7 @@ func OptionName(o OptionData) string {
 			text += " (" + o.Name + ")"
 		}
 	}
-	if o.Space != "" && o.Space != DefaultSpace {
+	if o.Space != "" && o.Space != DHCPv4.Space() && o.Space != DHCPv6.Space() {
 		text += " of space " + o.Space
 	}
 	return text

@@ -16,7 +16,7 @@ var readCommands = map[string]bool{
 	commandGet: true, commandHostPage: true, "reservation-get-all": true,
 	"reservation-get-by-address": true, "reservation-get-by-id": true,
 	"lease4-get": true, "lease4-get-page": true, "lease4-get-all": true,
-	"lease4-get-by-hw-address": true, "lease4-get-by-client-id": true,
+	"lease4-get-by-hw-address": true, "lease4-get-by-client-id": true, "lease4-get-by-duid": true,
 }
 
 // ReadOnly returns a client that behaves as if Config.ReadOnly were set. It shares the connections

@@ -17,7 +17,7 @@ import (
 // quotes net/http's errors, which contain ephemeral ports and addresses.
 func (c *Client) reason(err error) string {
 	for _, find := range []func(error) string{
-		proxyReason, dnsReason, c.certificateReason, c.tlsReason, timeoutReason, c.connectionReason,
+		proxyReason, dnsReason, c.certificateReason, c.tlsReason, c.timeoutReason, c.connectionReason,
 	} {
 		if r := find(err); r != "" {
 			return r
@@ -122,7 +122,7 @@ func (c *Client) tlsReason(err error) string {
 	}
 }
 
-func timeoutReason(err error) string {
+func (c *Client) timeoutReason(err error) string {
 	var op *net.OpError
 	var timeout net.Error
 	switch {
@@ -131,14 +131,14 @@ func timeoutReason(err error) string {
 	case errors.As(err, &op) && op.Op == "dial":
 		return "no connection in time: check the URL and any firewall or NetworkPolicy in between"
 	default:
-		return "request timed out: check whether kea-dhcp4 is hung or overloaded"
+		return "request timed out: check whether " + c.family.Daemon() + " is hung or overloaded"
 	}
 }
 
 func (c *Client) connectionReason(err error) string {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return "connection refused: kea-dhcp4 is not running, or its control socket is on another address or port"
+		return "connection refused: " + c.family.Daemon() + " is not running, or its control socket is on another address or port"
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return "no route to it: check the URL and the network"
 	case strings.Contains(err.Error(), "invalid port"):
@@ -148,9 +148,9 @@ func (c *Client) connectionReason(err error) string {
 	case !isClosed(err):
 		return ""
 	case c.https:
-		return "the connection closed without a response: check that kea-dhcp4 is running and accepts the client certificate"
+		return "the connection closed without a response: check that " + c.family.Daemon() + " is running and accepts the client certificate"
 	default:
-		return "the connection closed without a response: check that kea-dhcp4 is running, and whether its port requires https"
+		return "the connection closed without a response: check that " + c.family.Daemon() + " is running, and whether its port requires https"
 	}
 }
 

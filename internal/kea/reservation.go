@@ -43,20 +43,45 @@ type Reservation struct {
 	SubnetID uint32 `json:"subnet-id"`
 	// Identifier identifies the device.
 	Identifier Identifier `json:"-"` // encoded by wireReservation
-	// IPAddress is the reserved address, or the zero Addr if there is none.
-	IPAddress     netip.Addr `json:"ip-address,omitzero"`
-	Hostname      string     `json:"hostname,omitempty"`
-	ClientClasses []string   `json:"client-classes,omitempty"`
+	// IPAddress is the first reserved address, or the zero Addr if there is none. MoreAddresses
+	// contains the others, which only DHCPv6 allows. See Addresses and SetAddresses.
+	IPAddress     netip.Addr   `json:"ip-address,omitzero"`
+	MoreAddresses []netip.Addr `json:"-"` // encoded by wireReservation
+	Hostname      string       `json:"hostname,omitempty"`
+	ClientClasses []string     `json:"client-classes,omitempty"`
 	// OptionData can have several entries with the same code.
 	OptionData []OptionData `json:"option-data,omitempty"`
-	// NextServer is an IPv4 address. Kea's "0.0.0.0" is decoded as "".
+	// NextServer is an IPv4 address. Kea's "0.0.0.0" is decoded as "". kea-dhcp6 refuses this field
+	// and the next two.
 	NextServer     string `json:"next-server,omitempty"`
 	ServerHostname string `json:"server-hostname,omitempty"`
 	BootFileName   string `json:"boot-file-name,omitempty"`
 	// UserContext is an arbitrary JSON object. Numbers are json.Number so that they round-trip.
 	UserContext map[string]any `json:"user-context,omitempty"`
 	// Extra holds members that this client does not know, so that an update does not erase them.
+	// They include the delegated prefixes of a DHCPv6 host (prefixes and excluded-prefixes).
 	Extra map[string]stdjson.RawMessage `json:",embed"`
+}
+
+// Addresses returns all reserved addresses in Kea's order. The caller may modify the result.
+func (r *Reservation) Addresses() []netip.Addr {
+	if !r.IPAddress.IsValid() {
+		return nil
+	}
+	return append([]netip.Addr{r.IPAddress}, r.MoreAddresses...)
+}
+
+// SetAddresses replaces all reserved addresses.
+func (r *Reservation) SetAddresses(addresses ...netip.Addr) {
+	r.IPAddress, r.MoreAddresses = netip.Addr{}, nil
+	if len(addresses) > 0 {
+		r.IPAddress, r.MoreAddresses = addresses[0], orNil(slices.Clone(addresses[1:]))
+	}
+}
+
+// HasAddress reports whether an address is one of the reserved addresses.
+func (r *Reservation) HasAddress(a netip.Addr) bool {
+	return a.IsValid() && (r.IPAddress == a || slices.Contains(r.MoreAddresses, a))
 }
 
 // TextField is a text field of a host reservation, with its name in Kea's JSON.
@@ -77,6 +102,7 @@ func (r *Reservation) TextFields() []TextField {
 
 // Clone returns a deep copy.
 func (r Reservation) Clone() Reservation {
+	r.MoreAddresses = slices.Clone(r.MoreAddresses)
 	r.ClientClasses = slices.Clone(r.ClientClasses)
 	r.OptionData = cloneOptions(r.OptionData)
 	r.UserContext = cloneMap(r.UserContext)
@@ -122,7 +148,13 @@ const noAddress = "0.0.0.0"
 // wireReservation is a host reservation as Kea writes it.
 type wireReservation struct {
 	identifiers
+	wireAddresses
 	plainReservation
+}
+
+// wireAddresses replaces ip-address in DHCPv6.
+type wireAddresses struct {
+	IPAddresses []netip.Addr `json:"ip-addresses,omitempty"`
 }
 
 // plainReservation is a Reservation without its methods.
@@ -137,6 +169,17 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 	}
 	out := Reservation(w.plainReservation)
 	out.Identifier = w.identifier()
+	if len(w.IPAddresses) > 0 {
+		if slices.ContainsFunc(w.IPAddresses, func(a netip.Addr) bool { return !a.Is6() }) {
+			return errors.New("cannot read a host reservation: ip-addresses contains a value that is not an IPv6 address")
+		}
+		out.SetAddresses(w.IPAddresses...)
+	}
+	if string(out.Extra[memberPrefixes]) == "[]" {
+		if delete(out.Extra, memberPrefixes); len(out.Extra) == 0 {
+			out.Extra = nil
+		}
+	}
 	if out.NextServer == noAddress {
 		out.NextServer = ""
 	}
@@ -153,7 +196,11 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 
 // MarshalJSON encodes a host reservation for Kea, omitting unset members.
 func (r Reservation) MarshalJSON() ([]byte, error) {
-	return encode(wireReservation{identifiersOf(r.Identifier), plainReservation(r)})
+	var addresses wireAddresses
+	if r.IPAddress.Is6() {
+		addresses.IPAddresses, r.IPAddress = r.Addresses(), netip.Addr{}
+	}
+	return encode(wireReservation{identifiersOf(r.Identifier), addresses, plainReservation(r)})
 }
 
 // Host is the compact form of a host reservation that listings return: its keys, plus its JSON for
@@ -188,6 +235,18 @@ func (h *Host) Reservation() Reservation {
 	_ = r.UnmarshalJSON([]byte(h.json)) // The JSON was validated when h was created.
 	r.SubnetID, r.Identifier, r.IPAddress = h.SubnetID, h.Identifier, h.IPAddress
 	return r
+}
+
+// Addresses returns all reserved addresses in Kea's order.
+func (h *Host) Addresses() []netip.Addr {
+	var w wireAddresses
+	if h.IPAddress.Is6() {
+		_ = decode([]byte(h.json), &w) // The JSON was validated when h was created.
+	}
+	if len(w.IPAddresses) == 0 && h.IPAddress.IsValid() {
+		return []netip.Addr{h.IPAddress}
+	}
+	return w.IPAddresses
 }
 
 // UserContext parses only the user-context. It returns nil if there is none.
@@ -278,6 +337,10 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 			idType = identifierType(member)
 		case memberIPAddress:
 			ip = span{from + 1, len(p.text) - 1}
+		case memberIPAddresses:
+			if h.IPAddress, ok = firstIPv6Address(p.text[from:]); !ok {
+				return Host{}, false
+			}
 		}
 		p.text = append(p.text, ',')
 	}
@@ -287,11 +350,23 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 	h.json = string(append(bytes.TrimSuffix(p.text, []byte(",")), '}'))
 	h.Identifier = readIdentifier(idType, h.json[id.from:id.to])
 	if ip != (span{}) {
-		var err error
-		h.IPAddress, err = netip.ParseAddr(h.json[ip.from:ip.to])
-		return h, err == nil
+		a, err := netip.ParseAddr(h.json[ip.from:ip.to])
+		if err != nil || h.IPAddress.IsValid() {
+			return Host{}, false
+		}
+		h.IPAddress = a
 	}
 	return h, true
+}
+
+// firstIPv6Address returns the first entry of a JSON list. It returns false unless all entries are
+// IPv6 addresses.
+func firstIPv6Address(list []byte) (netip.Addr, bool) {
+	var addresses []netip.Addr
+	if decode(list, &addresses) != nil || slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !a.Is6() }) {
+		return netip.Addr{}, false
+	}
+	return addresses[0], true
 }
 
 // checkMember reports whether a member of a host has a non-default value, and whether it is in the
@@ -311,6 +386,8 @@ func checkMember(name string, value jsontext.Value) (isSet, ok bool) {
 		return isSet, kind == jsontext.KindBeginArray && (!isSet || decode(value, new([]string)) == nil)
 	case memberOptionData:
 		return isSet, kind == jsontext.KindBeginArray && (!isSet || decode(value, new([]OptionData)) == nil)
+	case memberIPAddresses, memberPrefixes:
+		return isSet, kind == jsontext.KindBeginArray
 	case memberUserContext:
 		return isSet, kind == jsontext.KindBeginObject
 	default:
@@ -355,7 +432,7 @@ func (p ReservationPage) Reservations() []Reservation {
 // A server that has lost its database connection may list no hosts; see ProbeDatabase.
 //
 // Database rows that Kea cannot read are skipped and reported in Unreadable. If the database is
-// shared with kea-dhcp6, a page can exceed limit; see listing.go.
+// shared with the other daemon, a page can exceed limit; see listing.go.
 func (c *Client) ReservationPages(ctx context.Context, limit int) iter.Seq2[ReservationPage, error] {
 	return c.reservationPages(ctx, limit, false)
 }
@@ -483,7 +560,7 @@ func (c *Client) Reservation(ctx context.Context, target Target, subnetID uint32
 // with PostgreSQL, and returns only the first from memory.
 func (c *Client) ReservationsByAddress(ctx context.Context, target Target, subnetID uint32, ip netip.Addr) ([]Reservation, error) {
 	const command = "reservation-get-by-address"
-	if err := errors.Join(checkTarget(target), checkAddress(ip)); err != nil {
+	if err := errors.Join(checkTarget(target), c.checkAddress(ip)); err != nil {
 		return nil, fmt.Errorf("cannot send %s: %w", command, err)
 	}
 	args := map[string]any{memberSubnetID: subnetID, memberIPAddress: ip, memberTarget: target}
@@ -558,9 +635,9 @@ func nameHost(raw []byte) string {
 		Printable(string(host.HWAddress), maxName), Printable(string(host.SubnetID), maxName))
 }
 
-func checkAddress(ip netip.Addr) error {
-	if !ip.Is4() {
-		return errors.New("there is no IPv4 address")
+func (c *Client) checkAddress(ip netip.Addr) error {
+	if !c.family.Has(ip) {
+		return errors.New("there is no " + c.family.Name("IPv4") + " address")
 	}
 	return nil
 }

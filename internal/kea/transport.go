@@ -10,29 +10,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/go-json-experiment/json"
 )
-
-// Family is the version of DHCP that a server serves.
-type Family uint8
-
-// The DHCP versions. The zero value is DHCPv4.
-const (
-	DHCPv4 Family = iota
-	DHCPv6
-)
-
-// name translates the DHCPv4 name of a command, service or member, such as "lease4-get-page" or
-// "Dhcp4", to this family.
-func (f Family) name(inDHCPv4 string) string {
-	if f == DHCPv6 {
-		return strings.Replace(inDHCPv4, "4", "6", 1)
-	}
-	return inDHCPv4
-}
 
 // Names of commands, arguments and members that occur in several places.
 const (
@@ -46,6 +27,8 @@ const (
 	memberIdentifier     = "identifier"
 	memberIdentifierType = "identifier-type"
 	memberIPAddress      = "ip-address"
+	memberIPAddresses    = "ip-addresses"
+	memberPrefixes       = "prefixes"
 	memberOptionData     = "option-data"
 	memberUserContext    = "user-context"
 	memberDUID           = "duid"
@@ -74,6 +57,8 @@ type request struct {
 	Service   []string `json:"service"`
 	Arguments any      `json:"arguments,omitempty"`
 
+	// family is set by send.
+	family Family
 	effect effect
 	// text, if not nil, receives the text of the response.
 	text *string
@@ -96,12 +81,12 @@ func (c *Client) run(ctx context.Context, req request, out any) error {
 func (c *Client) admitted(ctx context.Context, first request, send func() error) error {
 	done, err := c.admit(ctx)
 	if err != nil {
-		return fmt.Errorf("cannot send %s: %w", c.family.name(first.Command), err)
+		return fmt.Errorf("cannot send %s: %w", c.family.Name(first.Command), err)
 	}
 	if first.effect == once {
 		if err := c.mayWrite(); err != nil {
 			done(nil)
-			return fmt.Errorf("cannot send %s: %w", c.family.name(first.Command), err)
+			return fmt.Errorf("cannot send %s: %w", c.family.Name(first.Command), err)
 		}
 	}
 	err = send()
@@ -112,9 +97,9 @@ func (c *Client) admitted(ctx context.Context, first request, send func() error)
 // send is like run for a command that has already been admitted.
 func (c *Client) send(ctx context.Context, req request, out any) error {
 	if c.readOnly && !readCommands[req.Command] {
-		return fmt.Errorf("cannot send %s: %w", c.family.name(req.Command), ErrReadOnlyClient)
+		return fmt.Errorf("cannot send %s: %w", c.family.Name(req.Command), ErrReadOnlyClient)
 	}
-	req.Command, req.Service = c.family.name(req.Command), []string{c.family.name("dhcp4")}
+	req.family, req.Command, req.Service = c.family, c.family.Name(req.Command), []string{c.family.Name("dhcp4")}
 	took, err := c.exchange(ctx, req, out)
 	c.observe(req.Command, took, err)
 	return err
@@ -246,9 +231,9 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	case http.StatusOK:
 		return nil
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return &UnauthorizedError{Command: command, Status: status, Hint: c.loginHint, PlainHTTP: !c.https}
+		return &UnauthorizedError{Command: command, Status: status, Hint: c.loginHint, PlainHTTP: !c.https, Family: c.family}
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that kea-dhcp4 is running and that the proxy forwards to it", status)}
+		return &UnreachableError{Reason: fmt.Sprintf("the proxy in front of Kea got no response from Kea (HTTP %d): check that %s is running and that the proxy forwards to it", status, c.family.Daemon())}
 	case http.StatusBadRequest:
 		return c.badRequest(command, answer)
 	case http.StatusRequestTimeout:
@@ -256,7 +241,7 @@ func (c *Client) statusError(command string, status int, answer []byte) error {
 	default:
 		return &UnreachableError{
 			Reason: fmt.Sprintf("the URL answers with HTTP %d, which Kea never sends: "+
-				"it must point to kea-dhcp4's control socket, without a redirect or login in between", status),
+				"it must point to %s's control socket, without a redirect or login in between", status, c.family.Daemon()),
 		}
 	}
 }
@@ -272,6 +257,6 @@ func (c *Client) badRequest(command string, answer []byte) error {
 		}
 	}
 	return &UnreachableError{
-		Reason: "the URL answers with HTTP 400, but not from Kea: it must point to kea-dhcp4's control socket",
+		Reason: "the URL answers with HTTP 400, but not from Kea: it must point to " + c.family.Daemon() + "'s control socket",
 	}
 }

@@ -85,7 +85,7 @@ func TestLoadHook(t *testing.T) {
 		"":      "load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands",
 		"2.4.1": "this is Kea 2.4.1: upgrade to 3.0 or newer",
 	} {
-		if got := kea.LoadHook("x.so", version); got != want {
+		if got := kea.DHCPv4.LoadHook("x.so", version); got != want {
 			t.Errorf("LoadHook(x.so, %q): %q, want %q", version, got, want)
 		}
 	}

@@ -51,8 +51,9 @@ func IsUnreadable(err error) bool {
 
 // Addresses that no device has.
 const (
-	noHWAddress = "00:00:00:00:00:00"
-	noIPAddress = "255.255.255.255"
+	noHWAddress   = "00:00:00:00:00:00"
+	noIPAddress   = "255.255.255.255"
+	noIPv6Address = "ff00::"
 )
 
 // explainRefusal converts Kea's refusal of a database read into an *UnreadableError if the
@@ -70,7 +71,7 @@ func (c *Client) explainRefusal(ctx context.Context, err error, command string, 
 	}
 	others := maps.Clone(args)
 	if _, byAddress := args[memberIPAddress]; byAddress {
-		others[memberIPAddress] = noIPAddress
+		others[memberIPAddress] = [...]string{DHCPv4: noIPAddress, DHCPv6: noIPv6Address}[c.family]
 	} else {
 		others[memberIdentifier] = noHWAddress
 	}

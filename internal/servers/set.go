@@ -39,7 +39,7 @@ type ServerConfig struct {
 
 // Config is the configuration of a Set.
 type Config struct {
-	// Servers contains at least one server. Names are unique.
+	// Servers contains at least one server. Names are unique, and all servers have the same Family.
 	Servers []ServerConfig
 	Storage Storage
 	// Shared means that all servers use the same hosts-database, so each reservation is written
@@ -76,6 +76,7 @@ type Set struct {
 	Cluster string
 	Mirror  *mirror.Mirror
 
+	family       kea.Family
 	newRestorers []NewRestorer
 	lock         *Lock
 
@@ -100,6 +101,9 @@ type Set struct {
 func New(c Config) (*Set, error) {
 	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), shared: c.Shared, begun: time.Now()}
 	set.newRestorers = c.Restorers
+	if len(c.Servers) > 0 {
+		set.family = c.Servers[0].Kea.Family
+	}
 	if c.Notify != nil {
 		set.notify = func(changes mirror.Changes) {
 			c.Notify(changes)
@@ -162,6 +166,9 @@ func (set *Set) start(s *Server) {
 	s.loop.stop = stop
 	set.loops.Go(func() { s.loop.run(ctx) })
 }
+
+// Family returns the version of DHCP that the servers serve. It never changes.
+func (set *Set) Family() kea.Family { return set.family }
 
 // All returns the servers, in the order of the configuration.
 func (set *Set) All() []*Server {

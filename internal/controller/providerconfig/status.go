@@ -223,7 +223,7 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 	if len(st.MissingHooks) > 0 {
 		texts := make([]string, 0, len(st.MissingHooks))
 		for _, h := range st.MissingHooks {
-			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, kea.LoadHook(h, st.Version), hookUses[h]))
+			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, kea.DHCPv4.LoadHook(h, st.Version), hookUses[h]))
 		}
 		return v1alpha1.ReasonHookMissing, strings.Join(texts, "; ")
 	}

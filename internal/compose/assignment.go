@@ -36,6 +36,9 @@ type Target struct {
 	Prefix  string // as written in the NetworkNamespace's status
 	Subnet  string // prefix with the host bits cleared
 	Config  connection.Ref
+
+	// Allocate means that devices get a free address instead of waiting for a lease.
+	Allocate bool
 }
 
 // String names the target for messages.
@@ -59,6 +62,10 @@ type Assignment struct {
 
 	// Guess explains which NetworkNamespace was chosen if the choice was ambiguous.
 	Guess string
+
+	// Ignored describes an invalid setting of the NetworkNamespace that does not prevent
+	// reservations. Unlike Wrong, it does not put running machines into the terminal phase Error.
+	Ignored string
 }
 
 // AssignmentOf returns the assignment of a NetworkConfiguration whose namespace has the given
@@ -86,6 +93,7 @@ func (p Policy) AssignmentOf(nc *vitistack.NetworkConfiguration, networks []viti
 	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetOf(nn)
 	if s.Waiting == "" && s.Wrong == "" {
 		s.Target = &Target{Network: nn.Name, Prefix: strings.TrimSpace(nn.Status.IPv4Prefix), Subnet: at.Prefix.String(), Config: at.Config}
+		s.Target.Allocate, s.Ignored = allocates(nn)
 	}
 	return s
 }

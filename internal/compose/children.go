@@ -66,7 +66,7 @@ func upToDate(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration, at
 }
 
 // HWAddressOf returns a KeaReservation's hardware address in canonical form, or the zero value if
-// it is invalid.
+// it is invalid or the KeaReservation has another identifier.
 func HWAddressOf(r *v1alpha1.KeaReservation) kea.Identifier {
 	mac, err := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress)
 	if err != nil {
@@ -117,6 +117,14 @@ func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 		}
 	}
 	return out
+}
+
+// predecessors returns a device's KeaReservations in a target that are being deleted or await
+// garbage collection. They hand their reservation over to the device's next KeaReservation.
+func (s *Situation) predecessors(mac kea.Identifier, at *Target) []*v1alpha1.KeaReservation {
+	return slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r *v1alpha1.KeaReservation) bool {
+		return HWAddressOf(r) != mac || !InTarget(r, at) || !meta.WasDeleted(r) && !IsNamesake(s.Machine, r)
+	})
 }
 
 // ByPrecedence sorts the KeaReservations of one device: those that hold the address first, then

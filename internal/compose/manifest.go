@@ -47,6 +47,17 @@ func ApplyConfiguration(nc *vitistack.NetworkConfiguration, at *Target, mac kea.
 	return u
 }
 
+// Manifest returns the object to create or apply. Only a new KeaReservation contains allocate;
+// later changes of that field are AllocationChanges.
+func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *unstructured.Unstructured {
+	u := ApplyConfiguration(nc, at, a.MAC, a.Name)
+	if a.Allocate {
+		_ = unstructured.SetNestedMap(u.Object, map[string]any{}, "spec", "forProvider", "allocate") // forProvider is a map.
+		meta.AddAnnotations(u, map[string]string{annotationAllocateFromNetwork: "true"})
+	}
+	return u
+}
+
 // ControllerRef returns the owner reference from a KeaReservation to its NetworkConfiguration. The
 // reference does not block deletion of the owner, so deleting a machine never waits for Kea.
 func ControllerRef(nc *vitistack.NetworkConfiguration) metav1.OwnerReference {

@@ -20,6 +20,9 @@ type Plan struct {
 	// Apply lists the KeaReservations to apply.
 	Apply []Application
 
+	// Allocations lists the existing KeaReservations whose allocate setting changes.
+	Allocations []AllocationChange
+
 	// Remove lists the KeaReservations to delete.
 	Remove []Removal
 
@@ -40,6 +43,8 @@ type Application struct {
 	Name string
 	// IsNew means that the KeaReservation does not exist yet.
 	IsNew bool
+	// Allocate means that the new KeaReservation asks for a free address.
+	Allocate bool
 }
 
 // A Removal is a KeaReservation to delete.
@@ -102,6 +107,9 @@ func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
 		out.create(mac, s)
 	case !upToDate(c.Current, s.Machine, at, mac):
 		out.Apply = append(out.Apply, Application{MAC: mac, Name: c.Current.Name})
+	default:
+		// The watch event of an applied KeaReservation causes another reconcile, which gets here.
+		out.followAllocation(c.Current, s.mayAllocate(mac, at))
 	}
 	out.leave(mac, s, c)
 }
@@ -115,7 +123,7 @@ func (out *Plan) create(mac kea.Identifier, s *Situation) {
 			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", observed.Name)}
 		return
 	}
-	out.Apply = append(out.Apply, Application{MAC: mac, Name: name, IsNew: true})
+	out.Apply = append(out.Apply, Application{MAC: mac, Name: name, IsNew: true, Allocate: s.mayAllocate(mac, out.Assignment.Target)})
 }
 
 // leave plans the removal of a device's KeaReservations in other targets. One that has an address

@@ -33,6 +33,10 @@ type Situation struct {
 	// Orphans are the KeaReservations that Machine may adopt (see OrphanOf).
 	Orphans []*v1alpha1.KeaReservation
 
+	// Namesakes are the KeaReservations of an earlier NetworkConfiguration with Machine's name (see
+	// IsNamesake).
+	Namesakes []*v1alpha1.KeaReservation
+
 	// Others are the KeaReservations for the same hardware addresses, in all
 	// namespaces, that another NetworkConfiguration controls.
 	Others []OtherChild
@@ -68,7 +72,8 @@ func (p Policy) SituationOf(from Source, nc *vitistack.NetworkConfiguration) (*S
 	if s.Networks, err = from.Networks(nc.Namespace); err != nil {
 		return nil, err
 	}
-	s.Owned = from.ControlledBy(nc)
+	// A KeaReservation without a hardware address was written by a user, whatever its owner is.
+	s.Owned = slices.DeleteFunc(slices.Clone(from.ControlledBy(nc)), func(r *v1alpha1.KeaReservation) bool { return HWAddressOf(r).IsZero() })
 	at := p.AssignmentOf(nc, s.Networks).Target
 	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed *v1alpha1.KeaReservation) bool { return !InTarget(observed, at) })
 	for _, mac := range MACsOf(nc) {
@@ -103,6 +108,10 @@ func (s *Situation) addSameMAC(from Source, mac kea.Identifier) error {
 	for _, observed := range from.ReservationsWith(mac) {
 		name, controlled := ControllerOf(observed)
 		if s.AddOwn(observed) || !controlled {
+			continue
+		}
+		if IsNamesake(s.Machine, observed) {
+			s.Namesakes = append(s.Namesakes, observed)
 			continue
 		}
 		owner, err := from.Machine(observed.Namespace, name)

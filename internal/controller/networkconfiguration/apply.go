@@ -38,11 +38,24 @@ func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfigu
 			errs = append(errs, err)
 		}
 	}
+	for _, c := range p.Allocations {
+		errs = append(errs, r.changeAllocation(ctx, c))
+	}
 	return failed, errors.Join(errs...)
 }
 
+// changeAllocation uses a merge patch, because server-side apply cannot remove a field that was set
+// when the object was created. The optimistic lock protects a range that a user has just set.
+func (r *reconciler) changeAllocation(ctx context.Context, c compose.AllocationChange) error {
+	patch := client.MergeFromWithOptions(c.KeaReservation, client.MergeFromWithOptimisticLock{})
+	if err := r.kube.Patch(ctx, c.Changed(), patch, client.FieldOwner(fieldOwner)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("cannot change spec.forProvider.allocate of KeaReservation %s: %w", c.Name, err)
+	}
+	return nil
+}
+
 func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfiguration, at *compose.Target, a compose.Application) error {
-	err := r.send(ctx, compose.ApplyConfiguration(nc, at, a.MAC, a.Name), a.IsNew)
+	err := r.send(ctx, a.Manifest(nc, at), a.IsNew)
 	switch {
 	case kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil // The NetworkConfiguration is about to be deleted too.

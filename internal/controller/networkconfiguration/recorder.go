@@ -65,6 +65,9 @@ func eventsOf(s *compose.Situation, p compose.Plan, held string, failed error) [
 	if p.Assignment.Wrong != "" {
 		warn(reasonMisconfigured, p.Assignment.Wrong)
 	}
+	if p.Assignment.Ignored != "" {
+		warn(reasonMisconfigured, p.Assignment.Ignored)
+	}
 	for _, d := range compose.DevicesOf(s.Machine) {
 		if d.Err != nil {
 			warn(reasonInvalidMAC, d.Err.Error())

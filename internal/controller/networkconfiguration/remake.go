@@ -35,6 +35,9 @@ func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation)
 	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
 	defer cancel()
 	mac := compose.HWAddressOf(gone)
+	if mac.IsZero() {
+		return false // The controller did not create this KeaReservation.
+	}
 	for _, nc := range r.machines.withMAC(mac) {
 		if !compose.Controls(nc, gone) && !compose.IsNamesake(nc, gone) && !compose.OrphanOf(nc, gone) {
 			continue

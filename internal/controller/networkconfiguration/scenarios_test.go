@@ -44,6 +44,7 @@ var scenarios = map[string]func(*fixture){
 	"NetworkRecreated":    networkRecreated,
 	"UnknownDHCPServer":   unknownDHCPServer,
 	"OlderAddsMAC":        olderAddsMAC,
+	"Allocation":          allocation,
 	"ForgedOwner":         forgedOwner,
 }
 

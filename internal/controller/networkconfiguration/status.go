@@ -106,6 +106,9 @@ func summarize(nc *vitistack.NetworkConfiguration, c compose.Assignment, reports
 	if c.Guess != "" {
 		out.notes = append(out.notes, c.Guess)
 	}
+	if c.Ignored != "" {
+		out.notes = append(out.notes, c.Ignored)
+	}
 	for i, r := range reports {
 		name := nc.Spec.NetworkInterfaces[i].Name
 		if name == "" {
@@ -321,6 +324,10 @@ func reservationReport(s *compose.Situation, r *v1alpha1.KeaReservation, mac kea
 		out.reserved, out.waiting = in.IPAddress, ""
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
 		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
+	case !unsynced && (ready.Reason == v1alpha1.ReasonNoFreeAddress || ready.Reason == v1alpha1.ReasonAwaitingServer):
+		// The message refers to fields of the KeaReservation, so name that resource.
+		out.keep = ready.Reason == v1alpha1.ReasonAwaitingServer
+		out.waiting = fmt.Sprintf("%s is waiting for KeaReservation %s to allocate an address: %s", mac, r.Name, ready.Message)
 	case slices.Contains(notReserved, ready.Reason):
 		out.keep = in.Lease != nil
 	case slices.Contains(reservedNotReady, ready.Reason) && !unsynced:

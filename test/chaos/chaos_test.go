@@ -138,13 +138,14 @@ func (fx *fixture) correctRefused() string {
 // live runs a history and waits for the recovery. It returns the violated checks.
 func (fx *fixture) live(h history) (wrong string) {
 	ctx, cancel := context.WithCancel(fx.t.Context())
-	watched := make(chan error, len(fx.keas))
+	watched := make(chan error, len(fx.keas)+1)
+	go func() { watched <- fx.watchRanges(ctx) }()
 	for _, s := range fx.keas {
 		go func() { watched <- s.watchSubnetIDs(ctx) }()
 	}
 	defer func() {
 		cancel()
-		for range fx.keas {
+		for range cap(watched) {
 			if err := <-watched; err != nil {
 				wrong = strings.TrimSpace(err.Error() + "\n" + wrong)
 			}
@@ -225,7 +226,7 @@ func (fx *fixture) clear() error {
 		return nil
 	})
 	clear(fx.fleet.leased)
-	err = errors.Join(err, fx.deleteNetworkNamespaces())
+	err = errors.Join(err, fx.clearRanges(), fx.deleteNetworkNamespaces())
 	for namespace, config := range firstConfigs() {
 		err = errors.Join(err, fx.move([]string{namespace, config}))
 	}

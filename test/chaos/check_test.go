@@ -26,19 +26,20 @@ import (
 // pinned is the reservation that a device must have in Kea.
 type pinned struct {
 	config, name string // of the provider configuration, and of the resource or the machine
-	device       int
+	id           kea.Identifier
 	subnetID     uint32
 	address      netip.Addr // the zero value for none
 	hostname     string
+	state        string // the state of a resource without an address
 }
 
 // pinned returns the expected reservations of all devices.
-func (f fleet) pinned() []pinned {
+func (f fleet) pinned(l *ledger) []pinned {
 	var out []pinned
 	for name, m := range f.machines {
 		namespace, _, _ := strings.Cut(name, "/")
 		for _, d := range m.devices {
-			p := pinned{config: f.configs[namespace], name: name, device: d, subnetID: 1}
+			p := pinned{config: f.configs[namespace], name: name, id: byMAC(d).identifier(), subnetID: 1, state: string(v1alpha1.ReasonAwaitingLease)}
 			if f.leased[d] {
 				p.address = addressOf(d)
 			}
@@ -46,11 +47,15 @@ func (f fleet) pinned() []pinned {
 		}
 	}
 	for name, r := range f.reservations {
-		out = append(out, pinned{config: r.config, name: name, device: r.device, subnetID: 1, address: addressOf(r.address), hostname: r.hostname})
+		p := pinned{config: r.config, name: name, id: r.id.identifier(), subnetID: 1, address: addressOf(r.address), hostname: r.hostname}
+		if r.rangeFirst != 0 {
+			p.address, p.state = l.allocation(f, name)
+		}
+		out = append(out, p)
 	}
 	for _, s := range f.liveSubnets() {
 		for _, d := range slices.Concat(s.machines, s.reservations) {
-			out = append(out, pinned{config: s.config, name: s.network.memberName(d), device: d, subnetID: s.network.id(), address: s.network.addressOf(d)})
+			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d).identifier(), subnetID: s.network.id(), address: s.network.addressOf(d)})
 		}
 	}
 	return out
@@ -69,7 +74,7 @@ func (fx *fixture) violations(ctx context.Context) string {
 			out = append(out, fmt.Sprintf("%s, -want +got:%s", what, diff))
 		}
 	}
-	all := fx.fleet.pinned()
+	all := fx.fleet.pinned(fx.ledger)
 	for _, s := range fx.keas {
 		got, err := s.hosts(ctx, all)
 		compare("the reservations of "+s.name, s.wanted(all), got, err)
@@ -111,7 +116,7 @@ func (s *server) wanted(all []pinned) []string {
 	out := slices.Clone(s.foreign)
 	for _, p := range all {
 		if p.config == s.config && p.address.IsValid() {
-			out = append(out, fmt.Sprintf("%s %d %s %s ours", macOf(p.device), p.subnetID, p.address, p.hostname))
+			out = append(out, fmt.Sprintf("%s %d %s %s ours", p.id, p.subnetID, p.address, p.hostname))
 		}
 	}
 	return out
@@ -121,7 +126,7 @@ func (s *server) wanted(all []pinned) []string {
 func (s *server) hosts(ctx context.Context, all []pinned) ([]string, error) {
 	managed := map[kea.Identifier]bool{}
 	for _, p := range all {
-		managed[kea.HWAddress(macOf(p.device))] = p.hostname != ""
+		managed[p.id] = p.hostname != ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -157,13 +162,11 @@ func wantedResources(all []pinned) []string {
 	var out []string
 	for _, p := range all {
 		namespace, _, _ := strings.Cut(p.name, "/")
-		state, address := "Ready", ""
+		state := "Ready"
 		if !p.address.IsValid() {
-			state = string(v1alpha1.ReasonAwaitingLease)
-		} else {
-			address = p.address.String()
+			state = p.state
 		}
-		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, macOf(p.device), p.config, address, state))
+		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, p.id.ExternalName(), p.config, textOf(p.address), state))
 	}
 	return out
 }
@@ -176,7 +179,7 @@ func (fx *fixture) resources(ctx context.Context) ([]string, error) {
 	var out []string
 	for i := range all.Items {
 		r := &all.Items[i]
-		out = append(out, fmt.Sprintf("%s %s %s %s %s", r.Namespace, strings.ToLower(r.Spec.ForProvider.HWAddress),
+		out = append(out, fmt.Sprintf("%s %s %s %s %s", r.Namespace, externalNameOf(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier),
 			r.Spec.ProviderConfigReference.Name, r.Spec.ForProvider.IPAddress, state(r)))
 	}
 	return out, nil
@@ -195,7 +198,7 @@ func state(r *v1alpha1.KeaReservation) string {
 func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	for _, t := range wanted {
 		if c := r.GetCondition(t); c.Status != corev1.ConditionTrue {
-			if t == xpv2.TypeReady && c.Reason == v1alpha1.ReasonAwaitingLease {
+			if t == xpv2.TypeReady && (c.Reason == v1alpha1.ReasonAwaitingLease || c.Reason == v1alpha1.ReasonNoFreeAddress) {
 				return string(c.Reason)
 			}
 			return fmt.Sprintf("%s %s %s: %s", t, c.Status, c.Reason, c.Message)
@@ -294,6 +297,7 @@ func (fx *fixture) await() string {
 		for _, s := range fx.fleet.subnets {
 			fx.syncLeases(s)
 		}
+		_ = fx.releaseEnded() // A server may still be starting.
 		wrong := fx.violations(fx.t.Context())
 		switch {
 		case wrong != "":

@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"fmt"
+	"maps"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -25,8 +26,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// subnet is the fixed subnet in every server's file, with ID 1. It needs no pool, because the test
-// adds leases through Kea's API.
+// subnet is the fixed subnet in every server's file, with ID 1. Its pool serves only
+// allocations, because the test adds leases through Kea's API.
 const subnet = "10.123.0.0/16"
 
 // The provider configurations of the HA pair and of the two servers with a database.
@@ -62,6 +63,7 @@ type fixture struct {
 	targets map[string]target
 	links   map[string]*link
 	fleet   fleet
+	ledger  *ledger
 }
 
 // A target can be killed and restarted.
@@ -96,7 +98,7 @@ func newFixture(t testing.TB, program string) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fx := &fixture{t: t, targets: map[string]target{}, links: map[string]*link{}, fleet: newFleet()}
+	fx := &fixture{t: t, targets: map[string]target{}, links: map[string]*link{}, fleet: newFleet(), ledger: newLedger()}
 	fx.plane = testenv.StartControlPlane(t, filepath.Join(testenv.Root(), "package", "crds"), theirs)
 	fx.targets["apiserver"] = newAPIServer(t, fx.plane)
 	if fx.client, err = newClient(fx.plane.Config); err != nil {
@@ -130,12 +132,14 @@ func (fx *fixture) link(name, to string) *link {
 var static = []map[string]any{
 	{"hw-address": "00:ff:00:00:00:01", "ip-address": "10.123.200.1", "hostname": "router"},
 	{"hw-address": "00:ff:00:00:00:02", "ip-address": "10.123.200.2", "option-data": []any{map[string]any{"name": "domain-name-servers", "data": "10.0.0.1"}}},
+	{"hw-address": "00:ff:00:00:00:04", "ip-address": addressOf(staticInPool).String()},
 }
 
 func (fx *fixture) startKeas() {
 	fx.t.Helper()
 	options := testenv.KeaOptions{
-		Subnets:       []testenv.Subnet{{ID: 1, Prefix: subnet, Reservations: static}},
+		Subnets:       []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}},
+		Extra:         map[string]any{"host-reservation-identifiers": []string{"hw-address", "duid", "circuit-id", "client-id", "flex-id"}},
 		PersistLeases: true,
 	}
 	for _, n := range handMade {
@@ -166,7 +170,7 @@ func (fx *fixture) startWithPostgres(options testenv.KeaOptions) *testenv.Kea {
 	fx.t.Helper()
 	db := testenv.StartPostgres(fx.t)
 	fx.targets["postgres"] = &database{t: fx.t, begin: db.Start, end: db.Stop}
-	options.Postgres, options.Extra = db, map[string]any{"hosts-database": db.HostsDatabase(survives)}
+	options.Postgres, options.Extra = db, with(options.Extra, "hosts-database", db.HostsDatabase(survives))
 	return testenv.StartKea(fx.t, options)
 }
 
@@ -174,8 +178,15 @@ func (fx *fixture) startWithMariaDB(options testenv.KeaOptions) *testenv.Kea {
 	fx.t.Helper()
 	db := testenv.StartMariaDB(fx.t)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: db.Start, end: db.Kill}, db}
-	options.MariaDB, options.Extra = db, map[string]any{"hosts-database": db.HostsDatabase(survives)}
+	options.MariaDB, options.Extra = db, with(options.Extra, "hosts-database", db.HostsDatabase(survives))
 	return testenv.StartKea(fx.t, options)
+}
+
+// with returns a copy of settings with one more member.
+func with(settings map[string]any, name string, value any) map[string]any {
+	out := map[string]any{name: value}
+	maps.Copy(out, settings)
+	return out
 }
 
 // survives keeps Kea running while its database is unavailable. By default, Kea exits.
@@ -232,6 +243,7 @@ func (fx *fixture) createConfigs() {
 		}
 		fx.create(c)
 	}
+	fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rangeNamespace}})
 	for _, ns := range namespaces {
 		fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}})
 		if err := fx.createNetworkNamespace(ns+"/net", fx.fleet.configs[ns], subnet); err != nil {

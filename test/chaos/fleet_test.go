@@ -36,11 +36,13 @@ type machine struct {
 	devices []int
 }
 
-// reserved is a KeaReservation that specifies its address.
+// reserved is a KeaReservation that a user creates. It has either the number of an address, or the
+// first number of the range from which it allocates an address.
 type reserved struct {
-	config          string
-	device, address int
-	hostname        string
+	config              string
+	id                  identity
+	address, rangeFirst int
+	hostname            string
 }
 
 func newFleet() fleet {
@@ -49,13 +51,6 @@ func newFleet() fleet {
 		subnets: map[network]*managedSubnet{},
 	}
 }
-
-// A number determines the hardware address of a device and an address in the fixed subnet. A device
-// leases the address with its own number.
-
-func macOf(n int) string { return fmt.Sprintf("00:02:12:00:%02x:%02x", n>>8, n&255) }
-
-func addressOf(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, byte(n >> 8), byte(n)}) }
 
 // patience is how long a user retries a request.
 const patience = 2 * time.Minute
@@ -137,25 +132,30 @@ func (fx *fixture) move(args []string) error {
 	return edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = placedBy(args[1]) })
 }
 
-// createReservation implements "reserve NAME CONFIG DEVICE ADDRESS". It creates a KeaReservation.
+// createReservation implements "reserve NAME CONFIG IDENTITY ADDRESS". It creates a KeaReservation.
 func (fx *fixture) createReservation(args []string) error {
-	device, err := strconv.Atoi(args[2])
+	id, address, err := parseIdentityAndNumber(args[2], args[3])
 	if err != nil {
 		return err
 	}
-	address, err := strconv.Atoi(args[3])
-	if err != nil {
-		return err
-	}
-	fx.fleet.reservations[args[0]] = &reserved{config: args[1], device: device, address: address}
-	return fx.createObject(newReservation(args[0], args[1], subnet, device, addressOf(address)))
+	fx.fleet.reservations[args[0]] = &reserved{config: args[1], id: id, address: address}
+	return fx.createObject(newReservation(args[0], args[1], subnet, id, addressOf(address)))
 }
 
-func newReservation(name, config, prefix string, device int, address netip.Addr) *v1alpha1.KeaReservation {
+func newReservation(name, config, prefix string, id identity, address netip.Addr) *v1alpha1.KeaReservation {
 	r := &v1alpha1.KeaReservation{ObjectMeta: meta(name)}
-	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: prefix, HWAddress: macOf(device), IPAddress: address.String()}
+	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: prefix, IPAddress: textOf(address)}
+	r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier = id.inSpec()
 	r.Spec.ProviderConfigReference = referenceTo(config)
 	return r
+}
+
+// textOf returns "" for the zero Addr.
+func textOf(a netip.Addr) string {
+	if !a.IsValid() {
+		return ""
+	}
+	return a.String()
 }
 
 func referenceTo(config string) *xpv2.ProviderConfigReference {

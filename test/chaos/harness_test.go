@@ -8,10 +8,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // TestPlan checks that a seed determines the history, that a history can be written and parsed, and
@@ -158,5 +163,34 @@ func TestShortest(t *testing.T) {
 	}
 	if got := shortest(all, time.Now(), func(history) bool { return true }); len(got) != len(all) {
 		t.Errorf("shortest(...) of %d steps left %d steps after the deadline, want all", len(all), len(got))
+	}
+}
+
+// TestLedger checks that the ledger detects each wrong address.
+func TestLedger(t *testing.T) {
+	const leased, leaseholder = poolFirst, 7
+	resource := func(device, address int) v1alpha1.KeaReservation {
+		return *newReservation("ranges/vm"+strconv.Itoa(device), pairConfig, subnet, identity{kea.TypeDUID, device}, addressOf(address))
+	}
+	moved, deleted := resource(1, leased+1), resource(2, leased+1)
+	moved.Status.AtProvider.IPAddress, deleted.DeletionTimestamp = addressOf(leased+3).String(), new(metav1.Now())
+	for name, tc := range map[string]struct {
+		resources []v1alpha1.KeaReservation
+		want      string
+	}{
+		"Correct":      {[]v1alpha1.KeaReservation{resource(1, leased+1), resource(leaseholder, leased)}, ""},
+		"Reused":       {[]v1alpha1.KeaReservation{resource(1, leased+1), deleted}, ""},
+		"Changed":      {[]v1alpha1.KeaReservation{moved}, "published 10.123.210.2 and then 10.123.210.4"},
+		"Duplicate":    {[]v1alpha1.KeaReservation{resource(1, leased+1), resource(2, leased+1)}, "both had 10.123.210.2"},
+		"OthersLease":  {[]v1alpha1.KeaReservation{resource(1, leased)}, "while 10.123.210.1 was leased"},
+		"OwnLeaseLost": {[]v1alpha1.KeaReservation{resource(leaseholder, leased+1)}, "while 10.123.210.1 was leased"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLedger()
+			l.leases[slot{pairConfig, addressOf(leased)}] = identity{kea.TypeDUID, leaseholder}
+			if err := l.record(tc.resources); (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
+				t.Errorf("record(...): %v, want %q", err, tc.want)
+			}
+		})
 	}
 }

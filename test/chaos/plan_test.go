@@ -33,17 +33,18 @@ type shape struct {
 	fault        time.Duration // the mean time between two faults
 	faults       []fault       // the faults to choose from
 	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
+	rangeChange  time.Duration // the mean time between two steps in address ranges; 0 for no allocation
 	moves        bool          // whether namespaces move to other servers
 }
 
 // round returns the shape of the nth round. On average, machines and reservations change twice a
-// second, KeaSubnets change once a second, and a fault begins every two seconds. Consecutive rounds
-// use different devices.
+// second, KeaSubnets change once a second, address ranges change twice a second, and a fault begins
+// every two seconds. Consecutive rounds use different devices.
 func round(n int) shape {
 	return shape{
 		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
 		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true,
-		subnetChange: time.Second,
+		subnetChange: time.Second, rangeChange: 500 * time.Millisecond,
 	}
 }
 
@@ -59,6 +60,9 @@ func plan(random *rand.Rand, of shape) history {
 	p.faults(of)
 	if of.subnetChange > 0 {
 		p.subnets(of)
+	}
+	if of.rangeChange > 0 {
+		p.ranges(of)
 	}
 	slices.SortStableFunc(p.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return p.steps
@@ -121,8 +125,8 @@ func (p *planner) create(at time.Duration) {
 	p.number++
 	name := fmt.Sprintf("%s/vm%d", pick(p, namespaces), p.number)
 	if p.rand.IntN(3) == 0 {
-		r := &reserved{config: pick(p, configs), device: p.number, address: p.number + addressOffset}
-		p.add(at, "reserve", name, r.config, strconv.Itoa(r.device), strconv.Itoa(r.address))
+		r := &reserved{config: pick(p, configs), id: identity{pick(p, identifierTypes), p.number}, address: p.number + addressOffset}
+		p.add(at, "reserve", name, r.config, r.id.String(), strconv.Itoa(r.address))
 		p.fleet.reservations[name] = r
 	} else {
 		m := &machine{devices: p.devices(at, 1+p.rand.IntN(2))}
@@ -163,14 +167,14 @@ func (p *planner) delete(at time.Duration, name string) {
 // disturb adds a step in which an administrator changes or deletes a reservation in Kea.
 func (p *planner) disturb(at time.Duration, name string) {
 	var config string
-	var device int
+	var id identity
 	if m, found := p.fleet.machines[name]; found {
 		namespace, _, _ := strings.Cut(name, "/")
-		config, device = p.fleet.configs[namespace], m.devices[0]
+		config, id = p.fleet.configs[namespace], byMAC(m.devices[0])
 	} else {
-		config, device = p.fleet.reservations[name].config, p.fleet.reservations[name].device
+		config, id = p.fleet.reservations[name].config, p.fleet.reservations[name].id
 	}
-	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, serversOf[config]), strconv.Itoa(device))
+	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, serversOf[config]), id.String())
 }
 
 // move adds a step that moves the machines of a namespace to other servers.

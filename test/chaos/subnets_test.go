@@ -173,7 +173,7 @@ func (fx *fixture) addReservation(s *managedSubnet, args []string) error {
 		return err
 	}
 	s.reservations = append(s.reservations, device)
-	return fx.createObject(newReservation(s.network.memberName(device), s.config, s.network.prefix().String(), device, s.network.addressOf(device)))
+	return fx.createObject(newReservation(s.network.memberName(device), s.config, s.network.prefix().String(), byMAC(device), s.network.addressOf(device)))
 }
 
 // editSubnet implements "subnet-edit NETWORK REVISION". It changes the pool and an option, and
@@ -235,21 +235,21 @@ func (fx *fixture) deleteNetworkNamespaces() (err error) {
 // syncLeases adds the leases of a subnet's machines, or deletes them if the subnet is deleted. It
 // skips a server that is unavailable or lacks the subnet, so await calls it repeatedly.
 func (fx *fixture) syncLeases(s *managedSubnet) {
-	fx.onServers(s, func(ctx context.Context, k *server) {
+	fx.onServers(s.config, func(ctx context.Context, k *server) {
 		for _, device := range s.machines {
 			if address := s.network.addressOf(device); s.deleted {
 				_ = k.release(ctx, address)
 			} else {
-				_ = k.lease(ctx, s.network.id(), device, address)
+				_ = k.lease(ctx, s.network.id(), byMAC(device), address)
 			}
 		}
 	})
 }
 
-// onServers calls do for each server of a subnet, with a short timeout.
-func (fx *fixture) onServers(s *managedSubnet, do func(context.Context, *server)) {
+// onServers calls do for each server of a provider configuration, with a short timeout.
+func (fx *fixture) onServers(config string, do func(context.Context, *server)) {
 	for _, k := range fx.keas {
-		if k.config == s.config {
+		if k.config == config {
 			ctx, cancel := context.WithTimeout(fx.t.Context(), requestTimeout)
 			do(ctx, k)
 			cancel()
@@ -261,7 +261,7 @@ func (fx *fixture) onServers(s *managedSubnet, do func(context.Context, *server)
 // changes a subnet directly in Kea. The change is skipped if the server is unavailable.
 func inKea(do func(context.Context, *kea.Client, network)) func(*fixture, []string) error {
 	return onSubnet(func(fx *fixture, s *managedSubnet, args []string) error {
-		fx.onServers(s, func(ctx context.Context, k *server) {
+		fx.onServers(s.config, func(ctx context.Context, k *server) {
 			if k.name == args[0] {
 				do(ctx, k.client, s.network)
 			}

@@ -38,6 +38,10 @@ func init() { // A variable initializer would be an initialization cycle.
 		"remove":    {2, false, onReservation(remove)},
 		"rename":    {2, false, onReservation(rename)},
 
+		"allocate": {4, false, (*fixture).allocate},
+		"occupy":   {3, false, (*fixture).occupy},
+		"vacate":   {2, false, (*fixture).vacate},
+
 		"subnet":         {2, false, (*fixture).createSubnet},
 		"subnet-machine": {2, false, onSubnet((*fixture).addMachine)},
 		"subnet-reserve": {2, false, onSubnet((*fixture).addReservation)},
@@ -104,21 +108,21 @@ func onLink(do func(*link)) func(*fixture, []string) error {
 	}
 }
 
-// onReservation returns the function of a verb with the arguments KEA DEVICE, with which an
+// onReservation returns the function of a verb with the arguments KEA IDENTITY, with which an
 // administrator changes a device's reservation directly in Kea.
-func onReservation(do func(ctx context.Context, s *server, hw kea.Identifier)) func(*fixture, []string) error {
+func onReservation(do func(ctx context.Context, s *server, id kea.Identifier)) func(*fixture, []string) error {
 	return func(fx *fixture, args []string) error {
 		s, err := fx.find(args[0])
 		if err != nil {
 			return err
 		}
-		device, err := strconv.Atoi(args[1])
+		id, err := parseIdentity(args[1])
 		if err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(fx.t.Context(), requestTimeout)
 		defer cancel()
-		do(ctx, s, kea.HWAddress(macOf(device)))
+		do(ctx, s, id.identifier())
 		return nil
 	}
 }
@@ -135,19 +139,19 @@ func (fx *fixture) lease(args []string) error {
 	}
 	fx.fleet.leased[device] = true
 	for _, s := range fx.keas {
-		_ = s.lease(fx.t.Context(), 1, device, addressOf(device))
+		_ = s.lease(fx.t.Context(), 1, byMAC(device), addressOf(device))
 	}
 	return nil
 }
 
 // remove deletes a device's reservation, if it exists.
-func remove(ctx context.Context, s *server, hw kea.Identifier) {
-	_ = s.client.DeleteReservation(ctx, s.store, 1, hw)
+func remove(ctx context.Context, s *server, id kea.Identifier) {
+	_ = s.client.DeleteReservation(ctx, s.store, 1, id)
 }
 
 // rename changes the hostname of a device's reservation, if it exists.
-func rename(ctx context.Context, s *server, hw kea.Identifier) {
-	r, err := s.client.Reservation(ctx, s.store, 1, hw)
+func rename(ctx context.Context, s *server, id kea.Identifier) {
+	r, err := s.client.Reservation(ctx, s.store, 1, id)
 	if err != nil {
 		return
 	}
@@ -156,13 +160,15 @@ func rename(ctx context.Context, s *server, hw kea.Identifier) {
 }
 
 // lease adds a device's lease, unless the lease exists.
-func (s *server) lease(ctx context.Context, subnetID uint32, device int, address netip.Addr) error {
+func (s *server) lease(ctx context.Context, subnetID uint32, id identity, address netip.Addr) error {
 	ip := address.String()
 	result, err := s.command(ctx, "lease4-get", map[string]any{"ip-address": ip})
 	if err != nil || result == 0 {
 		return err
 	}
-	result, err = s.command(ctx, "lease4-add", map[string]any{"ip-address": ip, "hw-address": macOf(device), "subnet-id": subnetID, "valid-lft": 86400})
+	lease := id.inLease()
+	lease["ip-address"], lease["subnet-id"], lease["valid-lft"] = ip, subnetID, 86400
+	result, err = s.command(ctx, "lease4-add", lease)
 	if err == nil && result != 0 {
 		err = fmt.Errorf("cannot add a lease: lease4-add: result %d", result)
 	}
@@ -182,7 +188,7 @@ func (s *server) release(ctx context.Context, address netip.Addr) error {
 func (fx *fixture) settleLeases(ctx context.Context) error {
 	for device := range fx.fleet.leased {
 		for _, s := range fx.keas {
-			if err := s.lease(ctx, 1, device, addressOf(device)); err != nil {
+			if err := s.lease(ctx, 1, byMAC(device), addressOf(device)); err != nil {
 				return fmt.Errorf("cannot lease %s on %s: %w", addressOf(device), s.name, err)
 			}
 		}

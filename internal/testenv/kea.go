@@ -17,7 +17,7 @@ import (
 	"testing"
 )
 
-// A Kea is a real kea-dhcp4.
+// A Kea is a real kea-dhcp4 or kea-dhcp6.
 type Kea struct {
 	URL    string // of its API
 	Port   int    // of its API
@@ -46,7 +46,7 @@ func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
 	if _, err := hackBin("kea"); err != nil { // Install first, outside the start timeout.
 		return nil, nil, err
 	}
-	k := &Kea{Port: o.Port, Dir: dir, Config: filepath.Join(dir, "kea-dhcp4.json"), options: o}
+	k := &Kea{Port: o.Port, Dir: dir, Config: filepath.Join(dir, "kea-dhcp"+o.version()+".json"), options: o}
 	if k.Port == 0 {
 		port, err := freePort()
 		if err != nil {
@@ -162,7 +162,7 @@ func (k *Kea) answers(ctx context.Context) error {
 		}
 		return conn.Close()
 	}
-	body := bytes.NewReader([]byte(`{"command": "version-get", "service": ["dhcp4"]}`))
+	body := bytes.NewReader([]byte(`{"command": "version-get"}`))
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, k.URL, body)
 	if err != nil {
 		return fmt.Errorf("cannot create a request: %w", err)

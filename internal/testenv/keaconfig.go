@@ -24,7 +24,10 @@ const (
 // KeaOptions configures a Kea. The zero value means hosts in memory, plain HTTP without
 // authentication, one subnet and no DHCP traffic.
 type KeaOptions struct {
-	// Subnets replace the default one, DefaultSubnet.
+	// DHCPv6 starts kea-dhcp6 instead of kea-dhcp4. Both daemons can use the same database.
+	DHCPv6 bool
+
+	// Subnets replace the default one, DefaultSubnet or DefaultSubnet6.
 	Subnets []Subnet
 
 	// Hooks replace the default host_cmds, subnet_cmds and lease_cmds. An
@@ -54,8 +57,8 @@ type KeaOptions struct {
 	// Interfaces to serve DHCP on.
 	Interfaces []string
 
-	// DHCPPort and RelayPort replace port 67 for requests and for responses to relays. Zero keeps
-	// the default.
+	// DHCPPort and RelayPort replace port 67 or 547 for requests and for responses to relays. Zero
+	// keeps the default.
 	DHCPPort, RelayPort int
 
 	// SharedNetworks contains extra settings for shared networks, by name.
@@ -70,7 +73,7 @@ type KeaOptions struct {
 	// Port of the API. Zero picks a free one.
 	Port int
 
-	// Extra is merged into Dhcp4 last and overrides other settings.
+	// Extra is merged into Dhcp4 or Dhcp6 last and overrides other settings.
 	Extra map[string]any
 }
 
@@ -106,9 +109,14 @@ func DefaultSubnet() Subnet {
 	return Subnet{ID: 1, Prefix: "10.123.0.0/24", Pools: []string{"10.123.0.100 - 10.123.0.200"}}
 }
 
+// DefaultSubnet6 is the DefaultSubnet of kea-dhcp6.
+func DefaultSubnet6() Subnet {
+	return Subnet{ID: 1, Prefix: "2001:db8:123::/64", Pools: []string{"2001:db8:123::100 - 2001:db8:123::200"}}
+}
+
 // writeKeaConfig writes the configuration of a Kea whose API is at port.
 func writeKeaConfig(file string, o KeaOptions, port int) error {
-	b, err := json.MarshalIndent(map[string]any{"Dhcp4": dhcp4(o, port)}, "", "  ")
+	b, err := json.MarshalIndent(map[string]any{"Dhcp" + o.version(): daemonConfig(o, port)}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("cannot write Kea's configuration as JSON: %w", err)
 	}
@@ -118,17 +126,17 @@ func writeKeaConfig(file string, o KeaOptions, port int) error {
 	return nil
 }
 
-func dhcp4(o KeaOptions, port int) map[string]any {
-	subnets, networks := subnets(o.Subnets, o.SharedNetworks)
+func daemonConfig(o KeaOptions, port int) map[string]any {
+	subnets, networks := subnets(o)
 	out := map[string]any{
-		"interfaces-config": map[string]any{"interfaces": append([]string{}, o.Interfaces...)},
-		"control-sockets":   []any{controlSocket(o, port)},
-		"lease-database":    map[string]any{"type": "memfile", "persist": o.PersistLeases},
-		"hooks-libraries":   hooks(o),
-		"subnet4":           subnets,
-		"shared-networks":   networks,
+		"interfaces-config":    map[string]any{"interfaces": append([]string{}, o.Interfaces...)},
+		"control-sockets":      []any{controlSocket(o, port)},
+		"lease-database":       map[string]any{"type": "memfile", "persist": o.PersistLeases},
+		"hooks-libraries":      hooks(o),
+		"subnet" + o.version(): subnets,
+		"shared-networks":      networks,
 		"loggers": []any{map[string]any{
-			"name": "kea-dhcp4", "severity": "INFO",
+			"name": "kea-dhcp" + o.version(), "severity": "INFO",
 			"output-options": []any{map[string]any{"output": "stdout", "flush": true}},
 		}},
 	}
@@ -161,6 +169,14 @@ func controlSocket(o KeaOptions, port int) map[string]any {
 	return out
 }
 
+// version returns the digit in the names of the daemon and its settings.
+func (o KeaOptions) version() string {
+	if o.DHCPv6 {
+		return "6"
+	}
+	return "4"
+}
+
 func (o KeaOptions) address() string {
 	if o.Address == "" {
 		return "127.0.0.1"
@@ -168,7 +184,7 @@ func (o KeaOptions) address() string {
 	return o.Address
 }
 
-// arguments returns the extra command-line arguments for kea-dhcp4.
+// arguments returns the extra command-line arguments for the daemon.
 func (o KeaOptions) arguments() (out []string) {
 	if o.DHCPPort != 0 {
 		out = append(out, "-p", strconv.Itoa(o.DHCPPort))
@@ -205,8 +221,11 @@ func hooks(o KeaOptions) []any {
 }
 
 // subnets returns the standalone subnets, and the shared networks with their subnets.
-func subnets(in []Subnet, extra map[string]map[string]any) (subnets, networks []any) {
-	if in == nil {
+func subnets(o KeaOptions) (subnets, networks []any) {
+	in := o.Subnets
+	if in == nil && o.DHCPv6 {
+		in = []Subnet{DefaultSubnet6()}
+	} else if in == nil {
 		in = []Subnet{DefaultSubnet()}
 	}
 	subnets, networks = []any{}, []any{}
@@ -219,8 +238,8 @@ func subnets(in []Subnet, extra map[string]map[string]any) (subnets, networks []
 		members[s.SharedNetwork] = append(members[s.SharedNetwork], s.config())
 	}
 	for name, of := range members {
-		network := map[string]any{"name": name, "subnet4": of}
-		maps.Copy(network, extra[name])
+		network := map[string]any{"name": name, "subnet" + o.version(): of}
+		maps.Copy(network, o.SharedNetworks[name])
 		networks = append(networks, network)
 	}
 	return subnets, networks

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	wantAccessPrefix  = "a subnet must be an IPv4 prefix: write it as address/length, for example 10.64.0.0/16"
+	wantAccessPrefix  = "a subnet must be an IPv4 or IPv6 prefix: write it as address/length, for example 10.64.0.0/16 or 2001:db8:64::/48"
 	wantAccessNetwork = "a subnet has host bits set: write the network address, for example 10.64.0.0/16 and not 10.64.0.5/16"
 	wantExpression    = "operator In or NotIn needs values, and Exists or DoesNotExist takes none: write for example {key: team, operator: In, values: [web]}"
 )
@@ -40,7 +40,9 @@ func TestClusterProviderConfigAccess(t *testing.T) {
 		"NoSubnets":      {reason: "All, or none?", object: `{subnets: []}`, want: "should have at least 1 items"},
 		"Address":        {reason: "An address is no prefix.", object: `{subnets: [10.64.0.1]}`, want: wantAccessPrefix},
 		"HostBits":       {reason: "What is meant?", object: `{subnets: [10.64.0.0/16, 10.64.0.5/16]}`, want: wantAccessNetwork},
-		"IPv6":           {reason: "Reservations are IPv4.", object: `{subnets: ["2001:db8::/32"]}`, want: wantAccessPrefix},
+		"IPv6":           {reason: "KeaReservation6s need IPv6 prefixes, in any spelling.", object: `{subnets: [10.0.0.0/8, "2001:db8::/32", "2001:0DB8:0123:4567:89AB:CDEF:0000:0000/112"]}`},
+		"IPv6HostBits":   {reason: "Host bits hide a typing error.", object: `{subnets: ["2001:db8::1/64"]}`, want: wantAccessNetwork},
+		"MappedIPv4":     {reason: "An IPv4-mapped prefix matches no subnet.", object: `{subnets: ["::ffff:10.0.0.0/104"]}`, want: wantAccessPrefix},
 		"EmptySubnet":    {reason: "It says nothing.", object: `{subnets: [""]}`, want: wantAccessPrefix},
 		"Adopt":          {reason: "One of three.", object: `{adopt: Sometimes}`, want: `supported values: "Never", "Unmarked", "Any"`},
 		"NoOperator":     {reason: "A selector that selects nothing by mistake.", object: `{namespaces: {matchExpressions: [{key: team, operator: Is, values: [web]}]}}`, want: `supported values: "In", "NotIn", "Exists", "DoesNotExist"`},

@@ -21,15 +21,16 @@ type Access struct {
 	// +optional
 	Namespaces *NamespaceSelector `json:"namespaces,omitempty"`
 
-	// Subnets lists IPv4 prefixes, for example 10.64.0.0/16. The namespaces may use every
-	// Kea subnet inside one of these prefixes. If omitted, they may use all subnets.
+	// Subnets lists IPv4 and IPv6 prefixes, for example 10.64.0.0/16 and 2001:db8:64::/48. The
+	// namespaces may use every Kea subnet inside one of these prefixes. An IPv4 prefix grants no
+	// IPv6 subnet. If omitted, the namespaces may use all subnets of both IP versions.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:items:MaxLength=18
-	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="a subnet must be an IPv4 prefix: write it as address/length, for example 10.64.0.0/16"
-	// +kubebuilder:validation:items:XValidation:rule="!isCIDR(self) || cidr(self).ip().family() != 4 || string(cidr(self).masked()) == self",message="a subnet has host bits set: write the network address, for example 10.64.0.0/16 and not 10.64.0.5/16"
+	// +kubebuilder:validation:items:MaxLength=43
+	// +kubebuilder:validation:items:XValidation:rule="isCIDR(self)",message="a subnet must be an IPv4 or IPv6 prefix: write it as address/length, for example 10.64.0.0/16 or 2001:db8:64::/48"
+	// +kubebuilder:validation:items:XValidation:rule="!isCIDR(self) || string(cidr(self).masked()) in [string(cidr(self))]",message="a subnet has host bits set: write the network address, for example 10.64.0.0/16 and not 10.64.0.5/16"
 	Subnets []string `json:"subnets,omitzero"`
 
 	// Adopt controls which existing reservations and subnets the namespaces may take over.

@@ -50,7 +50,7 @@ type HAStatus struct {
 
 // ServerStatus is the observed state of one Kea server.
 type ServerStatus struct {
-	// Name is the name of the server in spec.servers.
+	// Name is the name of the server in spec.servers or spec.dhcp6.servers.
 	Name string `json:"name"`
 
 	// State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
@@ -115,7 +115,7 @@ type ProviderConfigStatus struct {
 	// +optional
 	Serving string `json:"serving,omitempty"`
 
-	// Servers lists the last observed state of each Kea server.
+	// Servers lists the last observed state of each kea-dhcp4 server.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -132,4 +132,8 @@ type ProviderConfigStatus struct {
 	// automatically.
 	// +optional
 	OrphanSubnets int64 `json:"orphanSubnets,omitempty"`
+
+	// DHCP6 is the observed state of the servers in spec.dhcp6.
+	// +optional
+	DHCP6 *DHCP6Status `json:"dhcp6,omitempty"`
 }

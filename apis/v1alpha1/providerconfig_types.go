@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// A Server is the control socket of one kea-dhcp4 process.
+// A Server is the control socket of one kea-dhcp4 or kea-dhcp6 process.
 type Server struct {
 	// Name identifies the server in conditions and metrics, for example kea1.
 	// +kubebuilder:validation:MaxLength=63
@@ -160,7 +160,7 @@ type TLS struct {
 
 // A ProviderConfigSpec lists the Kea servers and the settings for connecting to them.
 type ProviderConfigSpec struct {
-	// Servers lists a single Kea server, or all members of one HA group including the backup
+	// Servers lists a single kea-dhcp4 server, or all members of one HA group including the backup
 	// servers. The provider writes each reservation to every server that has the reservation's
 	// subnet.
 	// +listType=map
@@ -176,6 +176,11 @@ type ProviderConfigSpec struct {
 	// +optional
 	// +kubebuilder:default={storage: Auto, shared: false, persist: Never}
 	Hosts Hosts `json:"hosts,omitzero"`
+
+	// DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
+	// hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+	// +optional
+	DHCP6 *DHCP6 `json:"dhcp6,omitempty"`
 
 	// Credentials for Kea's basic authentication. They apply to servers that have no credentials of
 	// their own.
@@ -209,18 +214,19 @@ type ProviderConfigSpec struct {
 	SnapshotInterval metav1.Duration `json:"snapshotInterval,omitzero"`
 }
 
-// A ProviderConfig configures the Kea servers for the KeaReservations and KeaSubnets in its own
-// namespace.
+// A ProviderConfig configures the Kea servers for the managed resources in its own namespace.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Namespaced,categories={crossplane,provider,kea},shortName=keapc
 // +kubebuilder:validation:XValidation:rule="self.spec.credentials.source != 'Environment' && self.spec.servers.all(s, !has(s.credentials) || s.credentials.source != 'Environment')",message="a ProviderConfig cannot use the provider's environment: set credentials.source to Secret"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.credentials) || s.credentials.source != 'Environment')",message="a ProviderConfig cannot use the provider's environment: set dhcp6.servers[].credentials.source to Secret"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
 // +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
+// +kubebuilder:printcolumn:name="DHCP6",type="string",JSONPath=".status.dhcp6.serving",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -299,10 +305,10 @@ type PoolTemplate struct {
 type ClusterProviderConfigSpec struct {
 	ProviderConfigSpec `json:",inline"`
 
-	// Access lists which namespaces may use which subnets. A KeaReservation is allowed if one entry
-	// matches both its namespace and its subnet. A KeaSubnet also requires manageSubnets in that
-	// entry. If the list is empty or omitted, every namespace may use and manage every subnet, with
-	// adopt: Any.
+	// Access lists which namespaces may use which subnets. A KeaReservation or KeaReservation6 is
+	// allowed if one entry matches both its namespace and its subnet. A KeaSubnet also requires
+	// manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
+	// manage every subnet, with adopt: Any.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
@@ -326,8 +332,7 @@ type ClusterProviderConfigSpec struct {
 	FormerClusterUIDs []string `json:"formerClusterUIDs,omitempty"`
 }
 
-// A ClusterProviderConfig configures the Kea servers for KeaReservations and KeaSubnets in all
-// namespaces.
+// A ClusterProviderConfig configures the Kea servers for the managed resources in all namespaces.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -338,11 +343,15 @@ type ClusterProviderConfigSpec struct {
 // +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.credentials) || !has(s.credentials.secretRef) || (has(s.credentials.secretRef.__namespace__) && size(s.credentials.secretRef.__namespace__) > 0))",message="servers[].credentials.secretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
 // +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.caSecretRef) || (has(s.tls.caSecretRef.__namespace__) && size(s.tls.caSecretRef.__namespace__) > 0))",message="servers[].tls.caSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
 // +kubebuilder:validation:XValidation:rule="self.spec.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef) || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__) > 0))",message="servers[].tls.clientCertificateSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.credentials) || !has(s.credentials.secretRef) || (has(s.credentials.secretRef.__namespace__) && size(s.credentials.secretRef.__namespace__) > 0))",message="dhcp6.servers[].credentials.secretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.tls) || !has(s.tls.caSecretRef) || (has(s.tls.caSecretRef.__namespace__) && size(s.tls.caSecretRef.__namespace__) > 0))",message="dhcp6.servers[].tls.caSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef) || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__) > 0))",message="dhcp6.servers[].tls.clientCertificateSecretRef needs a namespace, because a ClusterProviderConfig is cluster-scoped"
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SERVING",type="string",JSONPath=".status.serving"
 // +kubebuilder:printcolumn:name="USERS",type="integer",JSONPath=".status.users"
 // +kubebuilder:printcolumn:name="VERSION",type="string",JSONPath=".status.servers[*].version"
 // +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
+// +kubebuilder:printcolumn:name="DHCP6",type="string",JSONPath=".status.dhcp6.serving",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type ClusterProviderConfig struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -27,8 +27,8 @@ const keyCA = "ca.crt"
 // ClusterProviderConfig uses the credentials by setting credentials.source to Environment. The zero
 // value names no server.
 type Environment struct {
-	// URLs are the only servers that receive the credentials.
-	URLs []string
+	// URLs and DHCP6URLs are the only servers that receive the credentials.
+	URLs, DHCP6URLs []string
 	// TLS contains the server name and the verification setting. It is nil for Go's defaults.
 	TLS *v1alpha1.TLS
 
@@ -47,6 +47,11 @@ func (e Environment) HasCredentials() bool {
 	return e.Username != "" || e.HasFiles() || e.TLSSecret.Name != ""
 }
 
+// lists reports whether the environment names a server.
+func (e Environment) lists(url string) bool {
+	return slices.Contains(e.URLs, url) || slices.Contains(e.DHCP6URLs, url)
+}
+
 // HasFiles reports whether the environment names certificate files.
 func (e Environment) HasFiles() bool { return e.CAFile != "" || e.CertFile != "" }
 
@@ -63,7 +68,8 @@ func (e Environment) SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace st
 // AddCredentials adds an entry to secrets for each server whose credentials come from the
 // environment. The entry contains the credentials, or the reason why the server must not get them.
 // Resolve treats these entries like Secrets, so it also keeps the last usable credentials while a
-// file is being replaced.
+// file is being replaced. Server names are unique only within a DHCP version, so pass a spec from
+// SpecOf.
 func (e Environment) AddCredentials(secrets Secrets, spec *v1alpha1.ProviderConfigSpec, namespace string) {
 	for _, server := range environmentServers(spec) {
 		var entry Secret
@@ -86,9 +92,9 @@ func usesEnvironment(c *v1alpha1.Credentials) bool {
 
 func environmentServers(spec *v1alpha1.ProviderConfigSpec) []*v1alpha1.Server {
 	var out []*v1alpha1.Server
-	for i := range spec.Servers {
-		if usesEnvironment(credentialsOf(spec, &spec.Servers[i])) {
-			out = append(out, &spec.Servers[i])
+	for _, server := range allServers(spec) {
+		if usesEnvironment(credentialsOf(spec, &server)) {
+			out = append(out, &server)
 		}
 	}
 	return out
@@ -103,8 +109,8 @@ func (e Environment) authorize(url string, settings *v1alpha1.TLS, namespace str
 		return errors.New("a ProviderConfig cannot use the provider's environment: " + useSecret)
 	case len(e.URLs) == 0:
 		return errors.New("credentials.source is Environment, but the provider runs without KEA_URL: set the KEA_* variables, or " + useSecret)
-	case !slices.Contains(e.URLs, url):
-		return fmt.Errorf("the credentials from the environment are sent only to the servers in KEA_URL and KEA_SECONDARY_URLS, not to %q: add the server there, or %s", url, useSecret)
+	case !e.lists(url):
+		return fmt.Errorf("the credentials from the environment are sent only to the servers in KEA_URL and KEA_SECONDARY_URLS, not to %q: add the server there (a kea-dhcp6 server to KEA_DHCP6_URL or KEA_DHCP6_SECONDARY_URLS), or %s", url, useSecret)
 	case ptr.Deref(settings, v1alpha1.TLS{}) != ptr.Deref(e.TLS, v1alpha1.TLS{}):
 		return errors.New("with credentials.source Environment, tls must contain only the values of KEA_TLS_SERVER_NAME and KEA_TLS_INSECURE: correct tls, or " + useSecret)
 	case !e.HasCredentials():

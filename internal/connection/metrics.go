@@ -21,22 +21,31 @@ import (
 // Labels of metrics.
 const (
 	labelConfig = "config"
+	labelDaemon = "daemon"
 	labelServer = "server"
 )
+
+// DaemonLabel returns the value of the daemon label in metrics: dhcp4 or dhcp6.
+func DaemonLabel(family kea.Family) string {
+	if family == kea.DHCPv6 {
+		return "dhcp6"
+	}
+	return "dhcp4"
+}
 
 // commandDuration counts the commands to each server by duration and result.
 var commandDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
 	Name:    "provider_kea_command_duration_seconds",
-	Help:    "Duration of Kea commands, by provider configuration, server, command and result (ok or error).",
+	Help:    "Duration of Kea commands, by provider configuration, daemon, server, command and result (ok or error).",
 	Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5, 10},
-}, []string{labelConfig, labelServer, "command", "result"})
+}, []string{labelConfig, labelDaemon, labelServer, "command", "result"})
 
 // orphans and orphanSubnets count the objects in Kea whose resources do not exist.
 var (
 	orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphans",
-		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the KeaReservation does not exist.",
-	}, []string{labelConfig})
+		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the KeaReservation or KeaReservation6 does not exist.",
+	}, []string{labelConfig, labelDaemon})
 	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphan_subnets",
 		Help: "Number of orphaned subnets: the ownership marker names this cluster, but the KeaSubnet does not exist.",
@@ -44,7 +53,9 @@ var (
 )
 
 // SetOrphans sets the metric for the number of devices with an orphaned reservation.
-func SetOrphans(ref Ref, n int64) { orphans.WithLabelValues(metricName(ref)).Set(float64(n)) }
+func (sets *Sets) SetOrphans(ref Ref, n int64) {
+	orphans.With(sets.labels(ref)).Set(float64(n))
+}
 
 // SetOrphanSubnets sets the metric for the number of orphaned subnets.
 func SetOrphanSubnets(ref Ref, n int64) {
@@ -52,9 +63,16 @@ func SetOrphanSubnets(ref Ref, n int64) {
 }
 
 // ForgetOrphans removes a provider configuration from the orphan metrics.
-func ForgetOrphans(ref Ref) {
-	orphans.DeleteLabelValues(metricName(ref))
-	orphanSubnets.DeleteLabelValues(metricName(ref))
+func (sets *Sets) ForgetOrphans(ref Ref) {
+	orphans.Delete(sets.labels(ref))
+	if sets.family == kea.DHCPv4 {
+		orphanSubnets.DeleteLabelValues(metricName(ref))
+	}
+}
+
+// labels returns the labels that identify the set of a provider configuration.
+func (sets *Sets) labels(ref Ref) prometheus.Labels {
+	return prometheus.Labels{labelConfig: metricName(ref), labelDaemon: DaemonLabel(sets.family)}
 }
 
 func init() { // controller-runtime's registry is global too.
@@ -64,27 +82,39 @@ func init() { // controller-runtime's registry is global too.
 // Metrics that Sets.Collect computes.
 var (
 	configUpDesc = prometheus.NewDesc("provider_kea_config_up",
-		"1 if at least one server of the provider configuration is up and the Secrets are usable, otherwise 0.", []string{labelConfig}, nil)
+		"1 if at least one of the provider configuration's servers for this daemon is up and the Secrets are usable, otherwise 0.", []string{labelConfig, labelDaemon}, nil)
 	serverUpDesc = prometheus.NewDesc("provider_kea_server_up",
-		"1 if the server responds and is usable, otherwise 0.", []string{labelConfig, labelServer}, nil)
+		"1 if the server responds and is usable, otherwise 0.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	haStateDesc = prometheus.NewDesc("provider_kea_server_ha_state",
-		"Number of the server's high-availability relationships in this state. Absent while the server is down.", []string{labelConfig, labelServer, "state"}, nil)
+		"Number of the server's high-availability relationships in this state. Absent while the server is down.", []string{labelConfig, labelDaemon, labelServer, "state"}, nil)
 	reservationsDesc = prometheus.NewDesc("provider_kea_reservations",
-		"Host reservations on the server at the last snapshot, including unmanaged ones.", []string{labelConfig, labelServer}, nil)
+		"Host reservations on the server at the last snapshot, including unmanaged ones.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	subnetsDesc = prometheus.NewDesc("provider_kea_subnets",
-		"Subnets on the server, including unmanaged ones.", []string{labelConfig, labelServer}, nil)
+		"Subnets on the server, including unmanaged ones.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	mirrorAgeDesc = prometheus.NewDesc("provider_kea_mirror_age_seconds",
-		"Time since the last snapshot of the server.", []string{labelConfig, labelServer}, nil)
+		"Time since the last snapshot of the server.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	reservationConditionsDesc = prometheus.NewDesc("provider_kea_keareservation_conditions",
 		"Number of KeaReservations by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
+	reservation6ConditionsDesc = prometheus.NewDesc("provider_kea_keareservation6_conditions",
+		"Number of KeaReservation6s by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 	subnetConditionsDesc = prometheus.NewDesc("provider_kea_keasubnet_conditions",
 		"Number of KeaSubnets by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 )
 
 // conditionsDescs contains the conditions metric of each kind.
 var conditionsDescs = map[string]*prometheus.Desc{
-	v1alpha1.KeaReservationKind: reservationConditionsDesc,
-	v1alpha1.KeaSubnetKind:      subnetConditionsDesc,
+	v1alpha1.KeaReservationKind:  reservationConditionsDesc,
+	v1alpha1.KeaReservation6Kind: reservation6ConditionsDesc,
+	v1alpha1.KeaSubnetKind:       subnetConditionsDesc,
+}
+
+// Describe implements prometheus.Collector. Both Sets report the same metrics.
+func (f Families) Describe(out chan<- *prometheus.Desc) { f.DHCP4.Describe(out) }
+
+// Collect implements prometheus.Collector.
+func (f Families) Collect(out chan<- prometheus.Metric) {
+	f.DHCP4.Collect(out)
+	f.DHCP6.Collect(out)
 }
 
 // Describe implements prometheus.Collector.
@@ -107,9 +137,12 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
 	for ref, e := range entries {
-		config := metricName(ref)
+		if errors.Is(e.err, ErrNoDHCP6) {
+			continue // A daemon that is not configured is not down.
+		}
+		config, daemon := metricName(ref), DaemonLabel(sets.family)
 		if e.set == nil {
-			gauge(configUpDesc, 0, config)
+			gauge(configUpDesc, 0, config, daemon)
 			continue
 		}
 		tried, serves := false, false
@@ -117,21 +150,21 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 			up := st.State == servers.Up
 			if st.State != "" { // The first snapshot has been attempted.
 				tried, serves = true, serves || up
-				gauge(serverUpDesc, oneIf(up), config, st.Name)
+				gauge(serverUpDesc, oneIf(up), config, daemon, st.Name)
 			}
 			if up {
 				for state, n := range haStates(st.HA) {
-					gauge(haStateDesc, float64(n), config, st.Name, state)
+					gauge(haStateDesc, float64(n), config, daemon, st.Name, state)
 				}
 			}
 			if !st.LastRead.IsZero() {
-				gauge(reservationsDesc, float64(st.Reservations), config, st.Name)
-				gauge(subnetsDesc, float64(len(e.set.Mirror.Subnets(st.Name))), config, st.Name)
-				gauge(mirrorAgeDesc, time.Since(st.LastRead).Seconds(), config, st.Name)
+				gauge(reservationsDesc, float64(st.Reservations), config, daemon, st.Name)
+				gauge(subnetsDesc, float64(len(e.set.Mirror.Subnets(st.Name))), config, daemon, st.Name)
+				gauge(mirrorAgeDesc, time.Since(st.LastRead).Seconds(), config, daemon, st.Name)
 			}
 		}
 		if tried {
-			gauge(configUpDesc, oneIf(serves && e.err == nil), config)
+			gauge(configUpDesc, oneIf(serves && e.err == nil), config, daemon)
 		}
 	}
 	// Missing provider configurations share an empty label, which bounds the number of time series.
@@ -196,15 +229,17 @@ func (sets *Sets) SetConditions(kind string, counts map[ResourceCondition]int) {
 }
 
 // forgetCommands removes a provider configuration from the metrics of commands.
-func forgetCommands(ref Ref) {
-	commandDuration.DeletePartialMatch(prometheus.Labels{labelConfig: metricName(ref)})
+func (sets *Sets) forgetCommands(ref Ref) {
+	commandDuration.DeletePartialMatch(sets.labels(ref))
 }
 
 // forgetServers removes the servers that a provider configuration no longer has from the metrics of commands.
-func forgetServers(ref Ref, before, now []servers.ServerConfig) {
+func (sets *Sets) forgetServers(ref Ref, before, now []servers.ServerConfig) {
 	for _, s := range before {
 		if !hasServer(now, s.Name) {
-			commandDuration.DeletePartialMatch(prometheus.Labels{labelConfig: metricName(ref), labelServer: s.Name})
+			labels := sets.labels(ref)
+			labels[labelServer] = s.Name
+			commandDuration.DeletePartialMatch(labels)
 		}
 	}
 }
@@ -224,7 +259,7 @@ func metricName(ref Ref) string {
 // countCommands makes the clients of a set count their commands. A command that ends after its
 // server was removed does not count, as it would leave a metric behind.
 func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
-	name := metricName(ref)
+	name, daemon := metricName(ref), DaemonLabel(sets.family)
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
 		server := cfg.Servers[i].Name
@@ -236,7 +271,7 @@ func (sets *Sets) countCommands(cfg *servers.Config, ref Ref) {
 			sets.mu.Lock()
 			defer sets.mu.Unlock()
 			if hasServer(sets.entries[ref].servers, server) {
-				commandDuration.WithLabelValues(name, server, command, result).Observe(took.Seconds())
+				commandDuration.WithLabelValues(name, daemon, server, command, result).Observe(took.Seconds())
 			}
 		}
 	}

@@ -59,7 +59,7 @@ func (n Network) Apply(ref Ref, cfg *servers.Config) {
 		if ref.Namespace != "" {
 			n.TenantHosts.restrict(s)
 		}
-		inEnvironment := ref.Namespace == "" && slices.Contains(n.Environment.URLs, s.Kea.URL)
+		inEnvironment := ref.Namespace == "" && n.Environment.lists(s.Kea.URL)
 		s.Kea.DisableKeepAlives = inEnvironment && n.Environment.DisableKeepAlives
 		s.Kea.TLSNames = tlsFields
 		if inEnvironment {

@@ -47,9 +47,9 @@ func SecretNames(spec *v1alpha1.ProviderConfigSpec, namespace string) []types.Na
 			out = append(out, n)
 		}
 	}
-	for i := range spec.Servers {
-		add(credentialsOf(spec, &spec.Servers[i]).SecretRef)
-		if t := tlsOf(spec, &spec.Servers[i]); t != nil {
+	for _, server := range allServers(spec) {
+		add(credentialsOf(spec, &server).SecretRef)
+		if t := tlsOf(spec, &server); t != nil {
 			if t.CASecretRef != nil {
 				add(&t.CASecretRef.SecretReference)
 			}
@@ -71,6 +71,7 @@ func Resolve(spec *v1alpha1.ProviderConfigSpec, namespace string, s Secrets) (se
 // its credentials and its TLS settings. The parts are resolved separately. Each is represented by a
 // Server that contains only the name, the URL and that part.
 type resolver struct {
+	family    kea.Family
 	namespace string
 	secrets   Secrets
 	// former maps each partKey to the part's last usable Secrets, which are the fallback when the
@@ -103,7 +104,7 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		login, loginSecrets, loginErr := r.part(loginPart)
 		secure, tlsSecrets, tlsErr := r.part(tlsPart)
 		out := servers.ServerConfig{Name: s.Name, Kea: kea.Config{
-			URL: s.URL, Timeout: spec.Timeout.Duration, TLS: secure.TLS, CAHint: secure.CAHint,
+			Family: r.family, URL: s.URL, Timeout: spec.Timeout.Duration, TLS: secure.TLS, CAHint: secure.CAHint,
 			Username: login.Username, Password: login.Password, OtherLogins: login.OtherLogins, LoginHint: login.LoginHint,
 		}}
 		switch {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	reservations "github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -22,7 +23,10 @@ import (
 // except that calls of Resolve, Open, Fail, Close and Release for the same provider configuration
 // must not overlap.
 type Sets struct {
-	mu      sync.Mutex // guards all fields except running and lock
+	// family is the DHCP version of all servers.
+	family kea.Family
+
+	mu      sync.Mutex // guards the fields below, except running and lock
 	entries map[Ref]entry
 	secrets map[Ref]usedSecrets
 	// changed is closed, and replaced, when an entry is added, replaced or removed.
@@ -57,10 +61,13 @@ type usedSecrets struct {
 	parts map[string]Secrets
 }
 
-// NewSets returns an empty Sets.
+// NewSets returns an empty Sets for kea-dhcp4 servers. See also NewFamilies.
 func NewSets() *Sets {
 	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{}), lock: servers.NewLock()}
 }
+
+// Family returns the DHCP version of the servers.
+func (sets *Sets) Family() kea.Family { return sets.family }
 
 // Wait blocks until all sets have stopped. A set may outlive its context by a few seconds, to save
 // its last changes.
@@ -163,7 +170,7 @@ func (sets *Sets) entry(ref Ref) (entry, bool) {
 // the set runs and the provider configuration has the same settings for it. The server's Err is
 // then a SecretError with Kept, and Open uses the server nevertheless.
 func (sets *Sets) Resolve(ref Ref, uid types.UID, spec *v1alpha1.ProviderConfigSpec, s Secrets) (servers.Config, string) {
-	r := resolver{namespace: ref.Namespace, secrets: s}
+	r := resolver{family: sets.family, namespace: ref.Namespace, secrets: s}
 	sets.mu.Lock()
 	if before := sets.secrets[ref]; sets.entries[ref].set != nil && before.uid == uid {
 		r.former = before.parts
@@ -225,8 +232,11 @@ func checkSecrets(servers []servers.ServerConfig) error {
 
 // start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
-	// Subnets come first, because Kea refuses reservations in a subnet that it does not have.
-	cfg.Restorers, cfg.Lock = []servers.NewRestorer{subnets.NewRestorer, reservations.NewRestorer}, sets.lock
+	cfg.Restorers, cfg.Lock = []servers.NewRestorer{reservations.NewRestorer}, sets.lock
+	if sets.family == kea.DHCPv4 {
+		// Subnets come first, because Kea refuses reservations in a subnet that it does not have.
+		cfg.Restorers = slices.Insert(cfg.Restorers, 0, subnets.NewRestorer)
+	}
 	made, err := servers.New(cfg)
 	if err != nil {
 		return nil, err
@@ -247,7 +257,7 @@ func (sets *Sets) reconfigure(ref Ref, before entry, cfg servers.Config, fingerp
 		sets.update(ref, func(e *entry) { e.fingerprint, e.servers = before.fingerprint, before.servers })
 		return nil, err
 	}
-	forgetServers(ref, before.servers, cfg.Servers)
+	sets.forgetServers(ref, before.servers, cfg.Servers)
 	return departed, nil
 }
 
@@ -290,7 +300,7 @@ func (sets *Sets) refuseNew(ref Ref, err error) {
 // Close stops the set of a deleted provider configuration and removes its metrics.
 func (sets *Sets) Close(ref Ref) {
 	sets.replace(ref, nil)
-	forgetCommands(ref)
+	sets.forgetCommands(ref)
 }
 
 // Release stops the set of a provider configuration that has moved to another shard.

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -29,13 +30,28 @@ type Target struct {
 	// Servers is Spec with its Secrets resolved. Servers.Cluster is the cluster UID in ownership
 	// markers, or "" without a cluster.
 	Servers servers.Config
+	// Family is the DHCP version of Servers.
+	Family kea.Family
+	// DHCP6 is the target for the kea-dhcp6 servers, or nil if there are none. Its Spec contains
+	// the servers and hosts of spec.dhcp6 in place of those for kea-dhcp4. Resolve sets DHCP6.
+	DHCP6 *Target
 }
 
-// Resolve sets t.Servers from t.Spec and the Secrets that Environment.SecretNames lists.
+// Resolve sets t.Servers and t.DHCP6 from t.Spec and the Secrets that Environment.SecretNames lists.
 func (t *Target) Resolve(cluster string, secrets Secrets) {
-	spec := &t.Spec.ProviderConfigSpec
+	t.DHCP6 = nil
+	if spec := SpecOf(kea.DHCPv6, &t.Spec.ProviderConfigSpec); spec != nil {
+		dhcp6 := *t
+		dhcp6.Family, dhcp6.Spec.ProviderConfigSpec = kea.DHCPv6, *spec
+		dhcp6.resolveServers(spec, cluster, secrets)
+		t.DHCP6 = &dhcp6
+	}
+	t.resolveServers(SpecOf(kea.DHCPv4, &t.Spec.ProviderConfigSpec), cluster, secrets)
+}
+
+func (t *Target) resolveServers(spec *v1alpha1.ProviderConfigSpec, cluster string, secrets Secrets) {
 	t.Network.Environment.AddCredentials(secrets, spec, t.Ref.Namespace)
-	t.Servers, _ = Resolve(spec, t.Ref.Namespace, secrets)
+	t.Servers, _ = (&resolver{family: t.Family, namespace: t.Ref.Namespace, secrets: secrets}).resolve(spec)
 	t.Servers.Cluster = cluster
 	t.Network.Apply(t.Ref, &t.Servers)
 }

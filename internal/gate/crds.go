@@ -39,6 +39,11 @@ type CRD struct {
 
 	// Remedy is logged when the CRD is missing. Leave it empty for a CRD that is normally absent.
 	Remedy string
+
+	// Optional is true for the CRD of a feature that many installations do not use. The gate
+	// reports neither the missing CRD nor the missing permissions of the parts that need the CRD
+	// until Gate.Require is called.
+	Optional bool
 }
 
 func (c CRD) name() string { return c.GroupResource().String() }
@@ -181,6 +186,8 @@ var (
 	KeaReservations = managed(v1alpha1.KeaReservationGroupResource)
 	KeaSubnets      = managed(v1alpha1.KeaSubnetGroupResource)
 
+	KeaReservation6s = optional(managed(v1alpha1.KeaReservation6GroupResource))
+
 	// ProviderConfigUsages exists only in clusters that ran an older version of the provider,
 	// because Crossplane does not delete CRDs on upgrade.
 	ProviderConfigUsages = CRD{GroupVersionResource: v1alpha1.SchemeGroupVersion.WithResource("providerconfigusages")}
@@ -201,6 +208,11 @@ func managed(r schema.GroupResource) CRD {
 		GroupVersionResource: r.WithVersion(v1alpha1.SchemeGroupVersion.Version),
 		Remedy:               "with Crossplane, activate it in a ManagedResourceActivationPolicy; without Crossplane, apply package/crds",
 	}
+}
+
+func optional(crd CRD) CRD {
+	crd.Optional = true
+	return crd
 }
 
 // ToConnect returns the requirements for using the given kinds of provider configuration: their

@@ -20,7 +20,7 @@
 // Concurrency:
 //   - Start runs reviewLoop, one goroutine per part and two per CRD. It returns when all of them
 //     have exited.
-//   - Gate.mu guards granted and changed. No other code is called while it is held.
+//   - Gate.mu guards granted, required and changed. No other code is called while it is held.
 //   - parts and needs are set before Start and are read-only afterwards.
 //   - Closing changed wakes all parts, which then check their needs again.
 //   - Each permissionReport and repeatLogger is used by a single goroutine.

@@ -85,6 +85,9 @@ type Gate struct {
 	// granted is the result of the last review.
 	granted map[Permission]bool
 
+	// required contains the names of the optional CRDs that are in use.
+	required map[string]bool
+
 	// changed is closed, and replaced, when CRDs or permissions have changed.
 	changed chan struct{}
 }
@@ -108,7 +111,7 @@ func New(mgr ctrl.Manager, o Options) (*Gate, error) {
 	if o.AskEvery == 0 {
 		o.AskEvery = askEvery
 	}
-	g := &Gate{options: o, log: o.Logger, ask: make(chan struct{}, 1), changed: make(chan struct{})}
+	g := &Gate{options: o, log: o.Logger, ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{})}
 	g.clients.crds, g.clients.access = crds, &access{reviews: auth.SelfSubjectAccessReviews()}
 	if err := mgr.Add(g); err != nil {
 		return nil, fmt.Errorf("cannot add the gate to the manager: %w", err)
@@ -161,6 +164,26 @@ func (g *Gate) Lacks(crd CRD) bool {
 	return g.crds.known() && (len(missing) > 0 || !g.isGranted(MayWatch(crd.GroupResource())...))
 }
 
+// Require declares that an optional CRD is in use. From then on, the gate reports the CRD and the
+// permissions of its parts while they are missing. Require does not block.
+func (g *Gate) Require(crd CRD) {
+	g.mu.Lock()
+	before := g.required[crd.name()]
+	g.required[crd.name()] = true
+	g.mu.Unlock()
+	if !before {
+		g.notify()
+		g.askNow()
+	}
+}
+
+// isUnused reports whether a need contains an optional CRD that is not in use.
+func (g *Gate) isUnused(n Need) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.ContainsFunc(n.CRDs, func(crd CRD) bool { return crd.Optional && !g.required[crd.name()] })
+}
+
 // reviewLoop reviews the permissions periodically and when a CRD changes, until ctx is canceled.
 func (g *Gate) reviewLoop(ctx context.Context) {
 	t := permissionReport{log: g.log, announce: g.options.Announce}
@@ -188,17 +211,19 @@ func (g *Gate) reviewLoop(ctx context.Context) {
 	}
 }
 
-// review asks the API server about all needed permissions, and returns the missing ones.
+// review asks the API server about all needed permissions, and returns the missing permissions
+// that are worth reporting.
 func (g *Gate) review(ctx context.Context) ([]Permission, error) {
 	var lacking []Permission
 	granted := map[Permission]bool{}
-	for _, p := range g.needed() {
+	inUse := g.needed(slices.DeleteFunc(slices.Clone(g.needs), g.isUnused))
+	for _, p := range g.needed(g.needs) {
 		ok, err := g.clients.access.allowed(ctx, p)
 		if err != nil {
 			return nil, err
 		}
 		granted[p] = ok
-		if !ok {
+		if !ok && slices.Contains(inUse, p) {
 			lacking = append(lacking, p)
 		}
 	}
@@ -209,13 +234,13 @@ func (g *Gate) review(ctx context.Context) ([]Permission, error) {
 	return lacking, nil
 }
 
-// needed returns the permissions of all needs whose CRDs are served.
-func (g *Gate) needed() []Permission {
+// needed returns the permissions of the needs whose CRDs are served.
+func (g *Gate) needed(needs []Need) []Permission {
 	if !g.crds.known() {
 		return toSeeCRDs
 	}
 	var out []Permission
-	for _, n := range g.needs {
+	for _, n := range needs {
 		if _, missing := g.crds.split(n.CRDs); len(missing) > 0 {
 			continue
 		}

@@ -50,7 +50,7 @@ func (g *Gate) await(ctx context.Context, p Part) (CRDs, bool) {
 		case !g.crds.known():
 		case len(missing) == 0 && g.isGranted(p.Permissions...):
 			return crds, true
-		case len(missing) > 0 && missing[0].Remedy != "":
+		case len(missing) > 0 && missing[0].Remedy != "" && !g.isUnused(p.Need):
 			if text := waitingText(p, missing); text != waiting {
 				g.log.Info(text, "warning", "the controller waits for its CustomResourceDefinitions")
 				waiting = text

@@ -37,15 +37,18 @@ spec:
       name: REASON
       priority: 1
       type: string
+    - jsonPath: .status.dhcp6.serving
+      name: DHCP6
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: |-
-          A ClusterProviderConfig configures the Kea servers for KeaReservations and KeaSubnets in all
-          namespaces.
+        description: A ClusterProviderConfig configures the Kea servers for the managed
+          resources in all namespaces.
         properties:
           apiVersion:
             description: |-
@@ -71,10 +74,10 @@ spec:
             properties:
               access:
                 description: |-
-                  Access lists which namespaces may use which subnets. A KeaReservation is allowed if one entry
-                  matches both its namespace and its subnet. A KeaSubnet also requires manageSubnets in that
-                  entry. If the list is empty or omitted, every namespace may use and manage every subnet, with
-                  adopt: Any.
+                  Access lists which namespaces may use which subnets. A KeaReservation or KeaReservation6 is
+                  allowed if one entry matches both its namespace and its subnet. A KeaSubnet also requires
+                  manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
+                  manage every subnet, with adopt: Any.
                 items:
                   description: An Access entry grants a set of namespaces the use
                     of a set of subnets.
@@ -192,19 +195,19 @@ spec:
                       x-kubernetes-list-type: atomic
                     subnets:
                       description: |-
-                        Subnets lists IPv4 prefixes, for example 10.64.0.0/16. The namespaces may use every
-                        Kea subnet inside one of these prefixes. If omitted, they may use all subnets.
+                        Subnets lists IPv4 and IPv6 prefixes, for example 10.64.0.0/16 and 2001:db8:64::/48. The
+                        namespaces may use every Kea subnet inside one of these prefixes. An IPv4 prefix grants no
+                        IPv6 subnet. If omitted, the namespaces may use all subnets of both IP versions.
                       items:
-                        maxLength: 18
+                        maxLength: 43
                         type: string
                         x-kubernetes-validations:
-                        - message: 'a subnet must be an IPv4 prefix: write it as address/length,
-                            for example 10.64.0.0/16'
-                          rule: isCIDR(self) && cidr(self).ip().family() == 4
+                        - message: 'a subnet must be an IPv4 or IPv6 prefix: write
+                            it as address/length, for example 10.64.0.0/16 or 2001:db8:64::/48'
+                          rule: isCIDR(self)
                         - message: 'a subnet has host bits set: write the network
                             address, for example 10.64.0.0/16 and not 10.64.0.5/16'
-                          rule: '!isCIDR(self) || cidr(self).ip().family() != 4 ||
-                            string(cidr(self).masked()) == self'
+                          rule: '!isCIDR(self) || string(cidr(self).masked()) in [string(cidr(self))]'
                       maxItems: 64
                       minItems: 1
                       type: array
@@ -265,6 +268,213 @@ spec:
                 - message: 'source: Environment does not allow secretRef: set source
                     to Secret, or remove secretRef'
                   rule: self.source != 'Environment' || !has(self.secretRef)
+              dhcp6:
+                description: |-
+                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
+                  hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                properties:
+                  hosts:
+                    default:
+                      persist: Never
+                      shared: false
+                      storage: Auto
+                    description: |-
+                      Hosts configures where the kea-dhcp6 servers store host reservations. Nothing is inherited
+                      from spec.hosts.
+                    properties:
+                      persist:
+                        default: Never
+                        description: |-
+                          Persist selects how reservations in memory survive a restart of kea-dhcp6: Never or
+                          ConfigWrite. The values have the same meaning as in spec.hosts.persist.
+                        enum:
+                        - Never
+                        - ConfigWrite
+                        type: string
+                      shared:
+                        default: false
+                        description: |-
+                          Shared declares that all kea-dhcp6 servers use the same hosts-database. The provider then
+                          writes each reservation only once.
+                        type: boolean
+                      storage:
+                        default: Auto
+                        description: |-
+                          Storage selects where each kea-dhcp6 server stores host reservations: Auto, Memory or
+                          Database. The values have the same meaning as in spec.hosts.storage.
+                        enum:
+                        - Auto
+                        - Memory
+                        - Database
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'shared requires a hosts-database: set storage to Database
+                        or Auto, or shared to false'
+                      rule: '!self.shared || self.storage != ''Memory'''
+                  servers:
+                    description: |-
+                      Servers lists a single kea-dhcp6 server, or all members of one HA group including the backup
+                      servers. A server may have the same name as a server in spec.servers.
+                    items:
+                      description: A Server is the control socket of one kea-dhcp4
+                        or kea-dhcp6 process.
+                      properties:
+                        credentials:
+                          description: |-
+                            Credentials for this server. They override spec.credentials. With source: None, the provider
+                            sends no credentials to this server.
+                          properties:
+                            secretRef:
+                              description: |-
+                                SecretRef refers to a Secret with the keys username and password. The password may be empty.
+                                One trailing newline in a value is ignored, so you can create the Secret from Kea's user-file
+                                and password-file.
+                              properties:
+                                name:
+                                  description: Name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                namespace:
+                                  description: |-
+                                    Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                    defaults to the ProviderConfig's namespace, and no other namespace is allowed.
+                                  maxLength: 63
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            source:
+                              default: None
+                              description: |-
+                                Source of the credentials: None, Secret or Environment. Environment uses the username,
+                                password and certificates from the provider's KEA_* environment variables. Environment is
+                                allowed only in a ClusterProviderConfig, and only for the servers that those variables list.
+                              enum:
+                              - None
+                              - Secret
+                              - Environment
+                              type: string
+                          required:
+                          - source
+                          type: object
+                          x-kubernetes-map-type: atomic
+                          x-kubernetes-validations:
+                          - message: 'source: Secret requires secretRef: reference
+                              the Secret that contains the username and password,
+                              or set source to None'
+                            rule: self.source != 'Secret' || has(self.secretRef)
+                          - message: 'source: None does not allow secretRef: set source
+                              to Secret, or remove secretRef'
+                            rule: self.source != 'None' || !has(self.secretRef)
+                          - message: 'source: Environment does not allow secretRef:
+                              set source to Secret, or remove secretRef'
+                            rule: self.source != 'Environment' || !has(self.secretRef)
+                        name:
+                          description: Name identifies the server in conditions and
+                            metrics, for example kea1.
+                          maxLength: 63
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a server name must consist of lowercase letters,
+                              digits, dots and dashes, for example kea1
+                            rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                        tls:
+                          description: TLS settings for this server. They replace
+                            spec.tls completely.
+                          properties:
+                            caSecretRef:
+                              description: |-
+                                CASecretRef refers to the Secret key that contains the PEM-encoded CA certificates for
+                                verifying the servers. The default is the system's trust store.
+                              properties:
+                                key:
+                                  default: ca.crt
+                                  description: Key in the Secret's data.
+                                  maxLength: 253
+                                  type: string
+                                name:
+                                  description: Name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                namespace:
+                                  description: |-
+                                    Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                    defaults to the ProviderConfig's namespace, and no other namespace is allowed.
+                                  maxLength: 63
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            clientCertificateSecretRef:
+                              description: |-
+                                ClientCertificateSecretRef refers to a Secret of type kubernetes.io/tls with the client
+                                certificate that the provider presents to Kea. It can be combined with credentials.
+                              properties:
+                                name:
+                                  description: Name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                namespace:
+                                  description: |-
+                                    Namespace of the Secret. Required in a ClusterProviderConfig. In a ProviderConfig, it
+                                    defaults to the ProviderConfig's namespace, and no other namespace is allowed.
+                                  maxLength: 63
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            insecureSkipVerify:
+                              description: |-
+                                InsecureSkipVerify accepts any server certificate. Use it only for tests, because anyone on
+                                the network path can then read the credentials.
+                              type: boolean
+                            serverName:
+                              description: |-
+                                ServerName is the name that the servers' certificates must contain. The default is the host
+                                in the URL.
+                              maxLength: 253
+                              type: string
+                          type: object
+                        url:
+                          description: |-
+                            URL of the server's HTTP control socket, for example https://kea1.example.com:8000. Do not
+                            use the port of an HA listener, which rejects reservation commands.
+                          maxLength: 512
+                          type: string
+                          x-kubernetes-validations:
+                          - message: url must be an http:// or https:// URL with a
+                              host, a numeric port if any, and no spaces, for example
+                              https://kea1.example.com:8000
+                            rule: isURL(self) && url(self).getScheme() in ['http',
+                              'https'] && url(self).getHostname() != ''
+                          - message: 'url must not contain credentials: put the username
+                              and password in a Secret and reference it in credentials.secretRef'
+                            rule: '!self.contains(''@'')'
+                      required:
+                      - name
+                      - url
+                      type: object
+                    maxItems: 8
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                    x-kubernetes-validations:
+                    - message: 'at least one server is required, for example servers:
+                        [{name: kea1, url: ''https://kea1.example.com:8006''}]'
+                      rule: size(self) > 0
+                    - message: server names must be unique, for example kea1 and kea2
+                      rule: self.all(s, self.exists_one(t, t.name == s.name))
+                    - message: 'server urls must be unique: list each server once'
+                      rule: self.all(s, self.exists_one(t, t.url == s.url))
+                required:
+                - servers
+                type: object
               formerClusterUIDs:
                 description: |-
                   FormerClusterUIDs lists the UIDs that this cluster's kube-system namespace had before the
@@ -330,11 +540,12 @@ spec:
                   rule: '!self.shared || self.storage != ''Memory'''
               servers:
                 description: |-
-                  Servers lists a single Kea server, or all members of one HA group including the backup
+                  Servers lists a single kea-dhcp4 server, or all members of one HA group including the backup
                   servers. The provider writes each reservation to every server that has the reservation's
                   subnet.
                 items:
-                  description: A Server is the control socket of one kea-dhcp4 process.
+                  description: A Server is the control socket of one kea-dhcp4 or
+                    kea-dhcp6 process.
                   properties:
                     credentials:
                       description: |-
@@ -787,6 +998,119 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              dhcp6:
+                description: DHCP6 is the observed state of the servers in spec.dhcp6.
+                properties:
+                  orphans:
+                    description: |-
+                      Orphans is the number of devices whose reservation in kea-dhcp6 carries this cluster's
+                      ownership marker although the owning KeaReservation6 no longer exists. The provider does not
+                      remove orphaned reservations automatically.
+                    format: int64
+                    type: integer
+                  servers:
+                    description: Servers lists the last observed state of each kea-dhcp6
+                      server.
+                    items:
+                      description: ServerStatus is the observed state of one Kea server.
+                      properties:
+                        ha:
+                          description: |-
+                            HA lists the server's high-availability relationships. Most servers have one, and the hub of
+                            a hub-and-spoke setup has several.
+                          items:
+                            description: HAStatus is one high-availability (HA) relationship
+                              of a server, as reported by that server.
+                            properties:
+                              mode:
+                                description: 'Mode is the HA mode: hot-standby, load-balancing
+                                  or passive-backup.'
+                                type: string
+                              peerName:
+                                description: PeerName is the name of the server's
+                                  HA partner.
+                                type: string
+                              peerState:
+                                description: PeerState is the last known HA state
+                                  of the partner.
+                                type: string
+                              role:
+                                description: 'Role is the HA role of the server: primary,
+                                  secondary, standby or backup.'
+                                type: string
+                              serverName:
+                                description: ServerName is the value of this-server-name
+                                  in Kea's HA configuration.
+                                type: string
+                              state:
+                                description: State is the HA state of the server,
+                                  for example hot-standby or partner-down.
+                                type: string
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        haState:
+                          description: |-
+                            HAState is the state of the server in its first high-availability relationship, for example
+                            hot-standby. Empty if Kea's HA hook is not loaded.
+                          type: string
+                        lastRead:
+                          description: |-
+                            LastRead is when the provider last read the server in full. It is set only while the server
+                            is not Up. A server that is Up is read every snapshotInterval.
+                          format: date-time
+                          type: string
+                        message:
+                          description: Message describes the problem with the server
+                            and how to fix it.
+                          type: string
+                        name:
+                          description: Name is the name of the server in spec.servers
+                            or spec.dhcp6.servers.
+                          type: string
+                        reservations:
+                          description: |-
+                            Reservations is the number of host reservations on the server at the last read, including
+                            those that this cluster does not manage.
+                          format: int64
+                          type: integer
+                        since:
+                          description: Since is when the provider last saw the server
+                            become Up or stop being Up.
+                          format: date-time
+                          type: string
+                        state:
+                          description: |-
+                            State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
+                            or Returning (it responds again and the provider is reading its subnets and reservations).
+                          type: string
+                        storage:
+                          description: 'Storage is where the provider writes reservations
+                            on this server: Memory or Database.'
+                          type: string
+                        version:
+                          description: Version is the Kea version, for example 3.0.3.
+                          type: string
+                        warnings:
+                          description: |-
+                            Warnings lists the kinds of reservation that the server is configured to ignore, and any
+                            checks that the provider could not run. The provider still uses the server.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - name
+                      type: object
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  serving:
+                    description: Serving is the number of kea-dhcp6 servers that are
+                      Up out of the total, for example 1/2.
+                    type: string
+                type: object
               observedGeneration:
                 description: |-
                   ObservedGeneration is the latest metadata.generation that the provider has applied. It is -1
@@ -808,7 +1132,8 @@ spec:
                 format: int64
                 type: integer
               servers:
-                description: Servers lists the last observed state of each Kea server.
+                description: Servers lists the last observed state of each kea-dhcp4
+                  server.
                 items:
                   description: ServerStatus is the observed state of one Kea server.
                   properties:
@@ -862,7 +1187,8 @@ spec:
                         how to fix it.
                       type: string
                     name:
-                      description: Name is the name of the server in spec.servers.
+                      description: Name is the name of the server in spec.servers
+                        or spec.dhcp6.servers.
                       type: string
                     reservations:
                       description: |-
@@ -943,6 +1269,21 @@ spec:
           rule: self.spec.servers.all(s, !has(s.tls) || !has(s.tls.clientCertificateSecretRef)
             || (has(s.tls.clientCertificateSecretRef.__namespace__) && size(s.tls.clientCertificateSecretRef.__namespace__)
             > 0))
+        - message: dhcp6.servers[].credentials.secretRef needs a namespace, because
+            a ClusterProviderConfig is cluster-scoped
+          rule: '!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.credentials)
+            || !has(s.credentials.secretRef) || (has(s.credentials.secretRef.__namespace__)
+            && size(s.credentials.secretRef.__namespace__) > 0))'
+        - message: dhcp6.servers[].tls.caSecretRef needs a namespace, because a ClusterProviderConfig
+            is cluster-scoped
+          rule: '!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.tls)
+            || !has(s.tls.caSecretRef) || (has(s.tls.caSecretRef.__namespace__) &&
+            size(s.tls.caSecretRef.__namespace__) > 0))'
+        - message: dhcp6.servers[].tls.clientCertificateSecretRef needs a namespace,
+            because a ClusterProviderConfig is cluster-scoped
+          rule: '!has(self.spec.dhcp6) || self.spec.dhcp6.servers.all(s, !has(s.tls)
+            || !has(s.tls.clientCertificateSecretRef) || (has(s.tls.clientCertificateSecretRef.__namespace__)
+            && size(s.tls.clientCertificateSecretRef.__namespace__) > 0))'
     served: true
     storage: true
     subresources:

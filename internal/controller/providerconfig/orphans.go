@@ -72,13 +72,13 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return ctrl.Result{}, err
 	}
 	if pc == nil {
-		connection.ForgetOrphans(ref)
+		r.sets.ForgetOrphans(ref)
 		return ctrl.Result{}, nil
 	}
 	running, ok := r.sets.Running(ref)
 	if !ok {
 		// Another process may serve the configuration now. Otherwise, the set enqueues it when it starts.
-		connection.ForgetOrphans(ref)
+		r.sets.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
 	}
 	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, every resource would seem to be missing.
@@ -97,7 +97,7 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if unread || !complete {
 		subnets = max(subnets, pc.GetOrphanSubnets())
 	}
-	connection.SetOrphans(ref, devices)
+	r.sets.SetOrphans(ref, devices)
 	connection.SetOrphanSubnets(ref, subnets)
 	before := pc.DeepCopyObject().(config)
 	pc.SetOrphans(devices)

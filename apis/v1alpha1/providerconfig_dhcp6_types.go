@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+// DHCP6 lists the kea-dhcp6 servers of a provider configuration.
+type DHCP6 struct {
+	// Servers lists a single kea-dhcp6 server, or all members of one HA group including the backup
+	// servers. A server may have the same name as a server in spec.servers.
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="at least one server is required, for example servers: [{name: kea1, url: 'https://kea1.example.com:8006'}]"
+	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.name == s.name))",message="server names must be unique, for example kea1 and kea2"
+	// +kubebuilder:validation:XValidation:rule="self.all(s, self.exists_one(t, t.url == s.url))",message="server urls must be unique: list each server once"
+	Servers []Server `json:"servers"`
+
+	// Hosts configures where the kea-dhcp6 servers store host reservations. Nothing is inherited
+	// from spec.hosts.
+	// +optional
+	// +kubebuilder:default={storage: Auto, shared: false, persist: Never}
+	Hosts DHCP6Hosts `json:"hosts,omitzero"`
+}
+
+// DHCP6Hosts configures where the kea-dhcp6 servers store host reservations and how the
+// reservations survive a restart.
+//
+// +kubebuilder:validation:XValidation:rule="!self.shared || self.storage != 'Memory'",message="shared requires a hosts-database: set storage to Database or Auto, or shared to false"
+type DHCP6Hosts struct {
+	// Storage selects where each kea-dhcp6 server stores host reservations: Auto, Memory or
+	// Database. The values have the same meaning as in spec.hosts.storage.
+	// +optional
+	// +kubebuilder:validation:Enum=Auto;Memory;Database
+	// +kubebuilder:default=Auto
+	Storage HostStorage `json:"storage,omitempty"`
+
+	// Shared declares that all kea-dhcp6 servers use the same hosts-database. The provider then
+	// writes each reservation only once.
+	// +optional
+	// +kubebuilder:default=false
+	Shared bool `json:"shared"`
+
+	// Persist selects how reservations in memory survive a restart of kea-dhcp6: Never or
+	// ConfigWrite. The values have the same meaning as in spec.hosts.persist.
+	// +optional
+	// +kubebuilder:validation:Enum=Never;ConfigWrite
+	// +kubebuilder:default=Never
+	Persist HostPersistence `json:"persist,omitempty"`
+}
+
+// DHCP6Status is the observed state of the kea-dhcp6 servers.
+type DHCP6Status struct {
+	// Serving is the number of kea-dhcp6 servers that are Up out of the total, for example 1/2.
+	// +optional
+	Serving string `json:"serving,omitempty"`
+
+	// Servers lists the last observed state of each kea-dhcp6 server.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	Servers []ServerStatus `json:"servers,omitempty"`
+
+	// Orphans is the number of devices whose reservation in kea-dhcp6 carries this cluster's
+	// ownership marker although the owning KeaReservation6 no longer exists. The provider does not
+	// remove orphaned reservations automatically.
+	// +optional
+	Orphans int64 `json:"orphans,omitempty"`
+}

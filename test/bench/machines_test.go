@@ -15,12 +15,16 @@ import (
 	"testing"
 	"time"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -117,15 +121,15 @@ type tracker struct {
 	reported map[string]bool // machines that have a phase
 }
 
-// track watches the NetworkConfigurations, and keeps no more than their phase.
-func track(b *testing.B, cfg *rest.Config) *tracker {
+// track watches the objects that stand for machines: NetworkConfigurations or KeaReservations.
+func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 	b.Helper()
 	t := &tracker{ready: map[string]time.Time{}, reported: map[string]bool{}}
 	c, err := cache.New(cfg, cache.Options{Scheme: newScheme(b), DefaultTransform: onlyPhase})
 	if err != nil {
 		b.Fatal(err)
 	}
-	informer, err := c.GetInformer(b.Context(), &vitistack.NetworkConfiguration{}, cache.BlockUntilSynced(false))
+	informer, err := c.GetInformer(b.Context(), kind, cache.BlockUntilSynced(false))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -150,17 +154,24 @@ func onlyPhase(o any) (any, error) {
 }
 
 func (t *tracker) see(o any) {
-	nc, ok := o.(*vitistack.NetworkConfiguration)
-	if !ok || nc.Namespace != namespace {
-		return
+	var name string
+	var reported, ready bool
+	switch o := o.(type) {
+	case *vitistack.NetworkConfiguration:
+		if o.Namespace != namespace {
+			return
+		}
+		name, reported, ready = o.Name, o.Status.Phase != "", o.Status.Phase == vitistack.PhaseReady
+	case *v1alpha1.KeaReservation:
+		name, ready = o.Name, o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if nc.Status.Phase != "" {
-		t.reported[nc.Name] = true
+	if reported {
+		t.reported[name] = true
 	}
-	if _, known := t.ready[nc.Name]; nc.Status.Phase == vitistack.PhaseReady && !known {
-		t.ready[nc.Name] = time.Now()
+	if _, known := t.ready[name]; ready && !known {
+		t.ready[name] = time.Now()
 	}
 }
 

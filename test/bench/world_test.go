@@ -79,7 +79,7 @@ func newWorld(b *testing.B, n int) *world {
 	b.Cleanup(stop)
 	w.kea = kea
 	w.network()
-	w.machines = track(b, w.plane.Config)
+	w.machines = track(b, w.plane.Config, &vitistack.NetworkConfiguration{})
 	return w
 }
 

@@ -79,6 +79,14 @@ spec:
         summary: "{{ $value }} KeaSubnets are not Ready, or cannot be deleted"
         runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
+    - alert: KeaSubnetNearlyFull
+      expr: min by (config, subnet) (provider_kea_subnet_addresses_free / provider_kea_subnet_addresses) <= 0.1
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: Only {{ $value | humanizePercentage }} of the allocatable addresses in {{ $labels.subnet }} of {{ $labels.config }} are free
+        runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
+
     # A device switches to its reserved address the next time it requests a lease.
     - alert: KeaLeasesDiffer
       expr: sum by (config, reason) (provider_kea_keareservation_conditions{condition="LeaseConfirmed",status="False"}) > 0

@@ -53,7 +53,7 @@ func (c *doctorCommand) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	report := doctor.NewReport(doctor.Servers(t, set), cluster)
+	report := doctor.NewReport(doctor.Servers(t, set), doctor.UsageOf(set), cluster)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else if err = report.Print(os.Stdout); t.Kube == nil {

@@ -101,7 +101,7 @@ func TestDoctorMistakes(t *testing.T) {
 		},
 	})
 	text, notes := runDoctor(t, 1, "--kea-url", server.URL)
-	for _, part := range append(findings.Codes(), "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
+	for _, part := range append(findings.Codes(), "10.1.0.0/16   pools           101 ", "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
 		if !strings.Contains(text, part) {
 			t.Errorf("the report lacks %q", part)
 		}

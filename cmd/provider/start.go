@@ -128,7 +128,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	}
 	sets := connection.NewSets()
 	leader.ending = sets.Wait
-	metrics.Registry.MustRegister(sets)
+	metrics.Registry.MustRegister(sets, connection.NewAddressUsage(sets))
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -37,6 +37,8 @@ type Report struct {
 	Result   Result             `json:"result"`
 	Summary  Summary            `json:"summary"`
 	Findings []findings.Finding `json:"findings"`
+	// Addresses contains the usage of each IPv4 subnet, the fullest first.
+	Addresses []SubnetUsage `json:"addresses"`
 }
 
 // Summary counts the findings by severity.
@@ -68,9 +70,9 @@ func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
 	return out
 }
 
-// NewReport checks the servers, and appends the findings about the cluster.
-func NewReport(read []*findings.Server, cluster []findings.Finding) Report {
-	r := Report{Findings: append(findings.Check(read), cluster...)}
+// NewReport checks the servers and their address usage, and appends the findings about the cluster.
+func NewReport(read []*findings.Server, usage Usage, cluster []findings.Finding) Report {
+	r := Report{Findings: slices.Concat(findings.Check(read), usage.check(read), cluster), Addresses: usage.subnets()}
 	counts := map[findings.Severity]int{}
 	for _, f := range r.Findings {
 		counts[f.Severity]++
@@ -122,6 +124,9 @@ func (r Report) Print(to io.Writer) error {
 		if f.Paste != "" {
 			line(indent+"  %s", f.Paste)
 		}
+	}
+	for _, text := range usageTable(r.Addresses) {
+		line("%s", text)
 	}
 	line("")
 	s := r.Summary

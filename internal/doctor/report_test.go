@@ -26,7 +26,7 @@ func TestCodesAreDocumented(t *testing.T) {
 	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, row[1])
 	}
-	if diff := cmp.Diff(slices.Concat(findings.Codes(), ClusterCodes), documented); diff != "" {
+	if diff := cmp.Diff(slices.Concat(findings.Codes(), []string{codeUsage}, ClusterCodes), documented); diff != "" {
 		t.Errorf("update the table of checks in docs/cli.md (-code +page):\n%s", diff)
 	}
 }
@@ -42,7 +42,7 @@ func TestResult(t *testing.T) {
 			for _, s := range severities {
 				found = append(found, findings.Finding{Severity: s})
 			}
-			if got := NewReport(nil, found).Result; got != want {
+			if got := NewReport(nil, Usage{}, found).Result; got != want {
 				t.Errorf("%v: want %s, got %s", severities, want, got)
 			}
 		}
@@ -85,7 +85,7 @@ Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
 
 func TestPrintUnreadServer(t *testing.T) {
 	var got strings.Builder
-	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, nil).Print(&got); err != nil {
+	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, Usage{}, nil).Print(&got); err != nil {
 		t.Fatal(err)
 	}
 	if text := got.String(); strings.Count(text, "\n") > 10 || !regexp.MustCompile(`skipped +\d+ checks +the server could not be read`).MatchString(text) {

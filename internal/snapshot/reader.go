@@ -155,6 +155,7 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 			return Outcome{}, err
 		}
 	}
+	r.readLayouts(ctx, draft)
 	out := Outcome{Settings: settings}
 	if settings.LeasesKnown {
 		out.LeasePages, err = r.readLeases(ctx, draft)

@@ -145,3 +145,25 @@ tests:
       exp_annotations:
         summary: "1 KeaReservations of a are not Ready: Refused"
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+
+- name: A subnet is reported when at most 10% of its addresses have been free for 15 minutes. A subnet without allocatable addresses is not.
+  input_series:
+  - {series: 'provider_kea_config_up{config="a"}', values: 1x60}
+  - {series: 'provider_kea_subnet_addresses{config="a",subnet="10.0.1.0/24",scope="pools"}', values: 100x20 200x40}
+  - {series: 'provider_kea_subnet_addresses_free{config="a",subnet="10.0.1.0/24",scope="pools"}', values: 10x20 110x40}
+  - {series: 'provider_kea_subnet_addresses{config="a",subnet="10.0.2.0/24",scope="pools"}', values: 100x60}
+  - {series: 'provider_kea_subnet_addresses_free{config="a",subnet="10.0.2.0/24",scope="pools"}', values: 11x60}
+  - {series: 'provider_kea_subnet_addresses{config="a",subnet="10.0.3.0/24",scope="outside-pools"}', values: 0x60}
+  - {series: 'provider_kea_subnet_addresses_free{config="a",subnet="10.0.3.0/24",scope="outside-pools"}', values: 0x60}
+  interval: 1m
+  promql_expr_test:
+  - {expr: 'ALERTS{alertstate="firing"}', eval_time: 10m}
+  - {expr: 'ALERTS{alertstate="firing"}', eval_time: 30m}
+  alert_rule_test:
+  - alertname: KeaSubnetNearlyFull
+    eval_time: 20m
+    exp_alerts:
+    - exp_labels: {severity: warning, config: a, subnet: 10.0.1.0/24}
+      exp_annotations:
+        summary: "Only 10% of the allocatable addresses in 10.0.1.0/24 of a are free"
+        runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."

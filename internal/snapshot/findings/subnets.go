@@ -50,8 +50,8 @@ func checkOverlaps(s *Server) []Finding {
 	}))
 }
 
-// fullPercent is the usage at which a pool is reported.
-const fullPercent = 90
+// FullPercent is the usage at which a pool or a subnet is reported.
+const FullPercent = 90
 
 // checkPools counts an address as used if it is leased, declined or reserved.
 func checkPools(s *Server) []Finding {
@@ -76,7 +76,7 @@ func checkPools(s *Server) []Finding {
 		for _, p := range outline.Pools {
 			size, taken := poolSize(p.Range), countIn(used[sub.ID], p.Range)
 			hasFree[n] = hasFree[n] || taken < size
-			if taken*100 >= size*fullPercent {
+			if taken*100 >= size*FullPercent {
 				pools = append(pools, crowded{n, fmt.Sprintf("pool %s of %s: %d of %d addresses are used, %d of them leased",
 					p.Range, sub.Prefix, taken, size, countIn(leased[sub.ID], p.Range))})
 			}
@@ -93,7 +93,7 @@ func checkPools(s *Server) []Finding {
 	const remedy = "enlarge the pool, add a pool, or shorten valid-lifetime"
 	return slices.Concat(
 		listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
-		listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", fullPercent), Remedy: remedy}),
+		listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", FullPercent), Remedy: remedy}),
 	)
 }
 

@@ -1,5 +1,6 @@
-# Composes a Network from a KeaSubnet and one KeaReservation per machine. Crossplane creates them
-# together, and the reservations wait until the subnet exists in Kea.
+# Composes a Network from a KeaSubnet, one KeaReservation per machine, and a ConfigMap with the
+# database's address. Crossplane creates them together, and the reservations wait until the subnet
+# exists in Kea.
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
 metadata:
@@ -53,6 +54,11 @@ spec:
         base:
           apiVersion: kea.crossplane.io/v1alpha1
           kind: KeaReservation
+          spec:
+            forProvider:
+              # Unless the Network sets an address, the provider chooses a free address from the
+              # pool. The machine does not have to be running.
+              allocate: {}
         patches:
         - type: FromCompositeFieldPath
           fromFieldPath: spec.subnet
@@ -63,7 +69,20 @@ spec:
         - type: FromCompositeFieldPath
           fromFieldPath: spec.database.address
           toFieldPath: spec.forProvider.ipAddress
-  # The Network is ready when the subnet and both reservations are.
+        - type: ToCompositeFieldPath
+          fromFieldPath: status.atProvider.ipAddress
+          toFieldPath: status.databaseAddress
+      # The application's settings get the address as soon as Kea has reserved it. A DNS record or a
+      # certificate can use the address in the same way.
+      - name: settings
+        base:
+          apiVersion: v1
+          kind: ConfigMap
+        patches:
+        - type: FromCompositeFieldPath
+          fromFieldPath: status.databaseAddress
+          toFieldPath: data.DATABASE_HOST
+  # The Network is ready when all composed resources are.
   - step: detect-readiness
     functionRef:
       name: function-auto-ready

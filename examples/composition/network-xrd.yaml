@@ -17,6 +17,9 @@ spec:
     - name: SUBNET
       type: string
       jsonPath: .spec.subnet
+    - name: DATABASE
+      type: string
+      jsonPath: .status.databaseAddress
     schema:
       openAPIV3Schema:
         type: object
@@ -25,6 +28,9 @@ spec:
           spec:
             type: object
             required: [subnet, gateway, web, database]
+            x-kubernetes-validations:
+            - rule: "has(self.pool) || has(self.database.address)"
+              message: "the database has no address and there is no pool to allocate from: set pool or database.address"
             properties:
               subnet:
                 type: string
@@ -63,11 +69,17 @@ spec:
               database:
                 type: object
                 description: Database is the machine with the database.
-                required: [macAddress, address]
+                required: [macAddress]
                 properties:
                   macAddress:
                     type: string
                     description: MACAddress of the machine, for example 00:02:12:34:56:7f.
                   address:
                     type: string
-                    description: Address to reserve, for example 10.64.4.11.
+                    description: Address to reserve, for example 10.64.4.11. The default is a free address of the pool.
+          status:
+            type: object
+            properties:
+              databaseAddress:
+                type: string
+                description: Address that is reserved for the database.

@@ -12,6 +12,6 @@ spec:
   web:
     macAddress: "00:02:12:34:56:7e"
     address: 10.64.4.10
+  # The database gets a free address of the pool, which appears in status.databaseAddress.
   database:
     macAddress: "00:02:12:34:56:7f"
-    address: 10.64.4.11

@@ -61,9 +61,15 @@ func TestRender(t *testing.T) {
 			xr:     composition + "/network.yaml",
 		},
 		"network-ready": {
-			reason:   "A Network should be ready when its subnet and both reservations are.",
+			reason:   "A Network should be ready when its resources are, and report the address of the database.",
 			files:    "network-",
 			xr:       composition + "/network.yaml",
+			observed: goldens + "/observed-network.yaml",
+		},
+		"network-allocated": {
+			reason:   "The ConfigMap should contain the address that the provider allocated for the database.",
+			files:    "network-",
+			xr:       goldens + "/network-allocated.yaml",
 			observed: goldens + "/observed-network.yaml",
 		},
 	}

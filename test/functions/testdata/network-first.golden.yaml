@@ -16,8 +16,10 @@ spec:
     - apiVersion: kea.crossplane.io/v1alpha1
       kind: KeaSubnet
       name: shop-ccecdb1aedae
+    - apiVersion: v1
+      kind: ConfigMap
+      name: shop-349cd3ac8444
   database:
-    address: 10.64.4.11
     macAddress: 00:02:12:34:56:7f
   gateway: 10.64.4.1
   pool:
@@ -38,7 +40,7 @@ status:
     status: "True"
     type: Synced
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: 'Unready resources: database, subnet, and web'
+    message: 'Unready resources: database, settings, subnet, and 1 more'
     reason: Creating
     status: "False"
     type: Ready
@@ -62,9 +64,27 @@ metadata:
     uid: accfaee9-107d-5acc-bbfb-5e000cb450b0
 spec:
   forProvider:
+    allocate: {}
     hwAddress: 00:02:12:34:56:7f
-    ipAddress: 10.64.4.11
     subnet: 10.64.4.0/24
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: settings
+  generateName: shop-
+  labels:
+    crossplane.io/composite: shop
+  name: shop-349cd3ac8444
+  namespace: default
+  ownerReferences:
+  - apiVersion: platform.example.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Network
+    name: shop
+    uid: accfaee9-107d-5acc-bbfb-5e000cb450b0
 ---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet

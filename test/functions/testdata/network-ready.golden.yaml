@@ -16,8 +16,10 @@ spec:
     - apiVersion: kea.crossplane.io/v1alpha1
       kind: KeaSubnet
       name: shop-1
+    - apiVersion: v1
+      kind: ConfigMap
+      name: shop-4
   database:
-    address: 10.64.4.11
     macAddress: 00:02:12:34:56:7f
   gateway: 10.64.4.1
   pool:
@@ -41,6 +43,7 @@ status:
     reason: Available
     status: "True"
     type: Ready
+  databaseAddress: 10.64.4.137
 ---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaReservation
@@ -60,9 +63,26 @@ metadata:
     uid: accfaee9-107d-5acc-bbfb-5e000cb450b0
 spec:
   forProvider:
+    allocate: {}
     hwAddress: 00:02:12:34:56:7f
-    ipAddress: 10.64.4.11
     subnet: 10.64.4.0/24
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    crossplane.io/composition-resource-name: settings
+  labels:
+    crossplane.io/composite: shop
+  name: shop-4
+  namespace: default
+  ownerReferences:
+  - apiVersion: platform.example.org/v1alpha1
+    blockOwnerDeletion: true
+    controller: true
+    kind: Network
+    name: shop
+    uid: accfaee9-107d-5acc-bbfb-5e000cb450b0
 ---
 apiVersion: kea.crossplane.io/v1alpha1
 kind: KeaSubnet

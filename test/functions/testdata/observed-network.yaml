@@ -62,11 +62,12 @@ spec:
   forProvider:
     subnet: 10.64.4.0/24
     hwAddress: "00:02:12:34:56:7f"
-    ipAddress: 10.64.4.11
+    allocate: {}
+    ipAddress: 10.64.4.137
 status:
   atProvider:
     subnet: 10.64.4.0/24
-    ipAddress: 10.64.4.11
+    ipAddress: 10.64.4.137
   conditions:
   - type: Synced
     status: "True"
@@ -76,3 +77,11 @@ status:
     status: "True"
     reason: Reserved
     lastTransitionTime: "2026-01-01T00:00:00Z"
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  namespace: default
+  name: shop-4
+  annotations:
+    crossplane.io/composition-resource-name: settings

@@ -1,0 +1,19 @@
+# examples/composition/network.yaml, after Crossplane has stored the allocated address in its status.
+apiVersion: platform.example.org/v1alpha1
+kind: Network
+metadata:
+  namespace: default
+  name: shop
+spec:
+  subnet: 10.64.4.0/24
+  gateway: 10.64.4.1
+  pool:
+    first: 10.64.4.100
+    last: 10.64.4.200
+  web:
+    macAddress: "00:02:12:34:56:7e"
+    address: 10.64.4.10
+  database:
+    macAddress: "00:02:12:34:56:7f"
+status:
+  databaseAddress: 10.64.4.137

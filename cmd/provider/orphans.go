@@ -85,7 +85,7 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n",
-			configName(o.Config), resource, o.Device, address, o.SubnetID, o.Store.Server, o.Store.Place)
+			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place)
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

@@ -60,7 +60,7 @@ func TestPrintOrphans(t *testing.T) {
 			Config: config,
 			Orphan: mirror.Orphan{
 				Resource: "ns/\x1b[2J\nvm02", Store: kea.Store{Server: "kea1", Place: kea.TargetDatabase},
-				SubnetID: 2, Device: kea.HWAddress("00:02:12:34:56:79"),
+				SubnetID: 2, Device: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"},
 			},
 		},
 	}
@@ -70,7 +70,7 @@ func TestPrintOrphans(t *testing.T) {
 	}
 	want := `PROVIDER-CONFIG       NAMESPACE/NAME   HW-ADDRESS          ADDRESS       SUBNET-ID   SERVER   STORE
 ProviderConfig/ns/a   ns/vm01          00:02:12:34:56:78   10.123.0.50   1           kea1     memory
-ProviderConfig/ns/a   ns/ [2J vm02     00:02:12:34:56:79   -             2           kea1     database
+ProviderConfig/ns/a   ns/ [2J vm02     client-id=01:aa     -             2           kea1     database
 `
 	if diff := cmp.Diff(want, got.String()); diff != "" {
 		t.Errorf("printOrphans(...): -want, +got:\n%s", diff)

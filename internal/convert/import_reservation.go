@@ -21,12 +21,11 @@ func ImportReservation(r kea.Reservation, prefix netip.Prefix, definitions []kea
 	switch {
 	case r.SubnetID == 0:
 		return spec{}, nil, errors.New("a KeaReservation cannot describe a global reservation")
-	case r.Identifier.Type != kea.TypeHWAddress:
-		return spec{}, nil, errors.New("a KeaReservation can identify its client only by hw-address")
 	case !r.IPAddress.IsValid():
 		return spec{}, nil, errors.New("it has no address, and a KeaReservation without ipAddress would reserve the address of the client's lease")
 	}
-	b := specBuilder[spec]{required: spec{HWAddress: r.Identifier.Value, IPAddress: r.IPAddress.String()}}
+	b := specBuilder[spec]{required: spec{IPAddress: r.IPAddress.String()}}
+	b.required.HWAddress, b.required.Identifier = ImportDevice(r.Identifier)
 	if prefix.IsValid() {
 		b.required.Subnet = prefix.Masked().String()
 	} else {
@@ -44,4 +43,13 @@ func ImportReservation(r kea.Reservation, prefix netip.Prefix, definitions []kea
 	b.addClasses(memberClientClasses, r.ClientClasses, func(s *spec, v []string) { s.ClientClasses = v })
 	b.addOptions(r.OptionData, "", definitions, func(s *spec, o v1alpha1.OptionData) { s.OptionData = append(s.OptionData, o) })
 	return b.build(validate)
+}
+
+// ImportDevice returns the fields hwAddress and identifier of a spec that names a device. Only one of
+// them is set.
+func ImportDevice(device kea.Identifier) (hwAddress string, _ *v1alpha1.Identifier) {
+	if device.Type == kea.TypeHWAddress {
+		return device.Value, nil
+	}
+	return "", &v1alpha1.Identifier{Type: v1alpha1.IdentifierType(device.Type.String()), Value: device.Bytes()}
 }

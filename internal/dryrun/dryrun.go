@@ -55,6 +55,10 @@ type Field struct {
 	Servers []string `json:"servers"`
 }
 
+// Allocated is the new value of a field with an allocated address. The address that a dry run chooses
+// is not shown, because it may be in use by the time the resource is applied.
+const Allocated = "(allocated)"
+
 type contextKey struct{}
 
 // With returns a context that carries a new Run.

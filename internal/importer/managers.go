@@ -45,7 +45,7 @@ func objectsOf(r lifecycle.Resource) (out []object) {
 			out = append(out, object{subnet: kea.SubnetRef{Prefix: prefix}})
 		}
 	case *v1alpha1.KeaReservation:
-		device, err := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress)
+		device, err := convert.ReservationDevice(r.Spec.ForProvider)
 		if err != nil {
 			return nil
 		}

@@ -3,6 +3,7 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -21,7 +22,7 @@ import (
 func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 	t.Helper()
 	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
-	r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress("02:00:00:00:00:01"), netip.MustParseAddr("10.0.0.1")
+	r.SubnetID, r.Identifier, r.IPAddress = 1, cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01")), netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
 	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
 	set, err := servers.ReadOnce(t.Context(), config, nil)
@@ -60,6 +61,25 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 	} {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{tc.existing}}, kea.Reservation{}); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: want %q in:\n%s", name, tc.want, got)
+		}
+	}
+}
+
+func TestIdentifiers(t *testing.T) {
+	vm := &v1alpha1.KeaReservation{}
+	vm.Namespace, vm.Name, vm.Spec.ManagementPolicies = "dhcp", "vm", xpv2.ManagementPolicies{xpv2.ManagementActionAll}
+	vm.Spec.ForProvider = v1alpha1.KeaReservationParameters{
+		Subnet: "10.0.0.0/24", Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeCircuitID, Value: "'ab'"},
+	}
+	for device, want := range map[kea.Identifier]string{
+		{Type: kea.TypeClientID, Value: "6162"}:  "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeDUID, Value: "01:02:03"}:  "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeCircuitID, Value: "6163"}: "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeCircuitID, Value: "6162"}: "belongs to KeaReservation dhcp/vm",
+		{Type: kea.TypeFlexID, Value: "6162"}:    "host-reservation-identifiers",
+	} {
+		if got := notesOf(t, Options{Existing: []lifecycle.Resource{vm}}, kea.Reservation{Identifier: device}); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in:\n%s", device, want, got)
 		}
 	}
 }

@@ -154,7 +154,7 @@ func (im *importer) importReservation(h *host) error {
 		im.noteOmissions(h.String(), omitted)
 		im.noteUnmarkable(h.String(), r.OptionData)
 	}
-	im.result.Reservations = append(im.result.Reservations, newManifest(im.Options, v1alpha1.KeaReservationKind, reservationName(spec, r.Hostname), spec))
+	im.result.Reservations = append(im.result.Reservations, newManifest(im.Options, v1alpha1.KeaReservationKind, reservationName(h.hostKey, r.Hostname), spec))
 	return nil
 }
 
@@ -192,6 +192,9 @@ func (im *importer) checkReserved(spec v1alpha1.KeaReservationParameters) (moves
 	if err != nil {
 		return false, err
 	}
+	if d := desired.Device; d.Type == kea.TypeHWAddress && (d.IsGroup() || d.Value == "00:00:00:00:00:00") {
+		return false, errors.New("no device has this hardware address")
+	}
 	o, err := apply.Observe(im.set, desired)
 	switch {
 	case err != nil:
@@ -200,11 +203,9 @@ func (im *importer) checkReserved(spec v1alpha1.KeaReservationParameters) (moves
 		return false, errors.New(o.Message)
 	case o.Ignored != "":
 		return false, errors.New(o.Ignored)
-	case desired.Device.IsGroup() || desired.Device.Value == "00:00:00:00:00:00":
-		// The plan reports this and the next problem only once the ownership marker is written.
-		return false, errors.New("no device has this hardware address")
 	}
 	for _, s := range o.Servers {
+		// The plan reports this problem only once the ownership marker is written.
 		if im.set.Mirror.Settings(s.Name).Shared && s.SubnetID != 0 && s.SubnetID != o.Subnet.ID {
 			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
 		}

@@ -75,7 +75,11 @@ func TestPlanThenApply(t *testing.T) {
 	scenario := plantest.New(plantest.Options{Seed: 1, Cluster: string(system.UID), Namespace: fx.namespace, Config: fx.namespace})
 	scenario.Fill(t, fx.at, kea.TargetMemory)
 	for _, l := range scenario.Leases {
-		fx.command("lease4-add", map[string]any{"ip-address": l.IPAddress.String(), "hw-address": l.HWAddress.Value, "subnet-id": l.SubnetID, "valid-lft": 3600})
+		lease := map[string]any{"ip-address": l.IPAddress.String(), "hw-address": l.HWAddress.Value, "subnet-id": l.SubnetID, "valid-lft": 3600}
+		if l.ClientID != "" {
+			lease["client-id"] = l.ClientID
+		}
+		fx.command("lease4-add", lease)
 	}
 	before, manifests := plantest.Read(t, fx.at), string(scenario.Manifests(t))
 	args := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}

@@ -146,7 +146,7 @@ func objectOf(r lifecycle.Resource) string {
 		return "subnet " + prefixOf(r).String()
 	case *v1alpha1.KeaReservation:
 		p := r.Spec.ForProvider
-		device := claimsOf(r).device.Value
+		device := claimsOf(r).device.ExternalName()
 		if p.SubnetID != nil {
 			return fmt.Sprintf("%s in subnet-id %d", device, *p.SubnetID)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -108,7 +109,8 @@ func (m marker) placeholder() lifecycle.Resource {
 		s.Spec.ForProvider.Subnet, r = m.subnet.Prefix.String(), s
 	} else {
 		h := &v1alpha1.KeaReservation{}
-		h.Spec.ForProvider.HWAddress, r = m.device.Value, h
+		h.Spec.ForProvider.HWAddress, h.Spec.ForProvider.Identifier = convert.ImportDevice(m.device)
+		r = h
 	}
 	r.SetNamespace(m.key().Namespace)
 	r.SetName(m.key().Name)

@@ -72,6 +72,11 @@ func host(meta string, n int, fields string, spec ...string) string {
 	return resource("KeaReservation", meta, fmt.Sprintf("subnet: 10.0.0.0/24, hwAddress: '%s', %s", device(n), fields), spec...)
 }
 
+// allocate returns the field that allocates from a range in 10.0.0.0/24.
+func allocate(first, last int) string {
+	return fmt.Sprintf("allocate: {first: 10.0.0.%d, last: 10.0.0.%d}", first, last)
+}
+
 func device(n int) string { return fmt.Sprintf("02:00:00:00:%02x:%02x", n>>8, n&0xff) }
 
 // existing returns the reservation of device n, with the address 10.0.0.n. owner has the form
@@ -124,6 +129,14 @@ func TestOutput(t *testing.T) {
 	down := func(i int) func(*testing.T, []*keatest.Server) {
 		return func(_ *testing.T, keas []*keatest.Server) { keas[i].Fail(keatest.Fault{Kind: keatest.Refuse}) }
 	}
+	inNewSubnet := func(name string, n int) string {
+		return resource("KeaReservation", name, fmt.Sprintf("subnet: 10.0.1.0/24, hwAddress: '%s', allocate: {}", device(n)))
+	}
+	identified := func(name, kind, value, fields string) string {
+		return resource("KeaReservation", name, fmt.Sprintf("subnet: 10.0.0.0/24, identifier: {type: %s, value: %q}, %s", kind, value, fields))
+	}
+	byClientID := existing(1, "", "c1:dhcp/former-name")
+	byClientID.Identifier = kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}
 	cases := map[string]struct {
 		// servers contains the reservations of each server.
 		servers   [][]kea.Reservation
@@ -168,6 +181,27 @@ func TestOutput(t *testing.T) {
 			servers:   [][]kea.Reservation{{existing(2, "", "c1:dhcp/b")}},
 			manifests: host("a", 1, "ipAddress: 10.0.0.2") + host("b", 2, "ipAddress: 10.0.0.3"),
 			status:    1,
+		},
+		// The range has one free address for three resources: Kea has the first address, a later
+		// resource names the second, and a paused resource names the third.
+		"allocation": {
+			servers: [][]kea.Reservation{{existing(10, "", "")}},
+			manifests: host("first", 1, allocate(10, 13)) + host("second", 2, allocate(10, 13)) + host("no-pool", 3, "allocate: {}") +
+				host("later", 4, "ipAddress: 10.0.0.11") + host("paused", 5, "ipAddress: 10.0.0.12", "managementPolicies: []") + host("existing", 10, allocate(10, 13)),
+			status: 1,
+		},
+		// The pool of the planned subnet has two addresses besides that of the router.
+		"allocation-in-new-subnet": {
+			servers: [][]kea.Reservation{nil},
+			manifests: inNewSubnet("a", 1) + inNewSubnet("b", 2) + inNewSubnet("c", 3) +
+				resource("KeaSubnet", "net", "subnet: 10.0.1.0/24, pools: [{first: 10.0.1.1, last: 10.0.1.3}], optionData: [{name: routers, data: 10.0.1.1}]"),
+			status: 1,
+		},
+		"identifiers": {
+			servers: [][]kea.Reservation{{byClientID}},
+			manifests: identified("renamed", "client-id", "0x01aa", "") + identified("port", "circuit-id", "'eth0'", allocate(20, 29)) +
+				identified("no-lease", "duid", "00:03:00:01:02", "") + identified("flex", "flex-id", "01", "ipAddress: 10.0.0.2"),
+			status: 1,
 		},
 		"owners": {
 			servers: [][]kea.Reservation{{

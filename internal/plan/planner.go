@@ -5,9 +5,11 @@ package plan
 import (
 	"context"
 	"errors"
+	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -28,6 +30,9 @@ type planner[T lifecycle.Resource] struct {
 
 	// rivals contains all known resources by their external key.
 	rivals map[mirror.Topic][]T
+	// claimants contains the resources that name an address, by the topic of the address. An
+	// allocation skips these addresses, even if their resources are planned later or not at all.
+	claimants map[mirror.Topic][]T
 	// dependents contains the reconciled items that a change of a topic may affect.
 	dependents map[mirror.Topic][]*item
 	grants     map[string]ownership.Grant
@@ -37,30 +42,48 @@ type planner[T lifecycle.Resource] struct {
 func newPlanner[T lifecycle.Resource](o Options, kind func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic) *planner[T] {
 	p := &planner[T]{
 		Options: o, topics: topics,
-		rivals: map[mirror.Topic][]T{}, dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
+		rivals: map[mirror.Topic][]T{}, claimants: map[mirror.Topic][]T{},
+		dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
 	}
 	p.kind = kind(connection.NewSets(), p)
 	return p
 }
 
 // With implements lifecycle.Finder.
-func (p *planner[T]) With(externalKey mirror.Topic) []T { return p.rivals[externalKey] }
+func (p *planner[T]) With(topic mirror.Topic) []T {
+	if rivals, isKey := p.rivals[topic]; isKey {
+		return rivals
+	}
+	return p.claimants[topic]
+}
 
 // run plans the items of the planner's kind that have no action yet. others are resources that
 // exist but are not planned. The context must carry a dry run.
 func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.Resource) {
 	for _, r := range others {
-		p.addRival(r)
+		p.index(r)
 	}
 	// Resources with the adopt annotation come first, because they would take over the objects that
 	// their rivals had just written.
 	for _, adopts := range []bool{true, false} {
 		for _, it := range items {
-			if lifecycle.Adopts(it.resource) == adopts && p.addRival(it.resource) && it.entry.Action == "" {
+			if lifecycle.Adopts(it.resource) == adopts && p.index(it.resource) && it.entry.Action == "" {
 				p.enqueue(it)
 			}
 		}
 	}
+	p.drain(ctx)
+	// A resource that moves frees its address. An allocation frees none, so one retry is sufficient.
+	for _, it := range items {
+		if _, own := it.resource.(T); own && it.entry.Reason == string(v1alpha1.ReasonNoFreeAddress) {
+			p.enqueue(it)
+		}
+	}
+	p.drain(ctx)
+}
+
+// drain reconciles the queued items until the queue is empty.
+func (p *planner[T]) drain(ctx context.Context) {
 	for len(p.queue) > 0 && ctx.Err() == nil {
 		it := p.queue[0]
 		p.queue, it.queued = p.queue[1:], false
@@ -68,14 +91,34 @@ func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.
 	}
 }
 
-// addRival reports whether a resource has the planner's kind, and adds it to the rivals if so.
-func (p *planner[T]) addRival(r lifecycle.Resource) bool {
+// index reports whether a resource has the planner's kind, and lets With find the resource if so.
+func (p *planner[T]) index(r lifecycle.Resource) bool {
 	mg, ok := r.(T)
-	if ok {
-		key := p.kind.ExternalKey(mg)
-		p.rivals[key] = append(p.rivals[key], mg)
+	if !ok {
+		return false
 	}
-	return ok
+	key := p.kind.ExternalKey(mg)
+	p.rivals[key] = append(p.rivals[key], mg)
+	if subnet, err := p.kind.Subnet(mg); err != nil || p.grantOf(mg.GetNamespace()).Denies(subnet) {
+		return true // A resource cannot claim addresses in a subnet that it may not use.
+	}
+	for _, topic := range p.topics(mg) {
+		if topic != key && !topic.IsSubnet() {
+			p.claimants[topic] = append(p.claimants[topic], mg)
+		}
+	}
+	return true
+}
+
+// endClaim removes a resource from the claimants of an address that its write has reserved or freed.
+// The mirror now shows whether the address is in use, whereas the resource's status is outdated.
+func (p *planner[T]) endClaim(mg T, address mirror.Topic) {
+	isSelf := func(other T) bool {
+		return other.GetName() == mg.GetName() && other.GetNamespace() == mg.GetNamespace()
+	}
+	if p.claimants[address] = slices.DeleteFunc(p.claimants[address], isSelf); len(p.claimants[address]) == 0 {
+		delete(p.claimants, address)
+	}
 }
 
 func (p *planner[T]) enqueue(items ...*item) {
@@ -119,6 +162,7 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 	}
 	for topic := range run.Write.Changes.Topics {
 		if !topic.IsSubnet() { // A plan never removes a subnet.
+			p.endClaim(mg, topic)
 			p.wake(topic)
 		}
 	}

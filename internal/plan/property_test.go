@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -39,6 +40,12 @@ func TestProviderFollowsPlan(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				for _, e := range followPlan(t, seed).Entries {
 					seen[strings.TrimSpace(e.Kind+" "+string(e.Action)+" "+e.Reason)] = true
+					if kind, _, isIdentifier := strings.Cut(e.Object, "="); isIdentifier {
+						seen[kind+" "+string(e.Action)] = true
+					}
+					for _, f := range e.Changes {
+						seen[f.Name+" "+f.New] = true
+					}
 				}
 			})
 		})
@@ -47,6 +54,7 @@ func TestProviderFollowsPlan(t *testing.T) {
 		"KeaSubnet create", "KeaSubnet adopt", "KeaSubnet change", "KeaSubnet unchanged", "KeaSubnet blocked SubnetOverlaps", "KeaSubnet blocked OwnedByAnother",
 		"KeaReservation create", "KeaReservation adopt", "KeaReservation change", "KeaReservation unchanged", "KeaReservation waiting AwaitingLease",
 		"KeaReservation blocked AddressConflict", "KeaReservation blocked AddressDiffers", "KeaReservation blocked SubnetNotFound",
+		"KeaReservation blocked NoFreeAddress", "ip-address " + dryrun.Allocated, "client-id create", "duid adopt", "circuit-id change",
 	} {
 		if !seen[want] && flag.Lookup("test.run").Value.String() == "" {
 			t.Errorf("no scenario covers %q", want)
@@ -88,8 +96,8 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	reconcileAll(t, sets, set, scenario.Resources, keasubnet.Kind)
-	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind)
+	reconcileAll(t, sets, set, scenario.Resources, keasubnet.Kind, keasubnet.TopicsOf)
+	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind, keareservation.TopicsOf)
 
 	var errs []error
 	for i, c := range clients {
@@ -106,25 +114,29 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 	return report
 }
 
-// resources is a lifecycle.Finder.
-type resources[T lifecycle.Resource] map[mirror.Topic][]T
+// resources is a lifecycle.Finder that, like the provider's cache, follows changes of the resources.
+type resources[T lifecycle.Resource] struct {
+	all    []T
+	topics func(T) []mirror.Topic
+}
 
-func (r resources[T]) With(key mirror.Topic) []T { return r[key] }
+func (r *resources[T]) With(topic mirror.Topic) []T {
+	return slices.DeleteFunc(slices.Clone(r.all), func(mg T) bool { return !slices.Contains(r.topics(mg), topic) })
+}
 
 // reconcileAll reconciles the resources of a kind in order, often enough for any chain of moves.
 func reconcileAll[T lifecycle.Resource](t *testing.T, sets *connection.Sets, set *servers.Set, all []lifecycle.Resource,
-	kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T],
+	kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
 ) {
-	byKey := resources[T]{}
-	kind := kindOf(sets, byKey)
 	var own []T
 	for _, r := range all {
 		if mg, ok := r.(T); ok {
 			mg.SetGeneration(1)
 			mg.SetCreationTimestamp(metav1.Now())
-			own, byKey[kind.ExternalKey(mg)] = append(own, mg), append(byKey[kind.ExternalKey(mg)], mg)
+			own = append(own, mg)
 		}
 	}
+	kind := kindOf(sets, &resources[T]{all: slices.Clone(own), topics: topics})
 	// Races between resources are decided in the order that the plan assumes.
 	rank := map[bool]int{true: 0, false: 1}
 	slices.SortStableFunc(own, func(a, b T) int { return rank[lifecycle.Adopts(a)] - rank[lifecycle.Adopts(b)] })

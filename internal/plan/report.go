@@ -62,7 +62,7 @@ type Entry struct {
 	Action Action `json:"action"`
 	Reference
 
-	// Object identifies the object in Kea: a prefix, or a hardware address and its subnet.
+	// Object identifies the object in Kea: a prefix, or a device and its subnet.
 	Object string `json:"object,omitempty"`
 	// Servers are the servers that receive a write, and Changes are the fields that it changes.
 	Servers []string       `json:"servers,omitempty"`

@@ -68,6 +68,27 @@ func TestStoredRefusal(t *testing.T) {
 	}
 }
 
+// TestAllocationAndStoredAddress allocates from a range whose only address a stored resource names.
+func TestAllocationAndStoredAddress(t *testing.T) {
+	stored, allocates := host("a", 1, "ipAddress: 10.0.0.1"), host("b", 2, allocate(1, 1))
+	for name, tc := range map[string]struct {
+		inKea   []kea.Reservation
+		planned string
+		want    plan.Action
+	}{
+		"LostByKea": {planned: allocates, want: plan.Blocked},
+		"MovesAway": {inKea: []kea.Reservation{existing(1, "", "c1:dhcp/a")}, planned: allocates + host("a", 1, "ipAddress: 10.0.0.9"), want: plan.Create},
+	} {
+		in := clusterWith(t, stored, xpv2.Available())
+		for _, r := range in.Stored {
+			r.(*v1alpha1.KeaReservation).Status.AtProvider.IPAddress = "10.0.0.1"
+		}
+		if report := planOf(t, tc.planned, in, newKea(t, "10.0.0.0/24", tc.inKea...)); report.Entries[0].Action != tc.want {
+			t.Errorf("%s: want the action %s for the allocation, got:\n%s", name, tc.want, textOf(t, report))
+		}
+	}
+}
+
 func TestEmptyNamespace(t *testing.T) {
 	set, err := servers.ReadOnce(t.Context(), configOf(cluster, newKea(t, "10.0.0.0/24")), nil)
 	if err != nil {

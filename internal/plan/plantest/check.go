@@ -3,6 +3,7 @@
 package plantest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -53,7 +55,7 @@ func Read(tb testing.TB, c *kea.Client) Content {
 				fields["ip-address"] = h.IPAddress.String()
 			}
 			maps.DeleteFunc(fields, func(_, value string) bool { return value == "" })
-			out[h.Identifier.Value+" in "+sub.Prefix.String()] = fields
+			out[h.Identifier.ExternalName()+" in "+sub.Prefix.String()] = fields
 		}
 	}
 	return out
@@ -109,6 +111,9 @@ func CheckContent(report *plan.Report, server string, before, after Content) err
 			}
 			if from, _, _ := strings.Cut(f.Old, " in cluster "); from != fields[name] {
 				errs = append(errs, fmt.Errorf("%s: the plan changes %s from %q, but Kea had %q", e.Name, name, f.Old, fields[name]))
+			}
+			if f.New == dryrun.Allocated {
+				f.New = cmp.Or(after[e.Object][name], "any address")
 			}
 			if fields[name] = f.New; f.New == "" {
 				delete(fields, name)

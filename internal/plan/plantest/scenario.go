@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -130,10 +131,29 @@ func (s *Scenario) addSubnet(i int, exists bool) {
 	}
 }
 
+// device returns the identifier of a machine's reservation, and the client-id of its lease.
+func (s *Scenario) device(mac kea.Identifier) (device kea.Identifier, clientID string) {
+	switch s.random.IntN(8) {
+	case 0:
+		clientID = "01:" + mac.Value
+		device, _ = kea.ParseIdentifier("client-id", clientID)
+	case 1:
+		duid := "00:03:00:01:" + mac.Value
+		clientID = "ff:00:00:00:01:" + duid // RFC 4361
+		device, _ = kea.ParseIdentifier("duid", duid)
+	case 2:
+		device, _ = kea.ParseIdentifier("circuit-id", mac.Value)
+	default:
+		device = mac
+	}
+	return device, clientID
+}
+
 // addHost adds the j-th device of a subnet. claim selects the address that the device may ask for,
 // which another device may have in Kea.
 func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
-	name, device := fmt.Sprintf("host%d-%d", i, j), kea.HWAddress(fmt.Sprintf("02:77:00:00:%02x:%02x", i, j))
+	name, mac := fmt.Sprintf("host%d-%d", i, j), kea.HWAddress(fmt.Sprintf("02:77:00:00:%02x:%02x", i, j))
+	device, clientID := s.device(mac)
 	subnetID, reserved := uint32(100+i), subnetExists && s.chance(60) //nolint:gosec // i is small.
 	if reserved {
 		s.Hosts = append(s.Hosts, kea.Reservation{
@@ -142,7 +162,9 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 		})
 	}
 	if subnetExists && s.chance(40) {
-		s.Leases = append(s.Leases, kea.Lease{SubnetID: subnetID, HWAddress: device, IPAddress: address(i, 100+j), CLTT: time.Now(), ValidLifetime: time.Hour})
+		s.Leases = append(s.Leases, kea.Lease{
+			SubnetID: subnetID, HWAddress: mac, ClientID: clientID, IPAddress: address(i, 100+j), CLTT: time.Now(), ValidLifetime: time.Hour,
+		})
 	}
 	if !s.chance(85) {
 		return
@@ -152,12 +174,17 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 	}
 	r := &v1alpha1.KeaReservation{TypeMeta: typeMeta(v1alpha1.KeaReservationKind)}
 	p := &r.Spec.ForProvider
-	p.Subnet, p.HWAddress = netip.PrefixFrom(address(i, 0), 24).String(), device.Value
+	p.Subnet = netip.PrefixFrom(address(i, 0), 24).String()
+	p.HWAddress, p.Identifier = convert.ImportDevice(device)
 	switch {
 	case s.chance(50):
 		p.IPAddress = address(i, 10+claim).String()
 	case reserved && s.chance(50):
 		p.IPAddress = address(i, 10+j).String()
+	}
+	if s.chance(40) || device.Type == kea.TypeCircuitID { // Kea cannot find a lease by its circuit-id.
+		only := address(i, 10+claim).String()
+		p.Allocate = oneOf(s, &v1alpha1.Allocation{}, &v1alpha1.Allocation{First: only, Last: only})
 	}
 	p.Hostname = oneOf(s, nil, new("same"), new("new"))
 	p.ClientClasses = oneOf(s, nil, nil, []string{"pxe", "lab"})

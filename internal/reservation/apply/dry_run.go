@@ -60,6 +60,9 @@ func (e *executor) changedFields(steps []reservation.Step) (fields []dryrun.Fiel
 		return fields
 	}
 	for _, d := range reservation.FieldDifferences(before, *after, e.desired) {
+		if offered := e.desired.Offer.Address; offered.IsValid() && d.Field == "ip-address" && after.IPAddress == offered {
+			d.Want = dryrun.Allocated
+		}
 		fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
 	}
 	if before == nil {

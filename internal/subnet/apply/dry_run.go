@@ -4,8 +4,10 @@ package apply
 
 import (
 	"context"
+	"slices"
 
 	"github.com/vitistack/provider-kea/internal/dryrun"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
@@ -33,8 +35,23 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		w.Add(s.Name, fields)
 		run.PutSubnet(s.Name, step.Want)
 		e.record(s, step.Want, step.To)
-		e.set.Mirror.PutLayout(s.Name, step.Want.ID, step.Want.Layout())
+		e.set.Mirror.PutLayout(s.Name, step.Want.ID, plannedLayout(step.Want))
 	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)
+}
+
+// plannedLayout returns the layout that Kea would report after a write. A spec may omit the code and
+// the space of an option, by which the layout recognizes the addresses of routers and servers.
+func plannedLayout(c kea.SubnetConfig) kea.Layout {
+	c.OptionData = slices.Clone(c.OptionData)
+	for _, p := range c.Pools {
+		c.OptionData = append(c.OptionData, p.OptionData...)
+	}
+	for i, o := range c.OptionData {
+		if d, isStandard := o.Definition(nil); isStandard {
+			c.OptionData[i].Code, c.OptionData[i].Space = d.Code, d.Space
+		}
+	}
+	return c.Layout()
 }

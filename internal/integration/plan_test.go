@@ -21,6 +21,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/plan"
 	"github.com/vitistack/provider-kea/internal/plan/plantest"
@@ -162,7 +164,29 @@ func TestPlanCluster(t *testing.T) {
 		"create KeaReservation vm3-000212345703 ->10.123.0.113", "waiting KeaReservation vm4-000212345704 AwaitingLease")
 	check("in another namespace", planReport(t, 0, "", append(args, "-n", "default")...))
 
+	// The annotation affects new KeaReservations, and stored KeaReservations that wait for a lease.
+	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+		nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"}
+	})
+	checkAllocation := func(what string) {
+		t.Helper()
+		contains(t, what, strings.Join(actionsOf(planReport(t, 1, "", args...)), "\n"),
+			"vm3-000212345703 ->10.123.0.113", "create KeaReservation vm4-000212345704 ->(allocated)")
+	}
+	checkAllocation("the plan for a new KeaReservation")
+
 	c.install(append([]string{keaReservations}, packaged...)...)
+	var vm4 vitistack.NetworkConfiguration
+	if err := fx.client.Get(t.Context(), client.ObjectKey{Namespace: fx.namespace, Name: "vm4"}, &vm4); err != nil {
+		t.Fatal(err)
+	}
+	child := compose.ApplyConfiguration(&vm4, &compose.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef}, kea.HWAddress(macOf(4)), "vm4-000212345704")
+	testenv.Eventually(t, "the CRD to be served", func(ctx context.Context) error { return fx.client.Create(ctx, child) })
+	checkAllocation("the plan for a stored KeaReservation")
+	if err := fx.client.Delete(t.Context(), child); err != nil {
+		t.Fatal(err)
+	}
+
 	config := fx.config()
 	config.Name, config.Spec.Access = "default", []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}}}
 	stored := fx.numbered(7)

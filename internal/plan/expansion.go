@@ -161,7 +161,7 @@ func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
 func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.Plan) error {
 	for _, a := range p.Apply {
 		r := &v1alpha1.KeaReservation{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(compose.ApplyConfiguration(nc, p.Assignment.Target, a.MAC, a.Name).Object, r); err != nil {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Manifest(nc, p.Assignment.Target).Object, r); err != nil {
 			return fmt.Errorf("cannot convert KeaReservation %s: %w", a.Name, err)
 		}
 		if a.IsNew {
@@ -174,6 +174,11 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.
 			updated.Spec.ForProvider.Subnet = r.Spec.ForProvider.Subnet
 			updated.Generation++
 		}
+		e.put(updated)
+	}
+	for _, change := range p.Allocations {
+		updated := change.Changed()
+		updated.Generation++
 		e.put(updated)
 	}
 	for _, removal := range p.Remove {
@@ -203,6 +208,7 @@ func (e *expansion) remarkOnMachine(nc *vitistack.NetworkConfiguration, p compos
 	remark(Blocked, a.Wrong)
 	remark(Waiting, a.Waiting)
 	remark(Unchanged, a.Guess)
+	remark(Unchanged, a.Ignored)
 	for _, d := range compose.DevicesOf(nc) {
 		switch {
 		case d.IsOtherLink() && len(compose.MACsOf(nc)) > 0:

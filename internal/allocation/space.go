@@ -6,9 +6,11 @@
 package allocation
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net/netip"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -18,6 +20,8 @@ import (
 type Space struct {
 	// spans are sorted and disjoint.
 	spans []span
+	// ends contains, for each span, the number of addresses up to the end of that span.
+	ends []uint64
 }
 
 // span is a range of addresses as numbers. It includes from and excludes to.
@@ -45,31 +49,30 @@ func address(n uint64) netip.Addr {
 // servers, all of which Kea would reserve and offer. It also lacks the pools that are meant for
 // certain clients, and all pools if reservations-out-of-pool makes Kea ignore reservations in them.
 func SpaceOf(subnet netip.Prefix, wanted kea.Pool, layouts ...kea.Layout) Space {
-	var s Space
+	var included []span
 	if wanted != (kea.Pool{}) {
-		s.add(spanOf(wanted))
+		included = append(included, spanOf(wanted))
 	} else if len(layouts) > 0 {
 		for _, p := range layouts[0].Pools {
-			s.add(spanOf(p.Range))
+			included = append(included, spanOf(p.Range))
 		}
 	}
 	hosts := spanOf(kea.Pool{First: subnet.Masked().Addr(), Last: kea.LastAddress(subnet)})
-	if subnet.Bits() <= 30 { // A /31 and a /32 have no network or broadcast address (RFC 3021).
+	if hosts.to-hosts.from > 2 { // A /31 and a /32 have no network or broadcast address (RFC 3021).
 		hosts = span{hosts.from + 1, hosts.to - 1}
 	}
-	s.remove(span{0, hosts.from})
-	s.remove(span{hosts.to, 1 << 32})
+	gaps := []span{{0, hosts.from}, {hosts.to, 1 << 32}}
 	for _, l := range layouts {
 		for _, p := range l.Pools {
 			if OutOfPool(l) || isGuarded(p) {
-				s.remove(spanOf(p.Range))
+				gaps = append(gaps, spanOf(p.Range))
 			}
 		}
 		for _, a := range l.Infrastructure {
-			s.remove(spanOf(kea.Pool{First: a, Last: a}))
+			gaps = append(gaps, spanOf(kea.Pool{First: a, Last: a}))
 		}
 	}
-	return s
+	return subtract(included, gaps)
 }
 
 // OutOfPool reports whether reservations-out-of-pool is known to be true.
@@ -81,54 +84,52 @@ func isGuarded(p kea.PoolOutline) bool {
 	return slices.ContainsFunc(p.Admitted, func(class string) bool { return !strings.HasPrefix(class, "HA_") })
 }
 
-func (s *Space) add(n span) {
-	if n.from >= n.to {
-		return
-	}
-	s.remove(n)
-	i := slices.IndexFunc(s.spans, func(o span) bool { return o.from > n.from })
-	if i < 0 {
-		i = len(s.spans)
-	}
-	s.spans = slices.Insert(s.spans, i, n)
-}
-
-func (s *Space) remove(gap span) {
-	if gap.from >= gap.to {
-		return
-	}
-	var rest []span
-	for _, o := range s.spans {
-		for _, part := range [...]span{{o.from, min(o.to, gap.from)}, {max(o.from, gap.to), o.to}} {
-			if part.from < part.to {
-				rest = append(rest, part)
+// subtract returns the addresses that are in an included span and in no gap. Both lists may contain
+// overlapping spans in any order. A server can have very many pools, so the lists are sorted and
+// then read once.
+func subtract(included, gaps []span) Space {
+	byStart := func(a, b span) int { return cmp.Compare(a.from, b.from) }
+	slices.SortFunc(included, byStart)
+	slices.SortFunc(gaps, byStart)
+	var s Space
+	var next uint64 // Every lower address has been added or skipped.
+	for _, in := range included {
+		for next = max(next, in.from); next < in.to; {
+			if len(gaps) > 0 && gaps[0].from <= next {
+				next, gaps = max(next, gaps[0].to), gaps[1:]
+				continue
 			}
+			end := in.to
+			if len(gaps) > 0 {
+				end = min(end, gaps[0].from)
+			}
+			s.spans, s.ends = append(s.spans, span{next, end}), append(s.ends, s.Size()+end-next)
+			next = end
 		}
 	}
-	s.spans = rest
+	return s
 }
 
 // Size returns the number of addresses.
 func (s Space) Size() uint64 {
-	var n uint64
-	for _, o := range s.spans {
-		n += o.to - o.from
+	if len(s.ends) == 0 {
+		return 0
 	}
-	return n
+	return s.ends[len(s.ends)-1]
 }
 
 // Contains reports whether an address is in the space.
 func (s Space) Contains(a netip.Addr) bool {
-	return a.Is4() && slices.ContainsFunc(s.spans, func(o span) bool { return o.from <= number(a) && number(a) < o.to })
+	if !a.Is4() {
+		return false
+	}
+	n := number(a)
+	i := sort.Search(len(s.spans), func(i int) bool { return n < s.spans[i].to })
+	return i < len(s.spans) && s.spans[i].from <= n
 }
 
 // at returns the address with an index below Size.
-func (s Space) at(i uint64) netip.Addr {
-	for _, o := range s.spans {
-		if i < o.to-o.from {
-			return address(o.from + i)
-		}
-		i -= o.to - o.from
-	}
-	return netip.Addr{}
+func (s Space) at(index uint64) netip.Addr {
+	i, _ := slices.BinarySearch(s.ends, index+1)
+	return address(s.spans[i].to - (s.ends[i] - index))
 }

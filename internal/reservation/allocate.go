@@ -95,9 +95,31 @@ func whyEmpty(subnet netip.Prefix, where string, layouts []kea.Layout, wanted ke
 
 // checkOffer finds that no address can be allocated. Nothing is written then, because a device
 // without an address is not expected to boot.
+//
+// It also finds an address that the device has turned out to have since the offer was made. That
+// address must be published before the reservation gets the ownership marker. Otherwise it would
+// look like a tentative address, which may be withdrawn.
 func checkOffer(s *situation) *finding {
-	if offer := s.desired.Offer; !s.address.IsValid() && offer.State != "" {
+	switch offer := s.desired.Offer; {
+	case !s.address.IsValid() && offer.State != "":
 		return &finding{state: offer.State, message: offer.Message}
+	case offer.Address.IsValid() && offer.Address != s.address:
+		return &finding{state: Pending, message: "the device already has " + s.address.String()}
+	default:
+		return nil
 	}
-	return nil
+}
+
+// WithoutWithdrawn removes a withdrawn address from the tombstone in a view. A withdrawal whose
+// response was lost leaves a tombstone, and restoring its address would cause the conflict again.
+func WithoutWithdrawn(v View, desired Desired) View {
+	if v.Tombstone == nil || desired.Allocation == nil || !desired.MayWithdraw || desired.Published.IsValid() {
+		return v
+	}
+	address := v.Tombstone.IPAddress
+	if v.holder(address) != nil || slices.ContainsFunc(v.Occupants, func(l kea.Lease) bool { return l.IPAddress == address }) {
+		v.Tombstone = new(v.Tombstone.Clone())
+		v.Tombstone.IPAddress = netip.Addr{}
+	}
+	return v
 }

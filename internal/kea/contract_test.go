@@ -139,6 +139,8 @@ func TestContract(t *testing.T) {
 		{"Add", contractAdd},
 		{"AddConflict", contractAddConflict},
 		{"AddGlobal", contractAddGlobal},
+		{"AddRace", contractAddRace},
+		{"Identifiers", contractIdentifiers},
 		{"Update", contractUpdate},
 		{"UpdateLosesHost", contractUpdateLosesHost},
 		{"Delete", contractDelete},

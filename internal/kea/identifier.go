@@ -99,8 +99,9 @@ func ParseExternalName(name string) (Identifier, error) {
 }
 
 // identifierBytes contains the lengths that Kea accepts in every store (contract test Identifiers).
+// Kea also stores a shorter flex-id, but its flex_id hook library never matches a client with it.
 var identifierBytes = map[IdentifierType]struct{ least, most int }{
-	TypeClientID: {1, 255}, TypeDUID: {3, 130}, TypeCircuitID: {1, 128}, TypeFlexID: {1, 128},
+	TypeClientID: {1, 255}, TypeDUID: {3, 130}, TypeCircuitID: {1, 128}, TypeFlexID: {3, 128},
 }
 
 // ParseIdentifier parses an identifier other than a hardware address. The value consists of whole

@@ -93,15 +93,25 @@ func (r *Relay) Offer(hw string, subnet netip.Addr, within time.Duration, option
 	return r.ask(hw, subnet, netip.Addr{}, within, dhcpDiscover, list)
 }
 
-// Lease obtains a lease for a device and returns the address. It returns ErrNoAnswer or ErrNAK on
-// failure.
-func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration) (netip.Addr, error) {
-	offer, err := r.Offer(hw, subnet, within)
+// A DHCPOption is an option that a device or its relay sends.
+type DHCPOption struct {
+	Code byte
+	Data []byte
+}
+
+// Lease obtains a lease for a device that sends additional options, and returns the address. It
+// returns ErrNoAnswer or ErrNAK on failure.
+func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration, sends ...DHCPOption) (netip.Addr, error) {
+	var sent []byte
+	for _, o := range sends {
+		sent = append(sent, option(o.Code, o.Data...)...)
+	}
+	offer, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpDiscover, sent)
 	if err != nil {
 		return netip.Addr{}, err
 	}
 	requested := option(optionRequested, offer.Address.AsSlice()...)
-	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, option(optionServer, offer.Options[optionServer]...))
+	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, option(optionServer, offer.Options[optionServer]...), sent)
 	return got.Address, err
 }
 

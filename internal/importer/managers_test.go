@@ -72,11 +72,11 @@ func TestIdentifiers(t *testing.T) {
 		Subnet: "10.0.0.0/24", Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeCircuitID, Value: "'ab'"},
 	}
 	for device, want := range map[kea.Identifier]string{
-		{Type: kea.TypeClientID, Value: "6162"}:  "KeaReservations: 1, skipped: 0",
-		{Type: kea.TypeDUID, Value: "01:02:03"}:  "KeaReservations: 1, skipped: 0",
-		{Type: kea.TypeCircuitID, Value: "6163"}: "KeaReservations: 1, skipped: 0",
-		{Type: kea.TypeCircuitID, Value: "6162"}: "belongs to KeaReservation dhcp/vm",
-		{Type: kea.TypeFlexID, Value: "6162"}:    "host-reservation-identifiers",
+		{Type: kea.TypeClientID, Value: "616263"}: "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeDUID, Value: "01:02:03"}:   "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeCircuitID, Value: "6163"}:  "KeaReservations: 1, skipped: 0",
+		{Type: kea.TypeCircuitID, Value: "6162"}:  "belongs to KeaReservation dhcp/vm",
+		{Type: kea.TypeFlexID, Value: "616263"}:   "host-reservation-identifiers",
 	} {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{vm}}, kea.Reservation{Identifier: device}); !strings.Contains(got, want) {
 			t.Errorf("%s: want %q in:\n%s", device, want, got)

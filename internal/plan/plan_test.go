@@ -200,7 +200,7 @@ func TestOutput(t *testing.T) {
 		"identifiers": {
 			servers: [][]kea.Reservation{{byClientID}},
 			manifests: identified("renamed", "client-id", "0x01aa", "") + identified("port", "circuit-id", "'eth0'", allocate(20, 29)) +
-				identified("no-lease", "duid", "00:03:00:01:02", "") + identified("flex", "flex-id", "01", "ipAddress: 10.0.0.2"),
+				identified("no-lease", "duid", "00:03:00:01:02", "") + identified("flex", "flex-id", "010203", "ipAddress: 10.0.0.2"),
 			status: 1,
 		},
 		"owners": {

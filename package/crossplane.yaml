@@ -8,20 +8,21 @@ metadata:
     meta.crossplane.io/source: github.com/vitistack/provider-kea
     meta.crossplane.io/license: Apache-2.0
     meta.crossplane.io/description: |
-      Manages DHCPv4 host reservations and subnets in ISC Kea, so that each machine keeps the same IP
-      address for its whole lifetime.
+      Manages DHCPv4 and DHCPv6 host reservations and IPv4 subnets in ISC Kea, so that each machine
+      keeps the same IP address for its whole lifetime.
     meta.crossplane.io/readme: |
       # provider-kea
 
-      Manages DHCPv4 host reservations and subnets in [ISC Kea](https://www.isc.org/kea/).
+      Manages DHCPv4 and DHCPv6 host reservations and IPv4 subnets in [ISC Kea](https://www.isc.org/kea/).
 
       - **KeaReservation** pins a device's IPv4 address. Specify the address, or omit it to reserve the
         address that the device leases. You can also set a host name, DHCP options and boot files.
+      - **KeaReservation6** pins a device's IPv6 addresses, by its MAC address or its DUID.
       - **KeaSubnet** defines a subnet with its pools and DHCP options, and applies it to every server.
       - **ClusterProviderConfig** and **ProviderConfig** list the Kea servers. They support basic
         authentication, TLS and client certificates.
       - With [VitiStack](https://github.com/vitistack), each NetworkConfiguration gets a KeaReservation for
-        each of its hardware addresses.
+        each of its hardware addresses, and a KeaReservation6 in a dual-stack network.
 
       By default, a resource adopts a matching reservation or subnet that has no owner, and removes it
       from Kea when the resource is deleted. Set `managementPolicies: [Observe]` to only read it. The
@@ -55,6 +56,7 @@ metadata:
     friendly-name.meta.crossplane.io: Provider Kea
     friendly-group-name.meta.crossplane.io/kea.crossplane.io: ISC Kea
     friendly-kind-name.meta.crossplane.io/keareservation.kea.crossplane.io: Kea Reservation
+    friendly-kind-name.meta.crossplane.io/keareservation6.kea.crossplane.io: Kea IPv6 Reservation
     friendly-kind-name.meta.crossplane.io/keasubnet.kea.crossplane.io: Kea Subnet
     friendly-kind-name.meta.crossplane.io/providerconfig.kea.crossplane.io: Provider Config
     friendly-kind-name.meta.crossplane.io/clusterproviderconfig.kea.crossplane.io: Cluster Provider Config

@@ -2,6 +2,31 @@
 
 package v1alpha1
 
+import xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+// Condition types of a provider configuration with spec.dhcp6. The kea-dhcp6 servers never affect
+// Ready and Healthy.
+const (
+	// TypeDHCP6Ready reports whether at least one kea-dhcp6 server works. It has the same reasons
+	// as Ready.
+	TypeDHCP6Ready xpv2.ConditionType = "DHCP6Ready"
+	// TypeDHCP6Healthy reports whether every kea-dhcp6 server is available and has no problem. It
+	// has the same reasons as Healthy.
+	TypeDHCP6Healthy xpv2.ConditionType = "DHCP6Healthy"
+)
+
+// Reasons of a provider configuration's DHCP6Ready condition, in addition to the reasons of Ready.
+const (
+	// ReasonDHCP6Removed means that spec.dhcp6 was removed while KeaReservation6s use the
+	// configuration. Restore spec.dhcp6. To stop using DHCPv6, delete the KeaReservation6s before
+	// you remove spec.dhcp6.
+	ReasonDHCP6Removed xpv2.ConditionReason = "DHCP6Removed"
+	// ReasonKindNotServed means that the CRD of KeaReservation6 is not installed, or the provider
+	// may not list and watch KeaReservation6s. Activate or install the CRD, and apply the RBAC
+	// manifests of the running version. The provider needs no restart.
+	ReasonKindNotServed xpv2.ConditionReason = "KindNotServed"
+)
+
 // DHCP6 lists the kea-dhcp6 servers of a provider configuration.
 type DHCP6 struct {
 	// Servers lists a single kea-dhcp6 server, or all members of one HA group including the backup
@@ -66,3 +91,9 @@ type DHCP6Status struct {
 	// +optional
 	Orphans int64 `json:"orphans,omitempty"`
 }
+
+// GetStatus returns the status of this ProviderConfig.
+func (p *ProviderConfig) GetStatus() *ProviderConfigStatus { return &p.Status }
+
+// GetStatus returns the status of this ClusterProviderConfig.
+func (p *ClusterProviderConfig) GetStatus() *ProviderConfigStatus { return &p.Status }

@@ -55,6 +55,18 @@ kea:
     # dhcp4Only: false
     # persist: Never
 
+  # The kea-dhcp6 servers. They use the same credentials and TLS settings as the servers above.
+  dhcp6:
+    # With kea.url. kea.port does not apply.
+    url: "" # for example https://kea1.example.com:8006
+    secondaryUrls: "" # more servers, separated by commas
+    # With kea.servers:
+    servers: [] # for example [{name: kea1, url: "https://kea1.example.com:8006"}]
+    hosts: {}
+      # storage: Auto
+      # shared: false
+      # persist: Never
+
   # strictDefaults: false
 
 # manageSubnets: true # the default with kea.url; otherwise the default is false

@@ -8,10 +8,10 @@ kind: ClusterRole
 metadata:
   name: provider-kea
 rules:
-# Delete a KeaReservation when its MAC address is removed from the NetworkConfiguration. Crossplane
-# does not let providers delete their own kinds.
+# Delete a KeaReservation or KeaReservation6 when its MAC address is removed from the
+# NetworkConfiguration. Crossplane does not let providers delete their own kinds.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations]
+  resources: [keareservations, keareservation6s]
   verbs: [delete]
 # Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
 # namespace deletion. Crossplane grants no access to a kind that is no longer in the package.

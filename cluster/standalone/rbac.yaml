@@ -19,13 +19,17 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [list, watch, create, patch, update]
+# The same for KeaReservation6s. If you do not use spec.dhcp6, you can omit this rule.
+- apiGroups: [kea.crossplane.io]
+  resources: [keareservation6s]
+  verbs: [list, watch, create, patch]
 # Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [keasubnets]
   verbs: [list, watch, create, patch]
 # Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations/status, keasubnets/status]
+  resources: [keareservations/status, keareservation6s/status, keasubnets/status]
   verbs: [update]
 # Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]

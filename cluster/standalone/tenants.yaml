@@ -8,7 +8,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
 rules:
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -18,8 +18,8 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
 rules:
 # The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
-# Crossplane's role, this role covers both KeaReservations and KeaSubnets. To control who may create
+# Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create
 # subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

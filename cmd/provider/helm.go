@@ -33,7 +33,7 @@ import (
 // helmCommands are the commands that the Helm chart runs.
 type helmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaReservation6s, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation."`
 }
 
 // applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.
@@ -134,6 +134,7 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 	}
 	for gvk, finalizer := range map[schema.GroupVersionKind]string{
 		v1alpha1.KeaReservationGroupVersionKind:        managed.FinalizerName,
+		v1alpha1.KeaReservation6GroupVersionKind:       managed.FinalizerName,
 		v1alpha1.KeaSubnetGroupVersionKind:             managed.FinalizerName,
 		v1alpha1.ProviderConfigGroupVersionKind:        providerconfig.InUseFinalizer,
 		v1alpha1.ClusterProviderConfigGroupVersionKind: providerconfig.InUseFinalizer,

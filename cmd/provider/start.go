@@ -126,9 +126,9 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if c.LeaderElection {
 		network.MayWrite = leader.mayWrite
 	}
-	sets := connection.NewSets()
+	sets := connection.NewFamilies()
 	leader.ending = sets.Wait
-	metrics.Registry.MustRegister(sets, connection.NewAddressUsage(sets))
+	metrics.Registry.MustRegister(sets, connection.NewAddressUsage(sets.DHCP4))
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -195,7 +195,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 	return mgr, nil
 }
 
-func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, defaultConfig connection.Ref) error {
+func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, families connection.Families, shard connection.Shard, network connection.Network, defaultConfig connection.Ref) error {
 	o, err := c.options(log)
 	if err != nil {
 		return err
@@ -204,9 +204,10 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	if err != nil {
 		return err
 	}
+	sets := families.DHCP4
 	o.Sets, o.Shard, o.Usage = sets, shard, lifecycle.NewUsageTracker()
 	lister := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
-	providerconfig.Setup(ctx, mgr, g, log, sets, shard, network, o.Usage)
+	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, o.Usage)
 	providerconfig.SetupOldUsages(mgr, g)
 	if err := defaultconfig.Setup(mgr, g, log, shard, c.settings); err != nil {
 		return err

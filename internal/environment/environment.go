@@ -22,7 +22,8 @@ import (
 type Settings struct {
 	Connection connection.Environment
 	Timeout    time.Duration
-	Hosts      Hosts
+	// Hosts applies to kea-dhcp4, and DHCP6Hosts to kea-dhcp6.
+	Hosts, DHCP6Hosts Hosts
 	// ClientClasses are the additional client classes to evaluate for the pool of a new subnet.
 	ClientClasses  []string
 	StrictDefaults bool
@@ -45,7 +46,7 @@ type Ignored struct{ Name, Reason string }
 func (s Settings) HasServers() bool { return len(s.Connection.URLs) > 0 }
 
 func (s Settings) usesTLS() bool {
-	return slices.ContainsFunc(s.Connection.URLs, func(u string) bool { return strings.HasPrefix(u, "https:") })
+	return slices.ContainsFunc(slices.Concat(s.Connection.URLs, s.Connection.DHCP6URLs), func(u string) bool { return strings.HasPrefix(u, "https:") })
 }
 
 // Limits of the ClusterProviderConfig's schema.
@@ -73,14 +74,30 @@ func (v *variables) settings() (Settings, error) {
 	c := &s.Connection
 	v.readTLS(c)
 	v.readLogin(c)
-	c.URLs = v.serverURLs(primary, c.HasFiles() || c.TLSSecret.Name != "")
+	scheme := "http" // for values without a scheme
+	if c.HasFiles() || c.TLSSecret.Name != "" {
+		scheme = "https"
+	}
+	c.URLs = v.serverURLs(primary, scheme)
+	if v.text("KEA_DHCP6_URL") != "" {
+		// KEA_PORT does not apply, because it is the port of kea-dhcp4.
+		c.DHCP6URLs, s.DHCP6Hosts = v.urls(scheme, 0, "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_URL"), v.hosts("KEA_DHCP6_HOSTS_")
+	} else {
+		v.ignore("KEA_DHCP6_URL is not set", dhcp6Variables...)
+	}
 	if !s.usesTLS() {
 		v.ignore("no server URL starts with https://", tlsVariables...)
 	}
 	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")
 	s.Timeout = time.Duration(v.number("KEA_TIMEOUT_SECONDS", maxTimeoutSeconds)) * time.Second
-	s.Hosts, s.ClientClasses, s.Ignored = v.hosts(), v.clientClasses(), v.ignored
+	s.Hosts = v.hosts("KEA_HOSTS_")
+	s.Hosts.DHCP4Only = v.boolean("KEA_HOSTS_DHCP4_ONLY")
+	s.ClientClasses, s.Ignored = v.clientClasses(), v.ignored
 	return s, v.err()
+}
+
+var dhcp6Variables = []string{
+	"KEA_DHCP6_URL", "KEA_DHCP6_SECONDARY_URLS", "KEA_DHCP6_HOSTS_STORAGE", "KEA_DHCP6_HOSTS_SHARED", "KEA_DHCP6_HOSTS_PERSIST",
 }
 
 var tlsVariables = []string{
@@ -136,15 +153,15 @@ func (v *variables) readLogin(c *connection.Environment) {
 	}
 }
 
-func (v *variables) hosts() Hosts {
+// hosts reads the storage variables that both daemons have, whose names start with prefix.
+func (v *variables) hosts(prefix string) Hosts {
 	h := Hosts{
-		Storage:   oneOf(v, "KEA_HOSTS_STORAGE", v1alpha1.HostStorageAuto, v1alpha1.HostStorageMemory, v1alpha1.HostStorageDatabase),
-		Shared:    v.boolean("KEA_HOSTS_SHARED"),
-		DHCP4Only: v.boolean("KEA_HOSTS_DHCP4_ONLY"),
-		Persist:   oneOf(v, "KEA_HOSTS_PERSIST", v1alpha1.HostPersistenceNever, v1alpha1.HostPersistenceConfigWrite),
+		Storage: oneOf(v, prefix+"STORAGE", v1alpha1.HostStorageAuto, v1alpha1.HostStorageMemory, v1alpha1.HostStorageDatabase),
+		Shared:  v.boolean(prefix + "SHARED"),
+		Persist: oneOf(v, prefix+"PERSIST", v1alpha1.HostPersistenceNever, v1alpha1.HostPersistenceConfigWrite),
 	}
 	if h.Storage == v1alpha1.HostStorageMemory && h.Shared != nil && *h.Shared {
-		v.fail("KEA_HOSTS_SHARED requires a hosts-database: set KEA_HOSTS_STORAGE to Database or Auto")
+		v.fail("%[1]sSHARED requires a hosts-database: set %[1]sSTORAGE to Database or Auto", prefix)
 	}
 	return h
 }
@@ -182,6 +199,7 @@ func (v *variables) ignoreWithoutServer() {
 		v.ignore(reason, "KEA_PORT")
 	}
 	v.ignore(reason, tlsVariables...)
+	v.ignore(reason, dhcp6Variables...)
 	v.ignore(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS", "KEA_TIMEOUT_SECONDS",
 		"KEA_DISABLE_KEEPALIVES", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD", "KEA_REQUIRE_CLIENT_CLASSES",
 		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST")

@@ -12,7 +12,7 @@ import (
 
 // Flags are the command-line flags that replace connection variables in doctor, import and plan.
 type Flags struct {
-	URLs                                  []string
+	URLs, DHCP6URLs                       []string
 	Username, PasswordFile                string
 	CAFile, CertFile, KeyFile, ServerName string
 	Insecure                              bool
@@ -28,16 +28,17 @@ type replacement struct{ flag, variable, value string }
 
 // replacements returns all flags. The value of a flag that is not set is "".
 func (f Flags) replacements() []replacement {
-	var first, others, insecure string
-	if len(f.URLs) > 0 {
-		first, others = f.URLs[0], strings.Join(f.URLs[1:], ",")
-	}
+	first, others := splitURLs(f.URLs)
+	first6, others6 := splitURLs(f.DHCP6URLs)
+	insecure := ""
 	if f.Insecure {
 		insecure = "true"
 	}
 	return []replacement{
 		{"--kea-url", "KEA_URL", first},
 		{"--kea-url", "KEA_SECONDARY_URLS", others},
+		{"--kea-dhcp6-url", "KEA_DHCP6_URL", first6},
+		{"--kea-dhcp6-url", "KEA_DHCP6_SECONDARY_URLS", others6},
 		{"--username", usernameVariable, f.Username},
 		{"--password-file", passwordVariable, f.PasswordFile},
 		{"--ca-file", "KEA_TLS_CA_FILE", f.CAFile},
@@ -46,6 +47,14 @@ func (f Flags) replacements() []replacement {
 		{"--tls-server-name", "KEA_TLS_SERVER_NAME", f.ServerName},
 		{"--insecure-skip-tls-verify", "KEA_TLS_INSECURE", insecure},
 	}
+}
+
+// splitURLs returns the values of the variables for the first server and for the other servers.
+func splitURLs(urls []string) (first, others string) {
+	if len(urls) == 0 {
+		return "", ""
+	}
+	return urls[0], strings.Join(urls[1:], ",")
 }
 
 // Names returns the names of the flags that are set.
@@ -107,17 +116,13 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 
 // values returns the values that the flags give to variables.
 func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte, error)) (map[string]string, error) {
-	if slices.ContainsFunc(f.URLs, func(u string) bool { return strings.TrimSpace(u) == "" || strings.Contains(u, ",") }) {
-		return nil, errors.New("--kea-url must contain exactly one URL: repeat the flag for each server")
+	if err := cmp.Or(
+		checkURLFlag(getenv, "--kea-url", f.URLs, "KEA_BASE_URL", "KEA_HOST", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS"),
+		checkURLFlag(getenv, "--kea-dhcp6-url", f.DHCP6URLs, "KEA_DHCP6_SECONDARY_URLS"),
+	); err != nil {
+		return nil, err
 	}
 	values := map[string]string{}
-	if len(f.URLs) > 0 {
-		for _, name := range []string{"KEA_BASE_URL", "KEA_HOST", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS"} {
-			if strings.TrimSpace(getenv(name)) != "" {
-				return nil, fmt.Errorf("--kea-url and %s are both set: remove the flag, or unset the variable", name)
-			}
-		}
-	}
 	for _, r := range f.replacements() {
 		if r.value == "" {
 			continue
@@ -139,6 +144,20 @@ func (f Flags) values(getenv func(string) string, readFile func(string) ([]byte,
 		values[passwordVariable] = string(password)
 	}
 	return values, nil
+}
+
+// checkURLFlag checks the values of a flag that lists servers, and that none of the variables lists
+// more servers.
+func checkURLFlag(getenv func(string) string, flag string, urls []string, variables ...string) error {
+	if slices.ContainsFunc(urls, func(u string) bool { return strings.TrimSpace(u) == "" || strings.Contains(u, ",") }) {
+		return fmt.Errorf("%s must contain exactly one URL: repeat the flag for each server", flag)
+	}
+	for _, name := range variables {
+		if len(urls) > 0 && strings.TrimSpace(getenv(name)) != "" {
+			return fmt.Errorf("%s and %s are both set: remove the flag, or unset the variable", flag, name)
+		}
+	}
+	return nil
 }
 
 // IgnoredConnectionSettings returns the ignored variables that concern the login or TLS.

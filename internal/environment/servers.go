@@ -35,35 +35,37 @@ func (v *variables) primaryVariable() string {
 	return ""
 }
 
-// serverURLs returns the distinct URLs of all servers. A value without a scheme uses https if the
-// environment has certificates.
-func (v *variables) serverURLs(primary string, hasCertificates bool) []string {
-	scheme := "http"
-	if hasCertificates {
-		scheme = "https"
-	}
+// serverURLs returns the distinct URLs of all kea-dhcp4 servers.
+func (v *variables) serverURLs(primary, scheme string) []string {
 	port := v.port()
 	if port == 0 && primary != "KEA_URL" {
 		port = defaultPort
 	}
+	return v.urls(scheme, port, "KEA_SECONDARY_URLS", primary, "KEA_SECONDARY_URL")
+}
+
+// urls returns the distinct URLs in the variables named by singles, which contain one URL each,
+// followed by the URLs in the variable named by list.
+func (v *variables) urls(scheme string, port int, list string, singles ...string) []string {
 	var urls []string
 	add := func(name, value string) {
-		u, err := completeURL(value, scheme, port)
+		u, err := completeURL(value, scheme, port, list)
 		if err != nil {
 			v.fail("%s is invalid: %w", name, err)
 		} else if !slices.Contains(urls, u) {
 			urls = append(urls, u)
 		}
 	}
-	add(primary, v.text(primary))
-	if secondary := v.text("KEA_SECONDARY_URL"); secondary != "" {
-		add("KEA_SECONDARY_URL", secondary)
+	for _, name := range singles {
+		if value := v.text(name); value != "" {
+			add(name, value)
+		}
 	}
-	for _, secondary := range v.list("KEA_SECONDARY_URLS") {
-		add("KEA_SECONDARY_URLS", secondary)
+	for _, value := range v.list(list) {
+		add(list, value)
 	}
 	if len(urls) > maxServers {
-		v.fail("KEA_SECONDARY_URLS raises the number of servers to %d, but the limit is %d", len(urls), maxServers)
+		v.fail("%s raises the number of servers to %d, but the limit is %d", list, len(urls), maxServers)
 	}
 	return urls
 }
@@ -84,12 +86,12 @@ func isServiceLink(value string) bool {
 
 // completeURL adds a missing scheme and port, and removes trailing slashes. A port of 0 is not added.
 // The error does not quote the value, which may contain a password.
-func completeURL(value, scheme string, port int) (string, error) {
+func completeURL(value, scheme string, port int, listVariable string) (string, error) {
 	if strings.Contains(value, "@") {
 		return "", errors.New("the URL contains credentials: move them to KEA_BASIC_AUTH_USERNAME and KEA_BASIC_AUTH_PASSWORD")
 	}
 	if strings.Contains(value, ",") {
-		return "", errors.New("the URL contains a comma: list additional servers in KEA_SECONDARY_URLS")
+		return "", errors.New("the URL contains a comma: list additional servers in " + listVariable)
 	}
 	if a, err := netip.ParseAddr(value); err == nil && a.Is6() {
 		value = "[" + value + "]"

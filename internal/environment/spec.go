@@ -17,10 +17,16 @@ import (
 // defaultSnapshotInterval is the default of the ClusterProviderConfig's schema.
 const defaultSnapshotInterval = 30 * time.Second
 
-// Servers returns the servers, named kea1, kea2 and so on.
-func (s Settings) Servers() []v1alpha1.Server {
+// Servers returns the kea-dhcp4 servers.
+func (s Settings) Servers() []v1alpha1.Server { return namedServers(s.Connection.URLs) }
+
+// DHCP6Servers returns the kea-dhcp6 servers, or nil if there are none.
+func (s Settings) DHCP6Servers() []v1alpha1.Server { return namedServers(s.Connection.DHCP6URLs) }
+
+// namedServers names the servers kea1, kea2 and so on.
+func namedServers(urls []string) []v1alpha1.Server {
 	var out []v1alpha1.Server
-	for i, url := range s.Connection.URLs {
+	for i, url := range urls {
 		out = append(out, v1alpha1.Server{Name: fmt.Sprintf("kea%d", i+1), URL: url})
 	}
 	return out
@@ -36,10 +42,18 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 		spec.Credentials.Source = xpv2.CredentialsSourceEnvironment
 	}
 	spec.Timeout.Duration, spec.SnapshotInterval.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout), defaultSnapshotInterval
-	spec.Hosts = v1alpha1.Hosts{
-		Storage: cmp.Or(s.Hosts.Storage, v1alpha1.HostStorageAuto), Persist: cmp.Or(s.Hosts.Persist, v1alpha1.HostPersistenceNever),
-		Shared: ptr.Deref(s.Hosts.Shared, false), DHCP4Only: ptr.Deref(s.Hosts.DHCP4Only, false),
+	spec.Hosts = s.Hosts.withDefaults()
+	if servers := s.DHCP6Servers(); servers != nil {
+		h := s.DHCP6Hosts.withDefaults()
+		spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers, Hosts: v1alpha1.DHCP6Hosts{Storage: h.Storage, Shared: h.Shared, Persist: h.Persist}}
 	}
 	spec.SubnetTemplate.EvaluateAdditionalClasses = s.ClientClasses
 	return spec
+}
+
+func (h Hosts) withDefaults() v1alpha1.Hosts {
+	return v1alpha1.Hosts{
+		Storage: cmp.Or(h.Storage, v1alpha1.HostStorageAuto), Persist: cmp.Or(h.Persist, v1alpha1.HostPersistenceNever),
+		Shared: ptr.Deref(h.Shared, false), DHCP4Only: ptr.Deref(h.DHCP4Only, false),
+	}
 }

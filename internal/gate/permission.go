@@ -65,7 +65,7 @@ func (p Permission) attributes() *authv1.ResourceAttributes {
 func (p Permission) remedy() string {
 	own := p.resource.Group == v1alpha1.Group && p.resource != ProviderConfigUsages.GroupResource() && p.verb != "delete"
 	if own || p.resource == Secrets || p.resource.Group == extv1.GroupName {
-		return awaitCrossplane
+		return RemedyForOwnKinds
 	}
 	return ApplyClusterRole
 }
@@ -90,10 +90,10 @@ func (a *access) allowed(ctx context.Context, p Permission) (bool, error) {
 }
 
 // ApplyClusterRole is the remedy for missing permissions that Crossplane does not grant.
-// awaitCrossplane is the remedy for permissions that it does grant.
-var ApplyClusterRole, awaitCrossplane = remedies(os.Getenv("REVISION_NAME"))
+// RemedyForOwnKinds is the remedy for permissions that it does grant.
+var ApplyClusterRole, RemedyForOwnKinds = remedies(os.Getenv("REVISION_NAME"))
 
-// remedies returns the values of ApplyClusterRole and awaitCrossplane. revision is empty when the
+// remedies returns the values of ApplyClusterRole and RemedyForOwnKinds. revision is empty when the
 // provider runs without Crossplane, where all permissions come from the same manifests.
 func remedies(revision string) (beyond, granted string) {
 	if revision == "" {
@@ -133,7 +133,7 @@ func (t *permissionReport) found(lacking []Permission, onTime bool) {
 // missingText returns the message about missing permissions, or "" if none are missing.
 func missingText(lacking []Permission) string {
 	var says []string
-	for _, remedy := range slices.Compact([]string{ApplyClusterRole, awaitCrossplane}) {
+	for _, remedy := range slices.Compact([]string{ApplyClusterRole, RemedyForOwnKinds}) {
 		others := func(p Permission) bool { return p.remedy() != remedy }
 		if these := slices.DeleteFunc(slices.Clone(lacking), others); len(these) > 0 {
 			says = append(says, list(these)+": "+remedy)

@@ -18,9 +18,9 @@ import (
 // Crossplane if revision is empty.
 func installed(t *testing.T, revision string) {
 	t.Helper()
-	beyond, granted := ApplyClusterRole, awaitCrossplane
-	t.Cleanup(func() { ApplyClusterRole, awaitCrossplane = beyond, granted })
-	ApplyClusterRole, awaitCrossplane = remedies(revision)
+	beyond, granted := ApplyClusterRole, RemedyForOwnKinds
+	t.Cleanup(func() { ApplyClusterRole, RemedyForOwnKinds = beyond, granted })
+	ApplyClusterRole, RemedyForOwnKinds = remedies(revision)
 }
 
 func TestMissingText(t *testing.T) {
@@ -53,7 +53,7 @@ func TestPermissionReport(t *testing.T) {
 	all := []Permission{get, May("list", machines), May("patch", machines).Sub("status"), May("watch", machines)}
 	const lacks = "Missing permissions: "
 	var (
-		crossplane = "list keareservations.kea.crossplane.io: " + awaitCrossplane
+		crossplane = "list keareservations.kea.crossplane.io: " + RemedyForOwnKinds
 		lacksGet   = lacks + "get namespaces: " + ApplyClusterRole
 		lacksAll   = lacks + "get namespaces; list, watch machines.example.com; patch machines.example.com/status: " + ApplyClusterRole
 	)
@@ -77,7 +77,7 @@ func TestPermissionReport(t *testing.T) {
 		"Secrets": {
 			reason: "Crossplane grants Secrets, too.",
 			looks:  []look{{MayWatch(Secrets), false}, {MayWatch(Secrets), true}},
-			want:   []string{lacks + "list, watch secrets: " + awaitCrossplane},
+			want:   []string{lacks + "list, watch secrets: " + RemedyForOwnKinds},
 		},
 		"Both": {
 			reason: "Everything that is missing is reported with who grants it.",

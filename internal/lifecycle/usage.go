@@ -47,9 +47,9 @@ type UsageTracker struct {
 	counted map[string]bool
 	known   bool
 	// configs maps each user to its provider configuration, and counts contains the number of users
-	// of each configuration.
+	// of each configuration by kind.
 	configs map[user]unique.Handle[connection.Ref]
-	counts  map[connection.Ref]int64
+	counts  map[connection.Ref]map[string]int64
 	// beginning counts the reconciles between Begin and end.
 	beginning map[connection.Ref]int
 	// closed contains the UIDs of the configurations that accept no new users. listed records when
@@ -68,7 +68,7 @@ type user struct {
 // NewUsageTracker returns an empty UsageTracker.
 func NewUsageTracker() *UsageTracker {
 	return &UsageTracker{
-		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]int64{},
+		counted: map[string]bool{}, configs: map[user]unique.Handle[connection.Ref]{}, counts: map[connection.Ref]map[string]int64{},
 		beginning: map[connection.Ref]int{}, closed: map[connection.Ref]types.UID{}, listed: map[connection.Ref]time.Time{},
 	}
 }
@@ -112,7 +112,7 @@ func (u *UsageTracker) reset(k kind) {
 	defer u.mu.Unlock()
 	for who, ref := range u.configs {
 		if who.kind == k.gvk.Kind {
-			u.add(ref.Value(), -1)
+			u.add(ref.Value(), who.kind, -1)
 			delete(u.configs, who)
 		}
 	}
@@ -153,8 +153,8 @@ func (u *UsageTracker) set(who user, now connection.Ref) {
 		u.mu.Unlock()
 		return
 	}
-	u.add(before, -1)
-	u.add(now, 1)
+	u.add(before, who.kind, -1)
+	u.add(now, who.kind, 1)
 	if u.configs[who] = unique.Make(now); now == (connection.Ref{}) {
 		delete(u.configs, who)
 	}
@@ -166,11 +166,18 @@ func (u *UsageTracker) set(who user, now connection.Ref) {
 }
 
 // add adjusts the count of a provider configuration. The caller must hold mu.
-func (u *UsageTracker) add(ref connection.Ref, n int64) {
+func (u *UsageTracker) add(ref connection.Ref, kind string, n int64) {
 	if ref == (connection.Ref{}) {
 		return
 	}
-	if u.counts[ref] += n; u.counts[ref] == 0 {
+	if u.counts[ref] == nil {
+		u.counts[ref] = map[string]int64{}
+	}
+	byKind := u.counts[ref]
+	if byKind[kind] += n; byKind[kind] == 0 {
+		delete(byKind, kind)
+	}
+	if len(byKind) == 0 {
 		delete(u.counts, ref)
 	}
 }
@@ -217,7 +224,18 @@ func (u *UsageTracker) announce(refs ...connection.Ref) {
 func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return u.counts[ref], u.known
+	for _, ofKind := range u.counts[ref] {
+		n += ofKind
+	}
+	return n, u.known
+}
+
+// CountKind returns the number of resources of one kind that are known to use a provider
+// configuration.
+func (u *UsageTracker) CountKind(ref connection.Ref, kind string) int64 {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.counts[ref][kind]
 }
 
 // A KindCount is the number of resources of one kind that use a provider configuration, or 0 if the
@@ -232,14 +250,9 @@ type KindCount struct {
 func (u *UsageTracker) countKinds(ref connection.Ref) []KindCount {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if !u.known || u.counts[ref] == 0 {
+	counts := u.counts[ref]
+	if !u.known || len(counts) == 0 {
 		return nil
-	}
-	counts := map[string]int64{}
-	for who, its := range u.configs {
-		if its.Value() == ref {
-			counts[who.kind]++
-		}
 	}
 	out := make([]KindCount, 0, len(counts))
 	for _, kind := range slices.Sorted(maps.Keys(counts)) {
@@ -287,7 +300,7 @@ const listInterval = time.Minute
 func (u *UsageTracker) listDue(ref connection.Ref, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.known && u.counts[ref] > 0 && now.Sub(u.listed[ref]) < listInterval {
+	if u.known && len(u.counts[ref]) > 0 && now.Sub(u.listed[ref]) < listInterval {
 		return false
 	}
 	u.listed[ref] = now

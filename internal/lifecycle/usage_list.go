@@ -60,9 +60,22 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 			}
 			return []KindCount{{Kind: k.gvk.Kind}}, nil
 		}
+		// The roles of earlier versions do not cover KeaReservation6s. A provider with these roles
+		// has never reconciled one, so the kind must not block a configuration without DHCPv6.
+		if kerrors.IsForbidden(err) && k.gvk.Kind == v1alpha1.KeaReservation6Kind && !hasDHCP6(pc) && !u.IsCounted(k.gvk.Kind) {
+			continue
+		}
 		failed = cmp.Or(failed, err)
 	}
 	return nil, failed
+}
+
+// hasDHCP6 reports whether a provider configuration lists kea-dhcp6 servers.
+func hasDHCP6(pc resource.ProviderConfig) bool {
+	c, ok := pc.(interface {
+		GetSpec() *v1alpha1.ProviderConfigSpec
+	})
+	return ok && c.GetSpec().DHCP6 != nil
 }
 
 // kind reports whether any resource of a kind is a user. A kind without a CRD has no users.

@@ -3,7 +3,7 @@
 {{- $settings := include "provider-kea.settings" . | fromJson }}
 {{- $kea := .Values.kea }}
 {{- $plainHTTP := true }}
-{{- range list $kea.url $kea.secondaryUrl $kea.secondaryUrls | compact | join "," | splitList "," | compact }}
+{{- range list $kea.url $kea.secondaryUrl $kea.secondaryUrls ($kea.dhcp6).url ($kea.dhcp6).secondaryUrls | compact | join "," | splitList "," | compact }}
 {{- $plainHTTP = and $plainHTTP (hasPrefix "http://" (trim .)) }}
 {{- end }}
 
@@ -21,6 +21,10 @@
   (list (not $kea.url) `kea\.tls\.(enabled|insecure|serverName|caFile|certFile|keyFile|secretName|secretNamespace)` "requires kea.url")
   (list (not $kea.servers) `kea\.credentials\..*` "requires kea.servers; with kea.url, use kea.auth")
   (list (not $kea.servers) `kea\.tls\.(ca|existingSecret|clientCertificateSecret)` "requires kea.servers; with kea.url, use kea.tls.secretName")
+  (list (not $kea.url) `kea\.dhcp6\.(url|secondaryUrls)` "requires kea.url; with kea.servers, use kea.dhcp6.servers")
+  (list (not $kea.servers) `kea\.dhcp6\.servers` "requires kea.servers; with kea.url, use kea.dhcp6.url")
+  (list (not ($kea.dhcp6).url) `kea\.dhcp6\.secondaryUrls` "requires kea.dhcp6.url")
+  (list (not (or (and $kea.url ($kea.dhcp6).url) (and $kea.servers ($kea.dhcp6).servers))) `kea\.dhcp6\.hosts\..*` "requires kea.dhcp6.url or kea.dhcp6.servers")
   (list ($kea.credentials).existingSecret `kea\.credentials\.(username|password)` "kea.credentials.existingSecret takes precedence")
   (list ($kea.tls).existingSecret `kea\.tls\.ca` "kea.tls.existingSecret takes precedence")
   (list ($kea.auth).existingSecret `kea\.auth\.(username|password)` "kea.auth.existingSecret takes precedence")

@@ -17,11 +17,23 @@
 
 {{- /* spec.hosts of the ClusterProviderConfig as JSON, from kea.hosts and its alias hosts. */ -}}
 {{- define "provider-kea.hosts" -}}
-{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- include "provider-kea.hostsAt" (dict "root" . "paths" (list "hosts" "kea.hosts")) }}
+{{- end }}
+
+{{- /* spec.dhcp6.hosts of the ClusterProviderConfig as JSON. */ -}}
+{{- define "provider-kea.dhcp6Hosts" -}}
+{{- include "provider-kea.hostsAt" (dict "root" . "paths" (list "kea.dhcp6.hosts")) }}
+{{- end }}
+
+{{- /* The storage settings below .paths as JSON. A later path takes precedence. */ -}}
+{{- define "provider-kea.hostsAt" -}}
+{{- $settings := include "provider-kea.settings" .root | fromJson }}
 {{- $hosts := dict }}
+{{- range $path := .paths }}
 {{- range $field := list "storage" "shared" "dhcp4Only" "persist" }}
-{{- with get $settings (print "kea.hosts." $field) | default (get $settings (print "hosts." $field)) }}
+{{- with get $settings (print $path "." $field) }}
 {{- $_ := set $hosts $field (ternary . (include "provider-kea.on" . | eq "true") (has $field (list "storage" "persist"))) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- toJson $hosts }}
@@ -53,6 +65,13 @@ kea.tls.secretNamespace: KEA_TLS_SECRET_NAMESPACE
 {{ . }}.shared: KEA_HOSTS_SHARED
 {{ . }}.dhcp4Only: KEA_HOSTS_DHCP4_ONLY
 {{ . }}.persist: KEA_HOSTS_PERSIST
+{{- end }}
+{{- if (.Values.kea.dhcp6).url }}
+kea.dhcp6.url: KEA_DHCP6_URL
+kea.dhcp6.secondaryUrls: KEA_DHCP6_SECONDARY_URLS
+kea.dhcp6.hosts.storage: KEA_DHCP6_HOSTS_STORAGE
+kea.dhcp6.hosts.shared: KEA_DHCP6_HOSTS_SHARED
+kea.dhcp6.hosts.persist: KEA_DHCP6_HOSTS_PERSIST
 {{- end }}
 {{- end }}
 {{- end }}

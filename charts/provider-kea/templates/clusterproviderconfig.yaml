@@ -19,6 +19,13 @@ spec:
   {{- with include "provider-kea.hosts" . | fromJson }}
   hosts: {{ toJson . }}
   {{- end }}
+  {{- with ($kea.dhcp6).servers }}
+  dhcp6:
+    servers: {{ toJson . }}
+    {{- with include "provider-kea.dhcp6Hosts" $ | fromJson }}
+    hosts: {{ toJson . }}
+    {{- end }}
+  {{- end }}
   {{- with $credentials }}
   credentials:
     source: Secret

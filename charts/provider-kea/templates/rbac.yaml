@@ -10,10 +10,10 @@ kind: ClusterRole
 metadata:
   name: provider-kea
 rules:
-# Delete a KeaReservation when its MAC address is removed from the NetworkConfiguration. Crossplane
-# does not let providers delete their own kinds.
+# Delete a KeaReservation or KeaReservation6 when its MAC address is removed from the
+# NetworkConfiguration. Crossplane does not let providers delete their own kinds.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations]
+  resources: [keareservations, keareservation6s]
   verbs: [delete]
 # Remove the finalizer from the ProviderConfigUsages that older versions created, because it blocks
 # namespace deletion. Crossplane grants no access to a kind that is no longer in the package.
@@ -65,13 +65,17 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservations]
   verbs: [list, watch, create, patch, update]
+# The same for KeaReservation6s. If you do not use spec.dhcp6, you can omit this rule.
+- apiGroups: [kea.crossplane.io]
+  resources: [keareservation6s]
+  verbs: [list, watch, create, patch]
 # Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
   resources: [keasubnets]
   verbs: [list, watch, create, patch]
 # Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations/status, keasubnets/status]
+  resources: [keareservations/status, keareservation6s/status, keasubnets/status]
   verbs: [update]
 # Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]
@@ -151,7 +155,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
 rules:
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -161,8 +165,8 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
 rules:
 # The status subresource is excluded because the provider trusts it as a record of Kea's state. Like
-# Crossplane's role, this role covers both KeaReservations and KeaSubnets. To control who may create
+# Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create
 # subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

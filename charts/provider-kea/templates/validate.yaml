@@ -35,9 +35,11 @@
 {{- if and (include "provider-kea.on" (.Values.kea.tls).enabled) (ne (hasKey $settings "kea.tls.certFile") (hasKey $settings "kea.tls.keyFile")) }}
 {{- fail "Only one of kea.tls.certFile and kea.tls.keyFile is set. Set both or neither." }}
 {{- end }}
-{{- $hosts := include "provider-kea.hosts" . | fromJson }}
+{{- range $path, $template := dict "kea.hosts" "provider-kea.hosts" "kea.dhcp6.hosts" "provider-kea.dhcp6Hosts" }}
+{{- $hosts := include $template $ | fromJson }}
 {{- if and $hosts.shared (eq (get $hosts "storage") "Memory") }}
-{{- fail "kea.hosts.shared requires a hosts-database. Set kea.hosts.storage to Database or Auto." }}
+{{- fail (printf "%s.shared requires a hosts-database. Set %s.storage to Database or Auto." $path $path) }}
+{{- end }}
 {{- end }}
 {{- end }}
 

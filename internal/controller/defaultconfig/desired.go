@@ -23,7 +23,14 @@ type appliedSpec struct {
 	TLS            *v1alpha1.TLS            `json:"tls,omitempty"`
 	Timeout        *metav1.Duration         `json:"timeout,omitempty"`
 	Hosts          *environment.Hosts       `json:"hosts,omitempty"`
+	DHCP6          *appliedDHCP6            `json:"dhcp6,omitempty"`
 	SubnetTemplate *v1alpha1.SubnetTemplate `json:"subnetTemplate,omitempty"`
+}
+
+// appliedDHCP6 contains the fields of spec.dhcp6 that the environment can set.
+type appliedDHCP6 struct {
+	Servers []v1alpha1.Server  `json:"servers"`
+	Hosts   *environment.Hosts `json:"hosts,omitempty"`
 }
 
 // desired returns the object to apply. It contains no password, key or file name.
@@ -37,6 +44,12 @@ func desired(s environment.Settings) (*unstructured.Unstructured, error) {
 	}
 	if s.Hosts != (environment.Hosts{}) {
 		spec.Hosts = &s.Hosts
+	}
+	if servers := s.DHCP6Servers(); servers != nil {
+		spec.DHCP6 = &appliedDHCP6{Servers: servers}
+		if s.DHCP6Hosts != (environment.Hosts{}) {
+			spec.DHCP6.Hosts = &s.DHCP6Hosts
+		}
 	}
 	if s.ClientClasses != nil {
 		spec.SubnetTemplate = &v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: s.ClientClasses}

@@ -25,6 +25,7 @@ import (
 type config interface {
 	resource.ProviderConfig
 	GetSpec() *v1alpha1.ProviderConfigSpec
+	GetStatus() *v1alpha1.ProviderConfigStatus
 	GetServers() []v1alpha1.ServerStatus
 	SetServers(s []v1alpha1.ServerStatus, serving string)
 	GetObservedGeneration() int64

@@ -19,7 +19,7 @@ func TestHealthLog(t *testing.T) {
 	l := &healthLog{log: log}
 	record := func(s servers.ServerStatus, err error) {
 		s.Name = "kea1"
-		l.record(connection.DefaultRef, statusOf([]servers.ServerStatus{s}).servers, err)
+		l.record(connection.DefaultRef, statusOf(kea.DHCPv4, []servers.ServerStatus{s}).servers, err)
 	}
 	up := servers.ServerStatus{State: servers.Up}
 

@@ -58,7 +58,7 @@ func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *lif
 	usage.Listen(changed.add)
 	sets.Listen(changed.addServers)
 	return ctrl.NewControllerManagedBy(mgr).
-		Named("orphans/"+c.kind.name).
+		Named(controllerName("orphans", sets, c.kind)).
 		For(c.kind.newConfig(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(source.Func(changed.start)).
 		WithOptions(controller.Options{RateLimiter: rateLimiter()}).
@@ -80,6 +80,9 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		// Another process may serve the configuration now. Otherwise, the set enqueues it when it starts.
 		r.sets.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
+	}
+	if r.sets.Family() == kea.DHCPv6 {
+		return ctrl.Result{}, nil
 	}
 	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, every resource would seem to be missing.
 		return ctrl.Result{RequeueAfter: orphansDelay}, nil

@@ -138,7 +138,7 @@ func TestOrphans(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				connection.ForgetOrphans(refOf("orphans"))
+				connection.NewSets().ForgetOrphans(refOf("orphans"))
 				r, pc, writes := orphansOf(t, tc.usage, tc.before, tc.getErr, tc.there...)
 				if !tc.closed {
 					defer runSet(t, r.sets, tc.host, tc.second)()
@@ -181,7 +181,7 @@ func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bo
 // TestOrphansGone: the metric of a configuration goes with it.
 func TestOrphansGone(t *testing.T) {
 	r, _, _ := orphansOf(t, watched(0), 0, nil)
-	connection.SetOrphans(refOf("gone"), 3)
+	connection.NewSets().SetOrphans(refOf("gone"), 3)
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Name: "gone"}}); err != nil {
 		t.Fatal(err)
 	}

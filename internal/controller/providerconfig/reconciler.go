@@ -23,6 +23,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -32,7 +34,8 @@ import (
 const permissionDelay = 10 * time.Second
 
 // reconciler opens the server set of a provider configuration and reports the servers' state in the
-// status. It can reconcile several configurations concurrently.
+// status. Each DHCP version has its own reconciler, selected by the family of sets. It can reconcile
+// several configurations concurrently.
 type reconciler struct {
 	configs configs
 	// reader bypasses the cache. Secret data is not cached, and namespaces are read too rarely to
@@ -42,6 +45,8 @@ type reconciler struct {
 	shard   connection.Shard
 	network connection.Network
 	usage   *lifecycle.UsageTracker
+	// kinds is used only for DHCPv6, whose managed resource is optional.
+	kinds optionalKinds
 	// running is the context in which the sets run. It is canceled when the manager stops.
 	running  context.Context
 	cluster  *cluster
@@ -51,6 +56,12 @@ type reconciler struct {
 	// gone maps a connection.Ref to the time.Time at which the provider configuration of a running
 	// set was first found missing.
 	gone sync.Map
+}
+
+// optionalKinds is the part of gate.Gate that knows whether a managed resource can be reconciled.
+type optionalKinds interface {
+	Require(gate.CRD)
+	Lacks(gate.CRD) bool
 }
 
 // Reconcile opens, updates or closes the server set of one provider configuration.
@@ -68,17 +79,28 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.health.forget(ref)
 		return ctrl.Result{}, nil
 	}
-	a, err := r.open(ctx, ref, pc)
+	family := r.sets.Family()
+	spec, reported := connection.SpecOf(family, pc.GetSpec()), reportedServers(family, pc)
+	if spec == nil {
+		r.closeDHCP6(ref) // usageReconciler updates the status, which depends on the users.
+		return ctrl.Result{}, nil
+	}
+	a, err := r.open(ctx, ref, pc, spec)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	res := ctrl.Result{}
-	if a.forbidden {
+	notServed := false
+	if family == kea.DHCPv6 {
+		r.kinds.Require(gate.KeaReservation6s)
+		notServed = r.kinds.Lacks(gate.KeaReservation6s)
+	}
+	if a.forbidden || notServed {
 		res.RequeueAfter = permissionDelay
 	}
 	if a.set == nil {
 		r.health.record(ref, nil, a.err)
-		return res, r.writeStatus(ctx, pc, unusable(pc, a.reason, a.err))
+		return res, r.writeStatus(ctx, pc, unusable(spec, reported, a.reason, a.err))
 	}
 	statuses := a.set.Servers()
 	if a.err == nil && !a.set.Probed() {
@@ -92,14 +114,28 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 	}
 	addSecretErrors(statuses, a.servers)
-	st := statusOf(asReported(statuses, pc.GetServers()))
-	keepLastKnown(st.servers, statuses, pc.GetServers())
-	warnOfPlainLogins(r.network, pc.GetSpec(), st.servers)
-	if a.err != nil {
+	explainSameURLs(family, pc.GetSpec(), statuses)
+	st := statusOf(family, asReported(statuses, reported))
+	keepLastKnown(st.servers, statuses, reported)
+	warnOfPlainLogins(r.network, spec, st.servers)
+	switch {
+	case a.err != nil:
 		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
+	case notServed:
+		st.ready, st.healthy = notReady(v1alpha1.ReasonKindNotServed, kindNotServed)
 	}
 	r.health.record(ref, st.servers, a.err)
 	return res, r.writeStatus(ctx, pc, st)
+}
+
+// closeDHCP6 stops the DHCPv6 set of a provider configuration without spec.dhcp6, and records the
+// reason for its KeaReservation6s. It changes nothing in Kea.
+func (r *reconciler) closeDHCP6(ref connection.Ref) {
+	if _, running := r.sets.Running(ref); running {
+		r.sets.Close(ref)
+	}
+	r.sets.Fail(ref, connection.ErrNoDHCP6)
+	r.health.forget(ref)
 }
 
 // closeDelay is how long a set keeps running after its provider configuration disappears. A
@@ -137,9 +173,9 @@ type attempt struct {
 	forbidden bool
 }
 
-// open opens the set of a provider configuration. If it returns an error, the caller must retry,
-// and a running set continues unchanged in the meantime.
-func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (attempt, error) {
+// open opens the set for the servers in spec (see connection.SpecOf). If it returns an error, the
+// caller must retry, and a running set continues unchanged in the meantime.
+func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, spec *v1alpha1.ProviderConfigSpec) (attempt, error) {
 	// Add the finalizer before any resource can start to use the configuration.
 	err := r.configs.protect(ctx, pc)
 	var id string
@@ -154,7 +190,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 	if err != nil {
 		return attempt{}, err
 	}
-	names := r.network.Environment.SecretNames(pc.GetSpec(), ref.Namespace)
+	names := r.network.Environment.SecretNames(spec, ref.Namespace)
 	found, forbidden, err := readSecrets(ctx, r.reader, names)
 	if err != nil {
 		return attempt{}, err
@@ -166,8 +202,8 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 			}
 		}
 	}
-	r.network.Environment.AddCredentials(found, pc.GetSpec(), ref.Namespace)
-	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), pc.GetSpec(), found)
+	r.network.Environment.AddCredentials(found, spec, ref.Namespace)
+	cfg, fingerprint := r.sets.Resolve(ref, pc.GetUID(), spec, found)
 	cfg.Cluster, cfg.Log = id, r.log.WithValues("providerConfig", ref.Path())
 	r.network.Apply(ref, &cfg)
 	a := attempt{reason: v1alpha1.ReasonInvalid, servers: cfg.Servers, forbidden: forbidden}
@@ -183,7 +219,9 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config) (a
 			a.set = nil
 		}
 	}
-	r.reportDepartures(pc, id, departed)
+	if !spec.Hosts.Shared {
+		r.reportDepartures(pc, id, departed)
+	}
 	return a, nil
 }
 
@@ -193,7 +231,7 @@ const (
 	// reservations of this cluster. Shut the server down, or find the reservations with
 	// reservation-get-page and delete them.
 	reasonStaysBehind event.Reason = "ReservationsStayBehind"
-	// reasonInUse means that the configuration was deleted while KeaReservations or KeaSubnets
+	// reasonInUse means that the configuration was deleted while managed resources
 	// still use it. Delete those resources; the message includes a command that lists them.
 	reasonInUse event.Reason = "InUse"
 )
@@ -201,7 +239,7 @@ const (
 // reportDepartures records an event for each removed server that still stores reservations.
 func (r *reconciler) reportDepartures(pc config, cluster string, departed []servers.Departure) {
 	for _, d := range departed {
-		if d.Reservations == 0 || pc.GetSpec().Hosts.Shared {
+		if d.Reservations == 0 {
 			continue
 		}
 		r.recorder.Event(pc, event.Normal(reasonStaysBehind, fmt.Sprintf("server %s is no longer used at %s; %d reservations of this cluster remain on it: "+
@@ -212,7 +250,7 @@ func (r *reconciler) reportDepartures(pc config, cluster string, departed []serv
 // errSecretWentFirst reports a Secret that was deleted with its namespace before this process could
 // read it. The usual remedy does not apply: nothing can be created in a terminating namespace.
 var errSecretWentFirst = errors.New("the Secret was deleted with its namespace, and the provider cannot connect to Kea without it: " +
-	`set spec.managementPolicies of the remaining KeaReservations to ["Observe"], so that they can be deleted, then remove their reservations from Kea manually`)
+	`set spec.managementPolicies of the remaining managed resources to ["Observe"], so that they can be deleted, then remove their reservations from Kea manually`)
 
 // namespaceTerminating reports whether the namespace of a provider configuration is being deleted.
 func namespaceTerminating(ctx context.Context, reader client.Reader, pc config) bool {
@@ -247,6 +285,10 @@ func readSecrets(ctx context.Context, reader client.Reader, names []types.Namesp
 // writeStatus writes the status, if it has changed.
 func (r *reconciler) writeStatus(ctx context.Context, pc config, st status) error {
 	before := pc.DeepCopyObject().(config)
+	if r.sets.Family() == kea.DHCPv6 {
+		setDHCP6Status(pc, st)
+		return r.configs.patchStatus(ctx, pc, before)
+	}
 	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
 	pc.SetServers(st.servers, st.serving)
 	// Do not advance observedGeneration while Kea is unreachable. If an earlier version wrote the

@@ -27,6 +27,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
@@ -37,15 +38,18 @@ const bySecret = "secret"
 // Setup adds the controllers for each kind of provider configuration once its CRD is served. The
 // controllers keep running if the CRD is deleted. They ignore provider configurations outside the
 // shard. The server sets run until ctx is canceled.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets *connection.Sets, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)
-		r := &reconciler{
-			configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, running: ctx, cluster: cluster,
-			log: log, health: healthLog{log: log},
-			recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor("connection/" + k.name)), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
+		newReconciler := func(sets *connection.Sets, log logging.Logger) *reconciler {
+			return &reconciler{
+				configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, kinds: g, running: ctx, cluster: cluster,
+				log: log, health: healthLog{log: log},
+				recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName("connection", sets, k))), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
+			}
 		}
+		reconcilers := []*reconciler{newReconciler(sets.DHCP4, log), newReconciler(sets.DHCP6, log.WithValues("daemon", connection.DaemonLabel(kea.DHCPv6)))}
 		g.AddOnce(gate.Part{
 			Name: k.name + "s",
 			Need: gate.ToConnect(k.crd),
@@ -53,14 +57,16 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 				if err := fillCaches(ctx, mgr, k.newConfig(), network.Environment); err != nil {
 					return err
 				}
-				if err := setupConnection(mgr, r); err != nil {
-					return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
+				for _, r := range reconcilers {
+					if err := setupConnection(mgr, r); err != nil {
+						return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
+					}
+					if err := setupOrphans(mgr, c, r.sets, usage); err != nil {
+						return fmt.Errorf("cannot set up the orphan controller of %s: %w", k.name, err)
+					}
 				}
 				if err := setupUsage(mgr, c, shard, usage); err != nil {
 					return fmt.Errorf("cannot set up the usage controller of %s: %w", k.name, err)
-				}
-				if err := setupOrphans(mgr, c, sets, usage); err != nil {
-					return fmt.Errorf("cannot set up the orphan controller of %s: %w", k.name, err)
 				}
 				return nil
 			},
@@ -68,6 +74,17 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 	}
 	// This permission blocks no part, because the reconcilers retry until it is granted.
 	g.AlsoReport(gate.ToGetNamespaces)
+	// The gate must watch this CRD, because the status reports when it is missing.
+	g.AlsoReport(gate.ToManage(gate.KeaReservation6s))
+}
+
+// controllerName returns the name of a controller that exists once for each DHCP version, such as
+// connection/ProviderConfig or connection6/ProviderConfig.
+func controllerName(job string, sets *connection.Sets, k kind) string {
+	if sets.Family() == kea.DHCPv6 {
+		job += "6"
+	}
+	return job + "/" + k.name
 }
 
 // openers is the number of provider configurations per kind that are opened concurrently. Opening
@@ -86,7 +103,7 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		}
 	})
 	return ctrl.NewControllerManagedBy(mgr).
-		Named("connection/"+k.name).
+		Named(controllerName("connection", r.sets, k)).
 		Watches(k.newConfig(), &shardEvents{shard: r.shard}, specOrLabels).
 		// Watching metadata is enough to detect a change. Secret data is read on demand, never
 		// cached.

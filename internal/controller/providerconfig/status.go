@@ -51,14 +51,14 @@ type problem struct {
 }
 
 // statusOf derives the status of a provider configuration from the statuses of all its servers.
-func statusOf(statuses []servers.ServerStatus) status {
+func statusOf(family kea.Family, statuses []servers.ServerStatus) status {
 	var (
 		problems []problem
 		serving  int
 		out      status
 	)
 	for _, st := range statuses {
-		p := problemOf(st)
+		p := problemOf(family, st)
 		out.servers = append(out.servers, serverStatus(st, p.message))
 		if p.serves {
 			serving++
@@ -205,25 +205,25 @@ func untilReport(statuses []servers.ServerStatus, now time.Time) (time.Duration,
 }
 
 // problemOf returns the worst problem of a server.
-func problemOf(st servers.ServerStatus) problem {
+func problemOf(family kea.Family, st servers.ServerStatus) problem {
 	p := problem{server: st.Name, serves: serves(st), state: st.State, since: st.Since}
-	p.reason, p.message = reasonAndMessage(st, p.serves)
+	p.reason, p.message = reasonAndMessage(family, st, p.serves)
 	p.message = kea.Printable(p.message, kea.MaxMessage)
 	return p
 }
 
 // reasonAndMessage returns the worst problem of a server; "" if there is none.
-func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReason, string) {
+func reasonAndMessage(family kea.Family, st servers.ServerStatus, serves bool) (xpv2.ConditionReason, string) {
 	if st.Err != nil {
 		return reasonOf(st.Err), st.Err.Error()
 	}
 	if !serves {
-		return v1alpha1.ReasonUnreachable, "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"
+		return v1alpha1.ReasonUnreachable, "the server has not answered yet: check that " + family.Daemon() + " is running and not overloaded"
 	}
 	if len(st.MissingHooks) > 0 {
 		texts := make([]string, 0, len(st.MissingHooks))
 		for _, h := range st.MissingHooks {
-			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, kea.DHCPv4.LoadHook(h, st.Version), hookUses[h]))
+			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, family.LoadHook(h, st.Version), hookUses[h]))
 		}
 		return v1alpha1.ReasonHookMissing, strings.Join(texts, "; ")
 	}
@@ -231,20 +231,24 @@ func reasonAndMessage(st servers.ServerStatus, serves bool) (xpv2.ConditionReaso
 		return v1alpha1.ReasonNoSubnets, st.SubnetsErr.Error()
 	}
 	if st.SaveErr != nil {
-		return v1alpha1.ReasonNotSaved, notSaved(st.SaveErr)
+		return v1alpha1.ReasonNotSaved, notSaved(family, st.SaveErr)
 	}
 	return "", ""
 }
 
 // notSaved returns the message for a failed save. It adds a remedy to a refusal, because Kea's text
 // has none when the file is not writable.
-func notSaved(err error) string {
+func notSaved(family kea.Family, err error) string {
 	var remedy string
 	if rejected := (*kea.RejectedError)(nil); errors.As(err, &rejected) {
-		remedy = "make the configuration file writable for kea-dhcp4; "
+		remedy = "make the configuration file writable for " + family.Daemon() + "; "
 	}
-	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sto stop saving, set hosts.persist to Never; "+
-		"reservations and subnets keep working, and are restored after a restart of Kea", err, remedy)
+	field := "hosts.persist"
+	if family == kea.DHCPv6 {
+		field = "dhcp6.hosts.persist"
+	}
+	return fmt.Sprintf("cannot save changes to Kea's configuration file: %s; %sto stop saving, set %s to Never; "+
+		"reservations and subnets keep working, and are restored after a restart of Kea", err, remedy, field)
 }
 
 // reasonOf returns the reason of a condition for a server's error.
@@ -297,12 +301,12 @@ func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool
 }
 
 // unusable returns the status of a configuration that has no running set.
-func unusable(pc config, reason xpv2.ConditionReason, err error) status {
+func unusable(spec *v1alpha1.ProviderConfigSpec, reported []v1alpha1.ServerStatus, reason xpv2.ConditionReason, err error) status {
 	ready, healthy := notReady(reason, err.Error())
 	return status{
 		ready: ready, healthy: healthy,
-		servers: lastKnown(pc.GetSpec(), pc.GetServers()),
-		serving: servingText(0, len(pc.GetSpec().Servers)),
+		servers: lastKnown(spec, reported),
+		serving: servingText(0, len(spec.Servers)),
 	}
 }
 

@@ -82,7 +82,7 @@ func TestProblems(t *testing.T) {
 			t.Parallel()
 			st := servers.ServerStatus{Name: "kea1", State: servers.Up}
 			tc.change(&st)
-			got := statusOf([]servers.ServerStatus{st})
+			got := statusOf(kea.DHCPv4, []servers.ServerStatus{st})
 			if c := got.ready; c.Type != xpv2.TypeReady || c.Status != corev1.ConditionFalse || c.Reason != tc.want || c.Message != "server kea1: "+tc.message {
 				t.Errorf("%s\n%s=%s %s %q", tc.reason, c.Type, c.Status, c.Reason, c.Message)
 			}
@@ -180,7 +180,7 @@ func TestStatusOf(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := statusOf(tc.statuses)
+			got := statusOf(kea.DHCPv4, tc.statuses)
 			for _, c := range []struct {
 				of   xpv2.ConditionType
 				got  xpv2.Condition
@@ -219,7 +219,7 @@ func TestSecretErrors(t *testing.T) {
 			tc.serverStatus.Name = "kea2"
 			statuses := []servers.ServerStatus{{Name: "kea1", State: servers.Up}, tc.serverStatus}
 			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1"}, {Name: "kea2", Err: lostSecret(tc.kept)}})
-			got := statusOf(statuses)
+			got := statusOf(kea.DHCPv4, statuses)
 			if got.ready.Status != corev1.ConditionTrue || got.healthy.Reason != tc.healthy || got.serving != tc.serving || got.servers[1].Message != tc.message {
 				t.Errorf("%s\nReady is %s, Healthy %s, %s serve, and the server says %q", tc.reason, got.ready.Status, got.healthy.Reason, got.serving, got.servers[1].Message)
 			}
@@ -257,7 +257,7 @@ func TestAddProblem(t *testing.T) {
 			tc.serverStatus.Name = "kea1"
 			statuses := []servers.ServerStatus{tc.serverStatus}
 			addSecretErrors(statuses, []servers.ServerConfig{{Name: "kea1", Err: tc.err}})
-			got := statusOf(statuses)
+			got := statusOf(kea.DHCPv4, statuses)
 			got.addProblem(tc.why, tc.err, serves(tc.serverStatus))
 			if got.ready.Status != corev1.ConditionFalse || got.ready.Reason != tc.why || got.ready.Message != tc.want {
 				t.Errorf("%s\nReady is %s %s %q, want %q", tc.reason, got.ready.Status, got.ready.Reason, got.ready.Message, tc.want)
@@ -271,7 +271,7 @@ func TestAddProblem(t *testing.T) {
 func TestServerStatus(t *testing.T) {
 	t.Parallel()
 	since, read := time.Date(2026, 1, 2, 3, 4, 5, 999, time.UTC), time.Date(2026, 1, 2, 3, 4, 0, 999, time.UTC)
-	got := statusOf([]servers.ServerStatus{{
+	got := statusOf(kea.DHCPv4, []servers.ServerStatus{{
 		Name: "kea1", State: servers.Up, Since: since, Version: "3.0.3", Storage: kea.TargetDatabase, HAState: "hot-standby", Warnings: []string{"a", "b"},
 		HA: []kea.HAStatus{
 			{Mode: "hot-standby", ServerName: "hub1", Role: "primary", State: "hot-standby", PeerName: "branch1", PeerState: "hot-standby"},

@@ -18,6 +18,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -72,7 +73,7 @@ func (r *usageReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 			return ctrl.Result{}, err
 		}
 	}
-	return ctrl.Result{}, r.report(ctx, pc, n)
+	return ctrl.Result{}, r.report(ctx, ref, pc, n)
 }
 
 // release removes the finalizer of a deleted provider configuration, or reports what blocks the
@@ -88,13 +89,13 @@ func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc co
 	n, known := r.usage.Count(ref)
 	switch {
 	case kerrors.IsForbidden(err):
-		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list KeaReservations and KeaSubnets or get namespaces: "+gate.ApplyClusterRole))
+		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, ref, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list KeaReservations, KeaReservation6s and KeaSubnets, or get namespaces: "+gate.ApplyClusterRole))
 	case err != nil:
 		return ctrl.Result{}, err
 	case len(by) > 0 && !known:
-		return ctrl.Result{RequeueAfter: recountInterval}, r.report(ctx, pc, pc.GetUsers(), r.inUse(ctx, ref, pc, by))
+		return ctrl.Result{RequeueAfter: recountInterval}, r.report(ctx, ref, pc, pc.GetUsers(), r.inUse(ctx, ref, pc, by))
 	case len(by) > 0:
-		return ctrl.Result{RequeueAfter: recheckInterval}, r.report(ctx, pc, n, r.inUse(ctx, ref, pc, by))
+		return ctrl.Result{RequeueAfter: recheckInterval}, r.report(ctx, ref, pc, n, r.inUse(ctx, ref, pc, by))
 	}
 	if err := r.configs.release(ctx, pc); err != nil {
 		return ctrl.Result{}, fmt.Errorf("cannot remove the finalizer of %s: %w", ref, err)
@@ -151,9 +152,12 @@ func inUseMessage(ref connection.Ref, by []lifecycle.KindCount) string {
 }
 
 // report writes the number of users and conditions, if they have changed.
-func (r *usageReconciler) report(ctx context.Context, pc config, n int64, conditions ...xpv2.Condition) error {
+func (r *usageReconciler) report(ctx context.Context, ref connection.Ref, pc config, n int64, conditions ...xpv2.Condition) error {
 	before := pc.DeepCopyObject().(config)
 	pc.SetUsers(n)
+	if pc.GetSpec().DHCP6 == nil {
+		clearDHCP6Status(pc, r.usage.CountKind(ref, v1alpha1.KeaReservation6Kind))
+	}
 	pc.SetConditions(conditions...)
 	for _, c := range conditions {
 		if before.GetCondition(c.Type).Status != corev1.ConditionTrue {

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"fmt"
+	"slices"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// reportedServers returns the stored status of the servers of one DHCP version.
+func reportedServers(family kea.Family, pc config) []v1alpha1.ServerStatus {
+	if family == kea.DHCPv4 {
+		return pc.GetServers()
+	}
+	if st := pc.GetStatus().DHCP6; st != nil {
+		return st.Servers
+	}
+	return nil
+}
+
+// dhcp6Status returns status.dhcp6, which it adds if necessary.
+func dhcp6Status(pc config) *v1alpha1.DHCP6Status {
+	st := pc.GetStatus()
+	if st.DHCP6 == nil {
+		st.DHCP6 = &v1alpha1.DHCP6Status{}
+	}
+	return st.DHCP6
+}
+
+// setDHCP6Status stores the status of the kea-dhcp6 servers in its own conditions and fields.
+func setDHCP6Status(pc config, st status) {
+	st.ready.Type, st.healthy.Type = v1alpha1.TypeDHCP6Ready, v1alpha1.TypeDHCP6Healthy
+	pc.SetConditions(st.ready.WithObservedGeneration(pc.GetGeneration()), st.healthy.WithObservedGeneration(pc.GetGeneration()))
+	out := dhcp6Status(pc)
+	out.Servers, out.Serving = st.servers, st.serving
+}
+
+// clearDHCP6Status removes the DHCPv6 status of a provider configuration without spec.dhcp6. If
+// KeaReservation6s still use the configuration, DHCP6Ready remains and explains what to do.
+func clearDHCP6Status(pc config, users int64) {
+	st := pc.GetStatus()
+	st.DHCP6 = nil
+	st.Conditions = slices.DeleteFunc(st.Conditions, func(c xpv2.Condition) bool {
+		return c.Type == v1alpha1.TypeDHCP6Healthy || c.Type == v1alpha1.TypeDHCP6Ready && users == 0
+	})
+	if users == 0 {
+		return
+	}
+	c, _ := notReady(v1alpha1.ReasonDHCP6Removed, fmt.Sprintf("spec.dhcp6 is not set, but KeaReservation6s use this configuration (%d): "+
+		"their reservations remain in Kea, but the provider cannot update, restore or delete them; restore spec.dhcp6, "+
+		"and to stop using DHCPv6, delete the KeaReservation6s before you remove spec.dhcp6", users))
+	c.Type = v1alpha1.TypeDHCP6Ready
+	pc.SetConditions(c.WithObservedGeneration(pc.GetGeneration()))
+}
+
+// kindNotServed is the message for a configuration with spec.dhcp6 while the provider cannot
+// reconcile KeaReservation6s.
+var kindNotServed = fmt.Sprintf("the provider cannot reconcile KeaReservation6s: if the CustomResourceDefinition %s is missing, %s; otherwise, %s",
+	gate.KeaReservation6s.GroupResource(), gate.KeaReservation6s.Remedy, gate.RemedyForOwnKinds)
+
+// explainSameURLs adds a hint to the error of each server that responds unexpectedly and whose
+// URL is listed for both daemons. The API accepts such a URL, because a Control Agent serves both.
+func explainSameURLs(family kea.Family, spec *v1alpha1.ProviderConfigSpec, statuses []servers.ServerStatus) {
+	if spec.DHCP6 == nil {
+		return
+	}
+	own, other := spec.Servers, spec.DHCP6.Servers
+	if family == kea.DHCPv6 {
+		own, other = other, own
+	}
+	for i := range statuses {
+		st := &statuses[i]
+		j := slices.IndexFunc(own, func(s v1alpha1.Server) bool { return s.Name == st.Name })
+		if j < 0 || st.Err == nil || reasonOf(st.Err) != v1alpha1.ReasonUnexpectedAnswer {
+			continue
+		}
+		if slices.ContainsFunc(other, func(s v1alpha1.Server) bool { return s.URL == own[j].URL }) {
+			st.Err = fmt.Errorf("%w; spec.servers and spec.dhcp6.servers list the same URL, but each daemon has its own control socket", st.Err)
+		}
+	}
+}

@@ -120,8 +120,12 @@ const (
 	// kea-dhcp4 uses the database, set spec.hosts.dhcp4Only in the provider configuration. To
 	// replace this one row, set the annotation kea.crossplane.io/adopt to "true".
 	ReasonMayServeDHCPv6 xpv2.ConditionReason = "MayServeDHCPv6"
+	// ReasonMayServeDHCPv4 means that an unowned reservation in the hosts database differs from
+	// the spec of a KeaReservation6, and updating it could erase a DHCPv4 reservation in the same
+	// row. If the row serves only kea-dhcp6, set the annotation kea.crossplane.io/adopt to "true".
+	ReasonMayServeDHCPv4 xpv2.ConditionReason = "MayServeDHCPv4"
 	// ReasonHookMissing means that Kea has not loaded a required hook library. Add the library
-	// named in the message to hooks-libraries in the kea-dhcp4 configuration, and reload Kea.
+	// named in the message to hooks-libraries in the configuration of the daemon, and reload Kea.
 	ReasonHookMissing xpv2.ConditionReason = "HookMissing"
 	// ReasonOpaqueOption means that an update would erase an option whose content Kea does not
 	// return, such as option 43. Set the option's data in spec.forProvider.optionData, or remove
@@ -146,7 +150,8 @@ const (
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
 	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
 	// operating system send different client IDs. Set match-client-id to false in Kea, for the
-	// subnet or globally.
+	// subnet or globally. In DHCPv6, configure the operating system with the firmware's DUID and
+	// IAID, or wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client, so this
 	// client gets a different address for now. Wait until that lease expires, or release it.

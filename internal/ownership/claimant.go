@@ -42,6 +42,9 @@ const (
 	TakeoverDenied
 	// AdoptionDenied means that the grant allows no adoption of existing objects.
 	AdoptionDenied
+	// OwnedByOtherKind means that the object is a database row that a resource of the other DHCP
+	// family owns. A takeover would erase that family's half of the row.
+	OwnedByOtherKind
 )
 
 // Allowed reports whether the claimant may manage the object.
@@ -58,6 +61,8 @@ func (c Claimant) Decide(userContext map[string]any) Verdict {
 		return AdoptionDenied
 	case c.Grant.IsOwn(owner, c.Owner):
 		return Own
+	case owner.Kind != c.Owner.Kind && owner.Resource != "":
+		return OwnedByOtherKind
 	case c.Adopt && c.Takeover == TakeAny && !spared:
 		return TakenOver
 	case owner.IsSibling(c.Owner):

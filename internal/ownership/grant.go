@@ -74,6 +74,9 @@ func (g Grant) ReachOf(subnet netip.Prefix) Reach {
 // IsOwn reports whether an ownership marker names the resource, under the cluster's current or an
 // earlier UID, or names a resource that it inherits from.
 func (g Grant) IsOwn(marked, me Owner) bool {
+	if marked.Kind != me.Kind {
+		return false
+	}
 	return marked == me || marked.Resource == me.Resource && slices.Contains(g.FormerClusters, marked.Cluster) ||
 		marked.Cluster == me.Cluster && slices.Contains(g.Inherits, marked.Resource)
 }

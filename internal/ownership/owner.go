@@ -20,11 +20,26 @@ const (
 type Owner struct {
 	// Cluster is the UID of the kube-system namespace. Resource is "namespace/name".
 	Cluster, Resource string
+	// Kind distinguishes a KeaReservation6 from a KeaReservation of the same name, because both
+	// daemons return the same user-context for a database row that serves both. See KindOf.
+	Kind string
+}
+
+// KindOf returns the Owner.Kind of the resources that own the reservations of a family. The markers
+// of KeaReservations and KeaSubnets name no kind.
+func KindOf(f kea.Family) string {
+	if f == kea.DHCPv6 {
+		return "KeaReservation6"
+	}
+	return ""
 }
 
 // NameFor describes the owner in a message for the resource me. It does not name other clusters or
 // their resources, which only people with access to Kea may know.
 func (o Owner) NameFor(me Owner, kind string) string {
+	if o.Kind == KindOf(kea.DHCPv6) {
+		kind = o.Kind
+	}
 	switch {
 	case o.Resource == "":
 		return "an owner this provider does not know"
@@ -60,6 +75,7 @@ func MarkOf(userContext map[string]any) (Owner, bool) {
 	var o Owner
 	o.Cluster, _ = fields["cluster"].(string)
 	o.Resource, _ = fields["resource"].(string)
+	o.Kind, _ = fields["kind"].(string)
 	return o, true
 }
 
@@ -98,6 +114,9 @@ func ListIn(userContext map[string]any, key string) []string {
 func WithMark(userContext map[string]any, o Owner, manages []string) map[string]any {
 	out, fields := cloneWithMarker(userContext)
 	fields["cluster"], fields["resource"] = o.Cluster, o.Resource
+	if o.Kind != "" {
+		fields["kind"] = o.Kind
+	}
 	manages = slices.Clone(manages)
 	slices.Sort(manages)
 	setList(fields, managesKey, manages)

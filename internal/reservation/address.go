@@ -21,8 +21,8 @@ func unusable(subnet netip.Prefix, address netip.Addr) string {
 		return ""
 	case !subnet.Contains(address):
 		return fmt.Sprintf("%s is not inside %s", address, subnet)
-	case subnet.Bits() > 30:
-		// A /31 and a /32 have neither network nor broadcast address (RFC 3021).
+	case address.Is6(), subnet.Bits() > 30:
+		// IPv6 subnets, a /31 and a /32 have neither network nor broadcast address (RFC 3021).
 		return ""
 	case address == subnet.Masked().Addr():
 		return fmt.Sprintf("%s is the network address of %s", address, subnet)
@@ -30,6 +30,41 @@ func unusable(subnet netip.Prefix, address netip.Addr) string {
 		return fmt.Sprintf("%s is the broadcast address of %s", address, subnet)
 	}
 	return ""
+}
+
+// listOf joins a first address and the following ones. It returns nil for the zero Addr.
+func listOf(first netip.Addr, rest []netip.Addr) []netip.Addr {
+	if !first.IsValid() {
+		return nil
+	}
+	return append([]netip.Addr{first}, rest...)
+}
+
+// firstAndRest is the inverse of listOf.
+func firstAndRest(all []netip.Addr) (first netip.Addr, rest []netip.Addr) {
+	if len(all) > 0 {
+		first = all[0]
+	}
+	if len(all) > 1 {
+		rest = all[1:]
+	}
+	return first, rest
+}
+
+// hasExactly reports whether a reservation has these addresses in this order. The order determines
+// which address a DHCPv6 client gets first.
+func hasExactly(r *kea.Reservation, addresses []netip.Addr) bool {
+	first, rest := firstAndRest(addresses)
+	return r.IPAddress == first && slices.Equal(r.MoreAddresses, rest)
+}
+
+// listText joins addresses or prefixes for a message.
+func listText[T fmt.Stringer](all []T) string {
+	texts := make([]string, len(all))
+	for i, a := range all {
+		texts[i] = a.String()
+	}
+	return strings.Join(texts, ", ")
 }
 
 // describe identifies the holder of an address in a message.

@@ -21,7 +21,7 @@ type change struct {
 	steps       []Step
 	warnings    []string
 	// spared means that the host gets no ownership marker, because its database row may also
-	// contain DHCPv6 data.
+	// contain data of the other family.
 	spared bool
 }
 
@@ -39,9 +39,12 @@ func (s *situation) changeOf(server serverViews) change {
 		if lost := s.lost(server); lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			c.warnings = lostWarnings(*lost, s.desired)
+		} else if last := s.desired.LastObserved; last != nil {
+			// The spec has changed since, but no spec can restore the delegated prefixes.
+			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
 		}
 	}
-	c.want = merged(c.base, v.Subnet.ID, s.address, s.desired, s.owner)
+	c.want = merged(c.base, v.Subnet.ID, s.addresses, s.desired, s.owner)
 	s.addWrite(&c)
 	s.addRemoval(&c)
 	s.addMove(&c)
@@ -52,7 +55,7 @@ func (s *situation) changeOf(server serverViews) change {
 func (s *situation) addWrite(c *change) {
 	v := c.server.primary
 	if v.Host == nil {
-		if s.address.IsValid() || s.desired.setsMore() && !v.ForeignTombstone {
+		if s.address.IsValid() || (s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0) && !v.ForeignTombstone {
 			c.steps = append(c.steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: c.want})
 		}
 		return
@@ -89,7 +92,7 @@ func (s *situation) addRemoval(c *change) {
 		return
 	}
 	c.differences = append(c.differences, Difference{Text: "a copy in memory hides the reservation in the database"})
-	other = slices.DeleteFunc(other, func(d Difference) bool { return d.Field == fieldAddress })
+	other = slices.DeleteFunc(other, func(d Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses })
 	if len(other) > 0 {
 		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(other))
 	}

@@ -41,6 +41,8 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 	switch verdict {
 	case ownership.OwnedBySibling:
 		f.state = OwnedBySibling
+	case ownership.OwnedByOtherKind:
+		f.state = OwnedByOtherKind
 	case ownership.AdoptionDenied:
 		f.state = AdoptionNotAllowed
 		f.message += ", and this namespace may take over no reservation that exists already" + s.annotationIgnored("")
@@ -77,7 +79,7 @@ func checkUnmarked(s *situation) *finding {
 		r := server.inForce()
 		if r != nil && unmarked(r) && s.moves(r) {
 			return &finding{state: AddressDiffers, server: server.name(),
-				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s", r.IPAddress, s.address)}
+				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s", listText(r.Addresses()), listText(s.addresses))}
 		}
 	}
 	return nil
@@ -86,16 +88,16 @@ func checkUnmarked(s *situation) *finding {
 // checkPromised finds an existing reservation whose address differs from the late-initialized one.
 // The existing reservation has precedence.
 func checkPromised(s *situation) *finding {
-	if !s.desired.LateInitialized || !s.promised.IsValid() || s.promised == s.address {
+	if !s.desired.LateInitialized || s.promised == nil || slices.Equal(s.promised, s.addresses) {
 		return nil
 	}
 	return &finding{state: AddressDiffers, message: fmt.Sprintf(
-		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, s.promised, s.address)}
+		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, listText(s.promised), listText(s.addresses))}
 }
 
 // moves reports whether a reservation would change its address without the adopt annotation.
 func (s *situation) moves(r *kea.Reservation) bool {
-	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && r.IPAddress != s.address
+	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && !hasExactly(r, s.addresses)
 }
 
 func unmarked(r *kea.Reservation) bool {
@@ -132,7 +134,7 @@ func (s *situation) withoutOthersLosses(views []View) []View {
 func (s *situation) othersLoss(r *kea.Reservation) bool {
 	_, marked := ownership.OwnerOf(r)
 	other := ownedByOther(r, s.owner, s.desired.Grant)
-	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && r.IPAddress != s.desired.Address
+	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && !hasExactly(r, s.desired.Addresses())
 	switch {
 	case other:
 		return s.desired.Adopt && !s.takes(r)

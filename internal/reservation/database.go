@@ -9,8 +9,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Size limits of a hosts-database: for the comma-separated client classes, and for an option
-// written as raw bytes (contract tests Columns and LongOption).
+// Size limits of a hosts-database: for the comma-separated client classes, and for a DHCPv4
+// option written as raw bytes (contract tests Columns and LongOption).
 const (
 	maxClassBytes = 255
 	maxRawBytes   = 253
@@ -25,7 +25,7 @@ func checkDatabase(s *situation) *finding {
 			if step.Action == Remove || step.Store.Place != kea.TargetDatabase {
 				continue
 			}
-			if why := unfitForDatabase(step.Want); why != "" {
+			if why := unfitForDatabase(step.Want, s.desired.Family); why != "" {
 				return &finding{state: Refused, server: c.server.name(), steps: s.restoreLastGood(), message: s.on(c.server) + why}
 			}
 		}
@@ -38,14 +38,14 @@ const inMemory = "reservations in memory (spec.hosts.storage of the provider con
 
 // unfitForDatabase explains why a hosts-database cannot store a reservation. It returns "" if no
 // problem is known in advance.
-func unfitForDatabase(r kea.Reservation) string {
+func unfitForDatabase(r kea.Reservation, f kea.Family) string {
 	if n := len(strings.Join(r.ClientClasses, ",")); n > maxClassBytes {
-		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, inMemory)
+		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, InFamily(f, inMemory))
 	}
 	for _, o := range r.OptionData {
-		if n := rawBytes(o); n > maxRawBytes {
+		if n := rawBytes(o); n > maxRawBytes && f == kea.DHCPv4 {
 			return fmt.Sprintf("%s has %d bytes, but Kea's hosts-database stores at most %d bytes of raw data; the limit does not apply to options written as values (see option-def) or to %s",
-				kea.OptionName(o), n, maxRawBytes, inMemory)
+				kea.OptionName(o), n, maxRawBytes, InFamily(f, inMemory))
 		}
 		if (o.CSVFormat == nil || *o.CSVFormat) && strings.Contains(o.Data, `\,`) {
 			return fmt.Sprintf("Kea would cut %s at the escaped comma when it reads the option from its hosts-database; "+

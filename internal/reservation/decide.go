@@ -17,11 +17,13 @@ type situation struct {
 	views, allViews []View
 	desired         Desired
 	owner           ownership.Owner
-	address         netip.Addr
-	// promised is the address of the device's current or former reservation, if any.
-	promised netip.Addr
-	// contested means that the resource must give up the address, which it has not published yet.
-	contested bool
+	// addresses are the addresses to reserve, and address is the first of them or the zero Addr.
+	addresses []netip.Addr
+	address   netip.Addr
+	// promised are the addresses of the device's current or former reservation, if any.
+	promised []netip.Addr
+	// contested is an unpublished address that the resource must give up, or the zero Addr.
+	contested netip.Addr
 	// takeover says which reservations may be taken over in the subnet.
 	takeover ownership.Takeover
 	allowed  bool
@@ -61,7 +63,7 @@ var checks = []func(*situation) *finding{
 	checkAddressInSubnet,
 	checkConflict,
 	checkOpaque,
-	checkDHCPv6,
+	checkSharedRow,
 	checkOptions,
 	checkDatabase,
 	checkRefusal,
@@ -80,7 +82,8 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	views = s.withoutOthersLosses(views)
 	available, unavailable := split(views)
-	s.views, s.unavailable, s.address = available, byServer(unavailable), Address(views, desired)
+	s.views, s.unavailable = available, byServer(unavailable)
+	s.setAddresses(Addresses(views, desired))
 	s.allViews, s.promised = views, desired.promisedBy(views)
 	all := byServer(available)
 	s.servers = all[:0]
@@ -97,7 +100,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	for _, server := range s.unavailable {
 		s.pending = append(s.pending, s.changeOf(server))
 	}
-	s.contested = s.isContested()
+	s.contested = s.contestedAddress()
 	found := &finding{state: Reserved}
 	for _, check := range checks {
 		if f := check(s); f != nil {
@@ -106,6 +109,11 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		}
 	}
 	return s.plan(found)
+}
+
+func (s *situation) setAddresses(all []netip.Addr) {
+	s.addresses = all
+	s.address, _ = firstAndRest(all)
 }
 
 // checkSubnet finds that no server has the subnet, or that it cannot be looked up.
@@ -156,7 +164,10 @@ func checkAwaitingLease(s *situation) *finding {
 		}
 	}
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
-	if s.servers[0].primary.Anonymous {
+	switch {
+	case s.desired.Family == kea.DHCPv6 && s.desired.Device.Type == kea.TypeHWAddress:
+		f.message += noLeaseShowsMAC
+	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
 		f.message = fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false", s.desired.Subnet, s.desired.Device.Type)
 	}
 	known := false
@@ -168,31 +179,33 @@ func checkAwaitingLease(s *situation) *finding {
 	}
 	if !known {
 		f.state = HookMissing
-		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: add the library to hooks-libraries, or set ipAddress",
-			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device)
+		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: add the library to hooks-libraries, or set %s",
+			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device, s.desired.text("ipAddress"))
 	}
 	return f
 }
 
-// checkAddressInSubnet finds that no host can use the address.
+// checkAddressInSubnet finds an address that no host can use.
 func checkAddressInSubnet(s *situation) *finding {
 	for _, server := range s.servers {
-		if message := unusable(server.primary.Subnet.Prefix, s.address); message != "" {
-			return &finding{state: AddressNotInSubnet, server: server.name(), message: message}
+		for _, a := range s.addresses {
+			if message := unusable(server.primary.Subnet.Prefix, a); message != "" {
+				return &finding{state: AddressNotInSubnet, server: server.name(), message: message}
+			}
 		}
 	}
 	return nil
 }
 
-// checkConflict finds another host that has the address.
+// checkConflict finds another host that has one of the addresses.
 func checkConflict(s *situation) *finding {
 	for _, server := range s.servers {
-		holder := server.holder(s.address)
-		if holder == nil {
-			continue
+		for _, a := range s.addresses {
+			if holder := server.holder(a); holder != nil {
+				return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
+					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), s.desired.text(conflictRemedy(holder, s.owner)))}
+			}
 		}
-		return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
-			message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", s.address, describe(holder, s.owner), conflictRemedy(holder, s.owner))}
 	}
 	return nil
 }
@@ -232,11 +245,12 @@ func (s *situation) opaqueIn(c change) []kea.OptionData {
 	return lost
 }
 
-// checkDHCPv6 finds an unmarked host whose DHCPv6 data an update could erase.
-func checkDHCPv6(s *situation) *finding {
+// checkSharedRow finds an unmarked host whose data of the other family an update could erase.
+func checkSharedRow(s *situation) *finding {
+	state, _ := sparedState(s.desired.Family)
 	for _, c := range s.changes {
 		if c.updatesSpared() {
-			return &finding{state: MayServeDHCPv6, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
+			return &finding{state: state, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
 				"Kea's hosts-database has an unowned reservation of %s in %s that differs from the spec: %s", s.desired.Device, s.desired.Subnet, c.what())}
 		}
 	}

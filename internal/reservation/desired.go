@@ -32,6 +32,7 @@ func (desired Desired) setsMore() bool {
 // Desired is the desired state of a host reservation. A nil field is not managed and keeps its
 // value in Kea.
 type Desired struct {
+	Family kea.Family
 	Subnet kea.SubnetRef
 	// SubnetIDs contains, by server, the last known subnet-id if it differs from the id in Subnet.
 	SubnetIDs map[string]uint32
@@ -40,6 +41,8 @@ type Desired struct {
 	// Address is the address to reserve. The zero Addr selects the address that is already reserved
 	// for the device, or else the address of its active lease, or else that of the Offer.
 	Address netip.Addr
+	// MoreAddresses follow Address. Only DHCPv6 allows them.
+	MoreAddresses []netip.Addr
 	// LateInitialized means that Address was just filled in from the device's last known
 	// reservation or lease. If another reservation of the device is found, its address takes
 	// precedence.
@@ -50,11 +53,13 @@ type Desired struct {
 	Allocation *Allocation
 	Offer      Offer
 
-	// Published is the address that the resource has reported as reserved, or the zero Addr.
+	// Published is the address that the resource has reported as reserved, or the zero Addr, and
+	// MorePublished are the addresses that follow it.
 	// MayWithdraw means that any other address under the resource's own marker is tentative: the
 	// resource has only just written it, and gives it up if another device has it too.
-	Published   netip.Addr
-	MayWithdraw bool
+	Published     netip.Addr
+	MorePublished []netip.Addr
+	MayWithdraw   bool
 
 	// Texts contains the text fields, keyed by the names of kea.TextField.
 	Texts map[string]*string
@@ -65,7 +70,7 @@ type Desired struct {
 	// Options that are not listed stay unchanged.
 	OptionData []kea.OptionData
 
-	// Resource is the KeaReservation, as "namespace/name".
+	// Resource is the KeaReservation or KeaReservation6, as "namespace/name".
 	Resource string
 	// Grant contains the resource's access rights.
 	Grant ownership.Grant
@@ -94,4 +99,27 @@ type Desired struct {
 
 // Cause identifies the resource as the origin of a change in Kea, so that the change does not
 // enqueue the resource again.
-func (desired Desired) Cause() string { return "KeaReservation " + desired.Resource }
+func (desired Desired) Cause() string { return desired.text("KeaReservation ") + desired.Resource }
+
+// text is InFamily for the desired reservation's family.
+func (desired Desired) text(constant string) string { return InFamily(desired.Family, constant) }
+
+// Addresses returns Address and MoreAddresses, or nil if there is no address.
+func (desired Desired) Addresses() []netip.Addr {
+	return listOf(desired.Address, desired.MoreAddresses)
+}
+
+// SetAddresses sets Address and MoreAddresses.
+func (desired *Desired) SetAddresses(all []netip.Addr) {
+	desired.Address, desired.MoreAddresses = firstAndRest(all)
+}
+
+// AllPublished returns Published and MorePublished, or nil if no address is published.
+func (desired Desired) AllPublished() []netip.Addr {
+	return listOf(desired.Published, desired.MorePublished)
+}
+
+// SetPublished sets Published and MorePublished.
+func (desired *Desired) SetPublished(all []netip.Addr) {
+	desired.Published, desired.MorePublished = firstAndRest(all)
+}

@@ -4,7 +4,6 @@ package reservation
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -57,9 +56,14 @@ func differences(observed, want kea.Reservation) []Difference {
 			out = append(out, Difference{Field: field, Observed: h, Want: w})
 		}
 	}
-	if observed.IPAddress != want.IPAddress {
-		add(fieldAddress, addressText(observed.IPAddress), addressText(want.IPAddress))
+	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {
+		field := fieldAddress
+		if observed.IPAddress.Is6() || want.IPAddress.Is6() {
+			field = fieldAddresses
+		}
+		add(field, listText(observed.Addresses()), listText(want.Addresses()))
 	}
+	add(fieldPrefixes, listText(observed.DelegatedPrefixes()), listText(want.DelegatedPrefixes()))
 	wanted := want.TextFields()
 	for i, f := range observed.TextFields() {
 		add(f.Name, *f.Text, *wanted[i].Text)
@@ -89,11 +93,4 @@ func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desire
 // onlyMark reports whether nothing except the ownership marker differs.
 func onlyMark(all []Difference) bool {
 	return !slices.ContainsFunc(all, func(d Difference) bool { return d.Field != fieldMark })
-}
-
-func addressText(a netip.Addr) string {
-	if !a.IsValid() {
-		return ""
-	}
-	return a.String()
 }

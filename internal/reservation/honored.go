@@ -20,7 +20,8 @@ func checkDevice(s *situation) *finding {
 	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
 		return nil
 	}
-	return &finding{state: IgnoredByKea, message: fmt.Sprintf("no device has the hardware address %s: delete this KeaReservation, and create a new one with the device's real hardware address", d)}
+	return &finding{state: IgnoredByKea, message: fmt.Sprintf("no device has the hardware address %s: ", d) +
+		s.desired.text("delete this KeaReservation, and create a new one with the device's real hardware address")}
 }
 
 // checkHonored finds that Kea stores the reservation but ignores all or part of it (Kea ARM, "Host
@@ -41,7 +42,7 @@ func checkHonored(s *situation) *finding {
 func (s *situation) ignored(server serverViews) string {
 	v := server.primary
 	if v.Unreadable {
-		return "the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this KeaReservation"
+		return s.desired.text("the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this KeaReservation")
 	}
 	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
@@ -52,9 +53,12 @@ func (s *situation) ignored(server serverViews) string {
 		return ""
 	case !p.ReservationsInSubnet:
 		return fmt.Sprintf("reservations-in-subnet is false for %s: set it to true in Kea's configuration", v.Subnet.Prefix)
-	case p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool kea.Pool) bool { return pool.Contains(s.address) }):
-		return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
-			"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, s.address)
+	}
+	for _, a := range s.addresses {
+		if p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool kea.Pool) bool { return pool.Contains(a) }) {
+			return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
+				"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, a)
+		}
 	}
 	return ""
 }
@@ -64,7 +68,9 @@ func (s *situation) note() string {
 	var notes []string
 	for _, c := range s.changes {
 		if c.spared {
-			notes = append(notes, s.on(c.server)+"the reservation has no ownership marker, because its row in the hosts-database may also contain DHCPv6 data: to add the marker, "+dhcpv6Remedy)
+			_, remedy := sparedState(s.desired.Family)
+			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation has no ownership marker, because its row in the hosts-database may also contain %s data: "+
+				"to add the marker, %s", s.desired.Family.Other(), remedy))
 			break
 		}
 		if lost := s.opaqueIn(c); len(lost) > 0 {
@@ -79,11 +85,11 @@ func (s *situation) note() string {
 	return strings.Join(notes, "; ")
 }
 
-// occupant returns another device's lease of the address to reserve, or nil.
+// occupant returns another device's lease of an address to reserve, or nil.
 func (s *situation) occupant() *kea.Lease {
 	for _, server := range s.servers {
 		for i := range server.primary.Occupants {
-			if l := &server.primary.Occupants[i]; l.IPAddress == s.address {
+			if l := &server.primary.Occupants[i]; slices.Contains(s.addresses, l.IPAddress) {
 				return l
 			}
 		}
@@ -100,8 +106,12 @@ func Occupied(l kea.Lease) string {
 }
 
 func leaseHolder(l kea.Lease) string {
-	if l.HWAddress.IsZero() {
+	switch {
+	case !l.HWAddress.IsZero():
+		return l.HWAddress.Value
+	case l.DUID != "":
+		return "DUID " + l.DUID
+	default:
 		return "another device"
 	}
-	return l.HWAddress.Value
 }

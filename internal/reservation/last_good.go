@@ -3,6 +3,7 @@
 package reservation
 
 import (
+	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -15,7 +16,7 @@ func (s *situation) restoreLastGood() []Step {
 	var steps []Step
 	for _, server := range s.servers {
 		v, last := server.primary, s.lastGood(server.primary)
-		if len(server.hosts()) > 0 || last == nil || !last.IPAddress.IsValid() || server.holder(last.IPAddress) != nil {
+		if len(server.hosts()) > 0 || last == nil || !last.IPAddress.IsValid() || server.isTaken(last.Addresses()...) {
 			continue
 		}
 		// Kea does not return the content of some options, but the desired state may have it. If Kea
@@ -36,7 +37,8 @@ func (s *situation) restoreLastGood() []Step {
 // tombstone is complete, but does not outlive the provider's process.
 func (s *situation) lastGood(v *View) *kea.Reservation {
 	last := s.desired.LastObserved
-	if v.Tombstone != nil || v.ForeignTombstone || last == nil || unusable(v.Subnet.Prefix, last.IPAddress) != "" {
+	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
+	if v.Tombstone != nil || v.ForeignTombstone || last == nil || slices.ContainsFunc(last.Addresses(), isUnusable) {
 		return v.Tombstone
 	}
 	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
@@ -55,5 +57,5 @@ func (s *situation) lastGood(v *View) *kea.Reservation {
 			managed.OptionData = append(managed.OptionData, o)
 		}
 	}
-	return new(merged(*last, v.Subnet.ID, last.IPAddress, managed, s.owner))
+	return new(merged(*last, v.Subnet.ID, last.Addresses(), managed, s.owner))
 }

@@ -15,15 +15,18 @@ import (
 // DHCPv4"). Reservation.TextFields has the names of the text fields.
 const (
 	fieldAddress       = "ip-address"
+	fieldAddresses     = "ip-addresses"
+	fieldPrefixes      = "prefixes"
 	fieldClientClasses = "client-classes"
 )
 
 // merged returns base with the desired state applied. base is the zero value if Kea has no
 // reservation. Managed fields get their desired values, fields that are no longer managed revert to
 // Kea's defaults, and all other fields are unchanged.
-func merged(base kea.Reservation, subnetID uint32, address netip.Addr, desired Desired, owner ownership.Owner) kea.Reservation {
+func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desired Desired, owner ownership.Owner) kea.Reservation {
 	r := base // Its maps and lists are replaced, not changed.
-	r.SubnetID, r.Identifier, r.IPAddress = subnetID, desired.Device, address
+	r.SubnetID, r.Identifier = subnetID, desired.Device
+	r.SetAddresses(addresses...)
 
 	before := ownership.ManagedFields(&base)
 	var manages []string

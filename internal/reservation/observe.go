@@ -81,10 +81,11 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.Observed = withoutContested(o.Observed, desired)
 		o.Exists = o.Observed != nil
 	}
-	s := situation{desired: Desired{Device: desired.Device}, views: available, servers: byServer(available), address: o.Address}
+	s := situation{desired: Desired{Family: desired.Family, Device: desired.Device}, views: available, servers: byServer(available)}
+	s.setAddresses(o.Addresses())
 	o.Occupant = s.occupant()
 	if o.Observed != nil {
-		s.address = o.Observed.IPAddress
+		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {
 			o.Ignored = f.message
 		}

@@ -44,6 +44,8 @@ type Plan struct {
 	Message string
 	// Address is the address that is or will be reserved; the zero Addr if there is none.
 	Address netip.Addr
+	// MoreAddresses follow Address.
+	MoreAddresses []netip.Addr
 	// Provisional means that Address must not be published, because it is an offer that Kea has not
 	// confirmed, or because it is contested.
 	Provisional bool
@@ -58,6 +60,9 @@ type Plan struct {
 	// Warnings name lost values that the steps cannot restore.
 	Warnings []string
 }
+
+// Addresses returns Address and MoreAddresses, or nil if there is no address.
+func (p Plan) Addresses() []netip.Addr { return listOf(p.Address, p.MoreAddresses) }
 
 // Withdraws reports whether the steps give up a tentative address.
 func (p Plan) Withdraws() bool { return len(p.Steps) > 0 && p.Steps[0].Withdraw }
@@ -94,8 +99,9 @@ func (s *situation) plan(f *finding) Plan {
 	if f.state == NotAllowed {
 		return Plan{State: f.state, Message: f.message} // Nothing else is the resource's to know.
 	}
-	p := Plan{State: f.state, Message: f.message, Address: s.address, Steps: onceForStore(f.steps)}
-	p.Provisional = s.contested || s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
+	p := Plan{State: f.state, Message: f.message, Steps: onceForStore(f.steps)}
+	p.Address, p.MoreAddresses = firstAndRest(s.addresses)
+	p.Provisional = s.contested.IsValid() || s.address.IsValid() && NeedsAllocation(s.allViews, s.desired)
 	if f.state == Reserved {
 		p.Message = s.note()
 	}

@@ -16,8 +16,8 @@ type Copy struct {
 	// Primary reports whether the server's reservations are written to this store.
 	Primary bool
 	Host    kea.Reservation
-	// Spared means that the host is unmarked and may also contain DHCPv6 data, so the resource must
-	// not remove it.
+	// Spared means that the host is unmarked and may also contain data of the other family, so the
+	// resource must not remove it.
 	Spared bool
 }
 

@@ -50,6 +50,11 @@ const (
 	// MayServeDHCPv6 means that an update of an unmarked reservation in a database could erase its
 	// DHCPv6 data.
 	MayServeDHCPv6 State = "MayServeDHCPv6"
+	// MayServeDHCPv4 is MayServeDHCPv6 for a DHCPv6 reservation.
+	MayServeDHCPv4 State = "MayServeDHCPv4"
+	// OwnedByOtherKind is OwnedByAnother for a database row that serves both daemons and belongs to a
+	// resource of the other family.
+	OwnedByOtherKind State = "OwnedByOtherKind"
 	// AddressDiffers means that Kea has an unmarked reservation with a different address.
 	AddressDiffers State = "AddressDiffers"
 )
@@ -65,7 +70,8 @@ type Info struct {
 	// Reason is the reason of the Ready condition (apis/v1alpha1), which is True only for Reserved.
 	// It is empty if the state alone does not determine the condition.
 	Reason string
-	// Remedy is appended to the message. It is empty if the message already contains a remedy.
+	// Remedy is appended to the message. It is empty if the message already contains a remedy. The
+	// function Remedy adapts it to DHCPv6.
 	Remedy string
 	// Server is the ServerState (apis/v1alpha1). It is empty if the ServerState depends on whether
 	// the server has a reservation of the device.
@@ -89,6 +95,11 @@ const accessRemedy = "ask the administrator of the provider configuration to all
 
 // dhcpv6Remedy is the remedy for a row that may also contain DHCPv6 data.
 const dhcpv6Remedy = "set hosts.dhcp4Only in the provider configuration if only kea-dhcp4 uses the database, or set the annotation kea.crossplane.io/adopt: \"true\" to replace the row"
+
+// dhcpv4Remedy is the remedy for a row that may also contain DHCPv4 data.
+const dhcpv4Remedy = "if the row's dhcp4_subnet_id is not set, set the annotation kea.crossplane.io/adopt: \"true\" to replace the row; otherwise first " + splitRow
+
+const splitRow = "split the row in the table hosts into one row for each daemon"
 
 var states = map[State]Info{
 	Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
@@ -140,6 +151,14 @@ var states = map[State]Info{
 	MayServeDHCPv6: {
 		Blocked: true, Reason: string(MayServeDHCPv6), Server: serverBlocked,
 		Remedy: "an update would erase any DHCPv6 data in the same database row: " + dhcpv6Remedy,
+	},
+	MayServeDHCPv4: {
+		Blocked: true, Reason: string(MayServeDHCPv4), Server: serverBlocked,
+		Remedy: "an update would erase any DHCPv4 data in the same database row: " + dhcpv4Remedy,
+	},
+	OwnedByOtherKind: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "its row in the hosts-database serves both kea-dhcp4 and kea-dhcp6: " + splitRow + ", and keep the user_context only in the owner's row",
 	},
 	AddressDiffers: {
 		Blocked: true, Reason: "AddressDiffers", Server: serverBlocked,

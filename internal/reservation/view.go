@@ -24,8 +24,8 @@ type View struct {
 	// Such a view gets no steps and blocks nothing.
 	Unavailable bool
 
-	// MayServeDHCPv6 means that kea-dhcp6 may use the same hosts. kea-dhcp4 returns only the DHCPv4
-	// part of a host, but replaces or removes the whole row.
+	// MayServeDHCPv6 means that the daemon of the other family may use the same hosts. Each daemon
+	// returns only its own part of a host, but replaces or removes the whole row.
 	MayServeDHCPv6 bool
 
 	// Subnet is the subnet that the desired reservation names, if SubnetFound.
@@ -170,9 +170,14 @@ func (s serverViews) holder(a netip.Addr) *kea.Reservation {
 	return s.copy.holder(a)
 }
 
+// isTaken reports whether another host has any of the addresses on the server.
+func (s serverViews) isTaken(addresses ...netip.Addr) bool {
+	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return s.holder(a) != nil })
+}
+
 func (v *View) holder(a netip.Addr) *kea.Reservation {
 	for i := range v.Holders {
-		if v.Holders[i].IPAddress == a {
+		if v.Holders[i].HasAddress(a) {
 			return &v.Holders[i]
 		}
 	}
@@ -194,18 +199,24 @@ func split(views []View) (available, unavailable []View) {
 	return available, unavailable
 }
 
-// Address returns the address to reserve. In order of precedence, that is the desired address, the
-// address of the device's current or former reservation, the address of its newest active lease, or
-// the offered address. It returns the zero Addr if there is none. Reachable servers take precedence
-// over unreachable ones.
-func Address(views []View, desired Desired) netip.Addr {
-	if a := promisedAddress(views, desired); a.IsValid() {
-		return a
+// Addresses returns the addresses to reserve. In order of precedence, these are the desired
+// addresses, the addresses of the device's current or former reservation, the address of its newest
+// active lease, or the offered address. It returns nil if there is none. Reachable servers take
+// precedence over unreachable ones.
+func Addresses(views []View, desired Desired) []netip.Addr {
+	if promised := promisedAddresses(views, desired); promised != nil {
+		return promised
 	}
 	if lease := newestLease(views); lease != nil {
-		return lease.IPAddress
+		return []netip.Addr{lease.IPAddress}
 	}
-	return desired.Offer.Address
+	return listOf(desired.Offer.Address, nil)
+}
+
+// Address returns the first of Addresses, or the zero Addr.
+func Address(views []View, desired Desired) netip.Addr {
+	first, _ := firstAndRest(Addresses(views, desired))
+	return first
 }
 
 // AddressComesFromLease reports whether only a lease determines the address to reserve.
@@ -225,36 +236,42 @@ func NeedsLease(views []View, desired Desired) bool {
 	return false
 }
 
-// promisedBy returns the address of the present or former reservation of the device; the zero Addr if there is
-// none.
-func (desired Desired) promisedBy(views []View) netip.Addr {
-	desired.Address = netip.Addr{}
-	return promisedAddress(views, desired)
+// promisedBy returns the addresses of the present or former reservation of the device; nil if there
+// is none.
+func (desired Desired) promisedBy(views []View) []netip.Addr {
+	desired.SetAddresses(nil)
+	return promisedAddresses(views, desired)
 }
 
+// promisedAddress returns the first of promisedAddresses, or the zero Addr.
 func promisedAddress(views []View, desired Desired) netip.Addr {
+	first, _ := firstAndRest(promisedAddresses(views, desired))
+	return first
+}
+
+func promisedAddresses(views []View, desired Desired) []netip.Addr {
 	if desired.Address.IsValid() {
-		return desired.Address
+		return desired.Addresses()
 	}
 	available, unavailable := split(views)
 	servers := append(byServer(available), byServer(unavailable)...)
 	for _, s := range servers {
 		if r := s.inForce(); r != nil && r.IPAddress.IsValid() {
-			return r.IPAddress
+			return r.Addresses()
 		}
 	}
 	for _, s := range servers {
 		if r := s.primary.Former; r != nil && r.IPAddress.IsValid() {
-			return r.IPAddress
+			return r.Addresses()
 		}
 		if r := s.primary.Tombstone; r != nil && r.IPAddress.IsValid() {
-			return r.IPAddress
+			return r.Addresses()
 		}
 	}
 	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil {
-		return r.IPAddress
+		return r.Addresses()
 	}
-	return netip.Addr{}
+	return nil
 }
 
 // newestLease returns the newest active lease of the device in the subnet, over all servers; nil if

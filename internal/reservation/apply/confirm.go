@@ -17,25 +17,23 @@ func (e *executor) confirm(ctx context.Context) (read bool, _ error) {
 		return false, nil
 	}
 	v := e.views((*servers.Server).CheckUsable)
-	address := reservation.TentativeAddress(v.stores, e.desired, e.owner)
-	allocated := reservation.IsAllocated(v.stores, e.desired, address)
-	if !address.IsValid() || !allocated && !e.acceptsDuplicates(v) {
+	addresses := reservation.TentativeAddresses(v.stores, e.desired, e.owner)
+	if len(addresses) == 0 {
+		return false, nil
+	}
+	allocated := reservation.IsAllocated(v.stores, e.desired, addresses[0])
+	if !allocated && !e.acceptsDuplicates(v) {
 		return false, nil
 	}
 	err := e.onEach(v, func(s server, v reservation.View) error {
 		if !s.acceptsDuplicate(v) {
 			return nil
 		}
-		for _, id := range subnetsOfHolders(v) {
-			if _, err := s.readHoldersOf(ctx, id, address, e.desired.Device); err != nil {
-				return err
-			}
-		}
-		return nil
+		return s.readHoldersIn(ctx, v, addresses)
 	})
 	if err == nil && allocated {
 		// A client's DHCPREQUEST for the address may have overtaken the add.
-		_, err = e.readLeaseOfAddress(ctx, v, address)
+		_, err = e.readLeaseOfAddress(ctx, v, addresses[0])
 	}
 	return true, err
 }
@@ -52,9 +50,9 @@ func (e *executor) acceptsDuplicates(v views) bool {
 	return false
 }
 
-// acceptsDuplicate reports whether the server may have accepted an address that another host has. Kea
-// refuses a duplicate reliably only within one subnet in its own memory.
+// acceptsDuplicate reports whether the server may have accepted an address that another host has. Only
+// kea-dhcp4 refuses a duplicate reliably, and only within one subnet in its own memory.
 func (s server) acceptsDuplicate(v reservation.View) bool {
 	onlyMemory := v.Store.Place == kea.TargetMemory && len(s.mirror.Stores(s.Name)) == 1
-	return !onlyMemory || !s.AddressesUnique() || len(subnetsOfHolders(v)) > 1
+	return !onlyMemory || s.desired.Family == kea.DHCPv6 || !s.AddressesUnique() || len(subnetsOfHolders(v)) > 1
 }

@@ -103,7 +103,7 @@ func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	if err := e.refresh(ctx, v, adds); err != nil {
 		return err
 	}
-	if unconfirmed || reservation.TentativeAddress(v.stores, desired, e.owner).IsValid() {
+	if unconfirmed || len(reservation.TentativeAddresses(v.stores, desired, e.owner)) > 0 {
 		_, err = e.confirm(ctx)
 	}
 	return err
@@ -114,7 +114,9 @@ func (e *executor) refresh(ctx context.Context, v views, adds bool) error {
 	desired := e.desired
 	fromLease, adopts := reservation.AddressComesFromLease(v.stores, desired), e.adoptsAddress(v)
 	err := e.onEach(v, func(s server, v reservation.View) error {
-		s.AskSubnetOptions(ctx, v.Subnet.ID)
+		if desired.Family == kea.DHCPv4 { // Only a KeaReservation reports the subnet's options.
+			s.AskSubnetOptions(ctx, v.Subnet.ID)
+		}
 		if adds && v.Host == nil && s.PassedOverHosts() {
 			// An unreadable host would count as the resource's own once a create has started.
 			if err := s.readOwn(ctx, e.key(v)); err != nil {

@@ -52,7 +52,8 @@ func (e *executor) plan(ctx context.Context, trusting bool) (reservation.Plan, e
 // (contract tests AddConflict and NotUnique). That suffices for an add to a single server with a
 // single store. In all other cases the reads are needed: with several servers, nothing may be
 // written if one of them would refuse; Kea does not check other stores or global reservations; and
-// an update or adoption needs the current host.
+// an update or adoption needs the current host. kea-dhcp6 serves a host even after it has refused
+// the host's address, so its holders are always read.
 func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
 		return true, true
@@ -65,7 +66,7 @@ func (e *executor) hostsToRead(v views) (hosts, holders bool) {
 	if p.State != reservation.Pending || len(p.Steps) != 1 || p.Steps[0].Action != reservation.Add {
 		return true, true
 	}
-	return false, !s.AddressesUnique()
+	return false, !s.AddressesUnique() || e.desired.Family == kea.DHCPv6
 }
 
 // readHosts reads the device's host in every store.
@@ -115,17 +116,22 @@ func (s server) readHost(ctx context.Context, at kea.Store, k mirror.Key) error 
 // (contract tests AddConflict and NotUnique).
 func (e *executor) readHolders(ctx context.Context) error {
 	v := e.views((*servers.Server).CheckAnswers)
-	address := reservation.Address(v.stores, e.desired)
+	addresses := reservation.Addresses(v.stores, e.desired)
 	return e.onEach(v, func(s server, v reservation.View) error {
-		for _, a := range addressesToCheck(v, address, e.desired.LastObserved) {
-			for _, id := range subnetsOfHolders(v) {
-				if _, err := s.readHoldersOf(ctx, id, a, e.desired.Device); err != nil {
-					return err
-				}
+		return s.readHoldersIn(ctx, v, addressesToCheck(v, addresses, e.desired.LastObserved))
+	})
+}
+
+// readHoldersIn reads the hosts that have one of the addresses in the subnet of a view.
+func (s server) readHoldersIn(ctx context.Context, v reservation.View, addresses []netip.Addr) error {
+	for _, a := range addresses {
+		for _, id := range subnetsOfHolders(v) {
+			if _, err := s.readHoldersOf(ctx, id, a, s.desired.Device); err != nil {
+				return err
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // readHoldersOf reads the holders of an address in every store of the server into the mirror, and reports whether a
@@ -141,7 +147,7 @@ func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr
 		if err != nil {
 			return taken, fmt.Errorf("cannot look up the reservations of %s: %w", a, err)
 		}
-		s.Notify(s.mirror.PutHolders(at, subnetID, a, holders))
+		s.Notify(s.mirror.PutHolders(at, subnetID, a, s.withRefused(holders, at, subnetID, a)))
 		taken = taken || slices.ContainsFunc(holders, func(r kea.Reservation) bool { return r.Identifier != id })
 	}
 	return taken, nil
@@ -157,17 +163,17 @@ func subnetsOfHolders(v reservation.View) []uint32 {
 }
 
 // addressesToCheck returns the addresses that may be written to a server and that the device does
-// not have there: the address to reserve, and the address of its last good reservation.
-func addressesToCheck(v reservation.View, address netip.Addr, lastObserved *kea.Reservation) []netip.Addr {
+// not have there: the addresses to reserve, and the addresses of its last good reservation.
+func addressesToCheck(v reservation.View, addresses []netip.Addr, lastObserved *kea.Reservation) []netip.Addr {
 	if !v.Primary || !v.SubnetFound {
 		return nil
 	}
-	var out []netip.Addr
-	if address.IsValid() && (v.Host == nil || v.Host.IPAddress != address) {
-		out = append(out, address)
+	out := slices.Clone(addresses)
+	if v.Host != nil {
+		return slices.DeleteFunc(out, v.Host.HasAddress)
 	}
-	if last := cmp.Or(v.Tombstone, lastObserved); v.Host == nil && last != nil && last.IPAddress.IsValid() && last.IPAddress != address {
-		out = append(out, last.IPAddress)
+	if last := cmp.Or(v.Tombstone, lastObserved); last != nil {
+		out = append(out, slices.DeleteFunc(last.Addresses(), func(a netip.Addr) bool { return slices.Contains(addresses, a) })...)
 	}
 	return out
 }

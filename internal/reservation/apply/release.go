@@ -23,13 +23,14 @@ import (
 type WaitingError struct {
 	// Servers are the unreachable servers.
 	Servers []string
+	Family  kea.Family
 }
 
 // Error names the servers and the remedies.
 func (e *WaitingError) Error() string {
 	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
 		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
-		"or take the server out of spec.servers", strings.Join(e.Servers, ", "), strings.Join(e.Servers, ","))
+		"or take the server out of %s", strings.Join(e.Servers, ", "), strings.Join(e.Servers, ","), reservation.InFamily(e.Family, "spec.servers"))
 }
 
 // Remains reports whether Release has work to do. It is true until every server has confirmed that
@@ -81,7 +82,7 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		return err
 	})
 	e.logChange(servers.OperationDelete)
-	waiting := &WaitingError{}
+	waiting := &WaitingError{Family: desired.Family}
 	var errs []error
 	for _, r := range results {
 		if !servers.IsUnavailable(r.Err) {

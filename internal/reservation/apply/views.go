@@ -5,7 +5,6 @@ package apply
 import (
 	"cmp"
 	"errors"
-	"net/netip"
 	"slices"
 	"time"
 
@@ -30,7 +29,8 @@ type executor struct {
 }
 
 func newExecutor(set *servers.Set, desired reservation.Desired) *executor {
-	return &executor{set: set, mirror: set.Mirror, desired: desired, owner: ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource}}
+	owner := ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource, Kind: ownership.KindOf(desired.Family)}
+	return &executor{set: set, mirror: set.Mirror, desired: desired, owner: owner}
 }
 
 // server applies a desired reservation to one server.
@@ -44,12 +44,12 @@ func (e *executor) topic() mirror.Topic { return mirror.DeviceTopic(e.desired.De
 
 // query selects the content of the mirror that concerns the desired reservation.
 func (e *executor) query() mirror.Query {
-	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: []netip.Addr{e.desired.Address}}
+	q := mirror.Query{Device: e.desired.Device, Subnet: e.desired.SubnetOn, Addresses: e.desired.Addresses()}
 	if a := e.desired.Offer.Address; a.IsValid() {
 		q.Addresses = append(q.Addresses, a)
 	}
 	if r := cmp.Or(e.desired.Accepted, e.desired.LastObserved); r != nil {
-		q.Addresses = append(q.Addresses, r.IPAddress)
+		q.Addresses = append(q.Addresses, r.Addresses()...)
 	}
 	return q
 }
@@ -123,7 +123,7 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 // isOwn reports whether a mark names the desired reservation's resource, or a resource that it
 // inherits from, in any cluster.
 func (e *executor) isOwn(o ownership.Owner) bool {
-	return e.desired.Grant.IsOwn(o, ownership.Owner{Cluster: o.Cluster, Resource: e.desired.Resource})
+	return e.desired.Grant.IsOwn(o, ownership.Owner{Cluster: o.Cluster, Resource: e.owner.Resource, Kind: e.owner.Kind})
 }
 
 // viewsOfAnswering returns the views to use for commands. It returns an error if no server that may
@@ -231,7 +231,7 @@ func Owners(set *servers.Set, desired reservation.Desired) []string {
 	e := newExecutor(set, desired)
 	var out []string
 	for _, v := range e.views((*servers.Server).CheckUsable).stores {
-		if o, marked := ownership.OwnerOf(v.Host); marked && o.Cluster == set.Cluster {
+		if o, marked := ownership.OwnerOf(v.Host); marked && o.Cluster == set.Cluster && o.Kind == e.owner.Kind {
 			out = append(out, o.Resource)
 		}
 	}

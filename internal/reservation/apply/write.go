@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -50,6 +51,9 @@ func (s server) add(ctx context.Context, step reservation.Step) error {
 		return nil
 	}
 	ctx = servers.WithReadBack(ctx, werr)
+	if err := s.dropRefused(ctx, step, werr); err != nil {
+		return errors.Join(werr, err)
+	}
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if kea.IsUnreadable(err) && isRefusal(werr) {
 		return s.replaceUnreadable(ctx, step)
@@ -80,6 +84,9 @@ func (s server) update(ctx context.Context, step reservation.Step) error {
 	werr := wrap("cannot update the reservation", s.Client().UpdateReservation(ctx, step.Store.Place, step.Want))
 	s.MarkUnsaved(step.Store.Place, k, nil)
 	ctx = servers.WithReadBack(ctx, werr)
+	if err := s.dropRefused(ctx, step, werr); err != nil {
+		return errors.Join(werr, err)
+	}
 	got, err := s.FetchHost(ctx, step.Store, k)
 	if kea.IsUnreadable(err) && werr == nil {
 		return s.takeBack(ctx, step, err)
@@ -142,14 +149,14 @@ func (s server) judge(ctx context.Context, step reservation.Step, got *kea.Reser
 	case got != nil && reservation.Same(step.Want, *got):
 		return nil // This includes a successful write whose response was lost.
 	case kea.IsInvalid(werr):
-		return s.refuse(step, untilRestart, werr.Error()+optionAdvice(werr))
+		return s.refuse(step, untilRestart, werr.Error()+reservation.InFamily(s.desired.Family, optionAdvice(werr)))
 	case werr != nil:
 		_ = s.addressTaken(ctx, step.Want)
 		return werr
 	}
 	wanted, _ := ownership.OwnerOf(&step.Want)
 	has, _ := ownership.OwnerOf(got)
-	if got.IPAddress != step.Want.IPAddress || wanted != has {
+	if !slices.Equal(got.Addresses(), step.Want.Addresses()) || wanted != has {
 		// Report a refusal, which makes Reserve plan again.
 		return &kea.RejectedError{Command: "the write", Text: "another client changed the reservation at the same time"}
 	}
@@ -197,15 +204,14 @@ func (s server) refuse(step reservation.Step, period refusalPeriod, message stri
 	return &BlockedError{State: reservation.Refused, Message: message}
 }
 
-// addressTaken reports whether another device has taken the address in the meantime, and records
+// addressTaken reports whether another device has taken an address in the meantime, and records
 // the holder in the mirror for the next plan. It only explains a failure, so a read error counts as
 // not taken.
 func (s server) addressTaken(ctx context.Context, want kea.Reservation) bool {
-	if !want.IPAddress.IsValid() {
-		return false
-	}
-	taken, _ := s.readHoldersOf(ctx, want.SubnetID, want.IPAddress, want.Identifier)
-	return taken
+	return slices.ContainsFunc(want.Addresses(), func(a netip.Addr) bool {
+		taken, _ := s.readHoldersOf(ctx, want.SubnetID, a, want.Identifier)
+		return taken
+	})
 }
 
 // remove deletes a reservation, which the caller has just read, from one store.

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	stdjson "encoding/json"
+	"maps"
+)
+
+const memberExcludedPrefixes = "excluded-prefixes"
+
+// A DelegatedPrefix is a prefix that a DHCPv6 host reserves, in Kea's spelling.
+type DelegatedPrefix struct {
+	Prefix string
+	// Excluded is the prefix that Kea sends in option 67 (RFC 6603), or "".
+	Excluded string
+}
+
+// String returns for example "2001:db8::/56 without 2001:db8::/64".
+func (p DelegatedPrefix) String() string {
+	if p.Excluded == "" {
+		return p.Prefix
+	}
+	return p.Prefix + " without " + p.Excluded
+}
+
+// DelegatedPrefixes returns the delegated prefixes, which are stored in Extra.
+func (r *Reservation) DelegatedPrefixes() []DelegatedPrefix {
+	raw, ok := r.Extra[memberPrefixes]
+	if !ok {
+		return nil
+	}
+	var prefixes, excluded []string
+	// Kea writes both members as lists of strings, and omits excluded-prefixes if all are empty.
+	_ = decode(raw, &prefixes)
+	_ = decode(r.Extra[memberExcludedPrefixes], &excluded)
+	var out []DelegatedPrefix
+	for i, prefix := range prefixes {
+		out = append(out, DelegatedPrefix{Prefix: prefix})
+		if i < len(excluded) {
+			out[i].Excluded = excluded[i]
+		}
+	}
+	return out
+}
+
+// SetDelegatedPrefixes sets the delegated prefixes of a reservation that has none.
+func (r *Reservation) SetDelegatedPrefixes(all []DelegatedPrefix) {
+	if len(all) == 0 {
+		return
+	}
+	var prefixes, excluded []string
+	for _, p := range all {
+		prefixes, excluded = append(prefixes, p.Prefix), append(excluded, p.Excluded)
+	}
+	extra := map[string]stdjson.RawMessage{}
+	maps.Copy(extra, r.Extra)
+	// Encoding a list of strings cannot fail.
+	extra[memberPrefixes], _ = encode(prefixes)
+	extra[memberExcludedPrefixes], _ = encode(excluded)
+	r.Extra = extra
+}

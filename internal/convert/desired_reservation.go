@@ -10,16 +10,20 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// DesiredReservation returns the reservation that a KeaReservation specifies, without the rights and
-// the history of the resource. It returns an error for a spec that the API server would refuse.
-func DesiredReservation(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
-	p := mg.Spec.ForProvider
+// DesiredReservation returns the reservation that a KeaReservation or KeaReservation6 specifies,
+// without the rights and the history of the resource. It returns an error for a spec that the API
+// server would refuse.
+func DesiredReservation(mg resource.Managed) (reservation.Desired, error) {
+	p, family := SpecOf(mg), FamilyOf(mg)
 	desired := reservation.Desired{
+		Family: family,
 		Texts: map[string]*string{
 			"hostname":        p.Hostname,
 			"next-server":     p.NextServer,
@@ -27,25 +31,27 @@ func DesiredReservation(mg *v1alpha1.KeaReservation) (reservation.Desired, error
 			"boot-file-name":  p.BootFileName,
 		},
 		ClientClasses: kea.ClassNames(p.ClientClasses),
-		Resource:      mg.Namespace + "/" + mg.Name,
+		Resource:      mg.GetNamespace() + "/" + mg.GetName(),
 	}
 	var err error
-	if desired.Subnet, err = ReservationSubnet(p); err != nil {
+	if desired.Subnet, err = subnetIn(p.KeaReservationParameters, family); err != nil {
 		return reservation.Desired{}, err
 	}
-	if desired.Device, err = ReservationDevice(p); err != nil {
+	if desired.Device, err = ReservationDevice(p.KeaReservationParameters); err != nil {
 		return reservation.Desired{}, err
 	}
 	if desired.Allocation, err = allocationOf(p.Allocate); err != nil {
 		return reservation.Desired{}, err
 	}
-	if p.IPAddress != "" {
-		if desired.Address, err = netip.ParseAddr(p.IPAddress); err != nil || !desired.Address.Is4() {
-			return reservation.Desired{}, fmt.Errorf("cannot use spec.forProvider.ipAddress %q: it must be an IPv4 address", p.IPAddress)
+	for _, text := range joinAddresses(p.IPAddress, p.MoreAddresses) {
+		if a, _ := netip.ParseAddr(text); !family.Has(a) {
+			return reservation.Desired{}, fmt.Errorf("cannot use spec.forProvider.%s %q: it must be an %s address",
+				reservation.InFamily(family, "ipAddress"), text, family.Name("IPv4"))
 		}
 	}
+	desired.SetAddresses(p.Addresses())
 	if desired.Subnet.Prefix.IsValid() {
-		addLastSubnet(&desired, mg.Status.AtProvider)
+		addLastSubnet(&desired, StatusOf(mg))
 	}
 	if p.NextServer != nil && *p.NextServer == noAddress {
 		desired.Texts["next-server"] = new("")
@@ -54,6 +60,11 @@ func DesiredReservation(mg *v1alpha1.KeaReservation) (reservation.Desired, error
 		desired.OptionData = append(desired.OptionData, OptionOf(o))
 	}
 	return desired, nil
+}
+
+// DeviceOf returns the device that a KeaReservation or KeaReservation6 names.
+func DeviceOf(mg resource.Managed) (kea.Identifier, error) {
+	return ReservationDevice(SpecOf(mg).KeaReservationParameters)
 }
 
 // ReservationDevice returns the device that a spec names.
@@ -87,7 +98,7 @@ func allocationOf(a *v1alpha1.Allocation) (*reservation.Allocation, error) {
 
 // addLastSubnet adds the subnet-ids of the last observation. They identify the network when it has become wider or
 // narrower.
-func addLastSubnet(desired *reservation.Desired, last v1alpha1.KeaReservationObservation) {
+func addLastSubnet(desired *reservation.Desired, last ReservationStatus) {
 	desired.Subnet.ID, desired.Subnet.Address = SubnetID(last.SubnetID), desired.Address
 	if !desired.Address.IsValid() {
 		desired.Subnet.Address, _ = netip.ParseAddr(last.IPAddress)
@@ -105,13 +116,22 @@ func addLastSubnet(desired *reservation.Desired, last v1alpha1.KeaReservationObs
 // noAddress is how Kea writes a next-server that is not set.
 const noAddress = "0.0.0.0"
 
+// SubnetOf returns the subnet that a KeaReservation or KeaReservation6 names.
+func SubnetOf(mg resource.Managed) (kea.SubnetRef, error) {
+	return subnetIn(SpecOf(mg).KeaReservationParameters, FamilyOf(mg))
+}
+
 // ReservationSubnet returns the subnet that a spec names.
 func ReservationSubnet(p v1alpha1.KeaReservationParameters) (kea.SubnetRef, error) {
+	return subnetIn(p, kea.DHCPv4)
+}
+
+func subnetIn(p v1alpha1.KeaReservationParameters, family kea.Family) (kea.SubnetRef, error) {
 	switch {
 	case p.Subnet != "":
 		prefix, err := netip.ParsePrefix(p.Subnet)
-		if err != nil || !prefix.Addr().Is4() {
-			return kea.SubnetRef{}, fmt.Errorf("cannot use spec.forProvider.subnet %q: it must be an IPv4 prefix", p.Subnet)
+		if err != nil || !family.Has(prefix.Addr()) {
+			return kea.SubnetRef{}, fmt.Errorf("cannot use spec.forProvider.subnet %q: it must be an %s prefix", p.Subnet, family.Name("IPv4"))
 		}
 		return kea.SubnetRef{Prefix: prefix.Masked()}, nil
 	case p.SubnetID != nil && *p.SubnetID > 0 && *p.SubnetID < math.MaxUint32:
@@ -122,7 +142,7 @@ func ReservationSubnet(p v1alpha1.KeaReservationParameters) (kea.SubnetRef, erro
 }
 
 // textFields pairs each text field of the status with the matching field of a reservation.
-func textFields(o *v1alpha1.KeaReservationObservation, r *kea.Reservation) []struct{ status, kea *string } {
+func textFields(o *ReservationStatus, r *kea.Reservation) []struct{ status, kea *string } {
 	return []struct{ status, kea *string }{
 		{&o.Hostname, &r.Hostname},
 		{&o.NextServer, &r.NextServer},
@@ -132,14 +152,15 @@ func textFields(o *v1alpha1.KeaReservationObservation, r *kea.Reservation) []str
 }
 
 // SetReservationStatus copies the fields of a reservation into a status.
-func SetReservationStatus(out *v1alpha1.KeaReservationObservation, r *kea.Reservation) {
+func SetReservationStatus(out *ReservationStatus, r *kea.Reservation) {
 	if id := r.Identifier; id.Type == kea.TypeHWAddress {
 		out.HWAddress = Printable(id.Value)
 	} else if !id.IsZero() {
 		out.Identifier = &v1alpha1.IdentifierObservation{Type: v1alpha1.IdentifierType(id.Type.String()), Value: Printable(id.Bytes())}
 	}
-	if r.IPAddress.IsValid() {
-		out.IPAddress = r.IPAddress.String()
+	out.IPAddress, out.MoreAddresses = splitAddresses(formatAddresses(r.Addresses()))
+	for _, prefix := range r.DelegatedPrefixes() {
+		out.DelegatedPrefixes = append(out.DelegatedPrefixes, v1alpha1.DelegatedPrefix{Prefix: Printable(prefix.Prefix), Excluded: Printable(prefix.Excluded)})
 	}
 	for _, f := range textFields(out, r) {
 		*f.status = Printable(*f.kea)
@@ -152,7 +173,7 @@ func SetReservationStatus(out *v1alpha1.KeaReservationObservation, r *kea.Reserv
 
 // ReservationFromStatus converts a status back to a reservation, without the values that were not
 // valid UTF-8.
-func ReservationFromStatus(p v1alpha1.KeaReservationObservation) *kea.Reservation {
+func ReservationFromStatus(p ReservationStatus) *kea.Reservation {
 	r := &kea.Reservation{Identifier: kea.HWAddress(p.HWAddress), ClientClasses: slices.Clone(p.ClientClasses)}
 	if p.Identifier != nil {
 		r.Identifier, _ = kea.ParseIdentifier(string(p.Identifier.Type), p.Identifier.Value)
@@ -160,7 +181,12 @@ func ReservationFromStatus(p v1alpha1.KeaReservationObservation) *kea.Reservatio
 	for _, f := range textFields(&p, r) {
 		*f.kea = whole(*f.status)
 	}
-	r.IPAddress, _ = netip.ParseAddr(p.IPAddress)
+	r.SetAddresses(p.Addresses()...)
+	var prefixes []kea.DelegatedPrefix
+	for _, prefix := range p.DelegatedPrefixes {
+		prefixes = append(prefixes, kea.DelegatedPrefix(prefix))
+	}
+	r.SetDelegatedPrefixes(prefixes)
 	if slices.ContainsFunc(r.ClientClasses, isReplaced) {
 		r.ClientClasses = nil
 	}

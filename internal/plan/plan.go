@@ -117,7 +117,7 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 		}
 	}
 	newPlanner(o, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
-	newPlanner(o, keareservation.Kind, keareservation.TopicsOf).run(ctx, items, others)
+	newPlanner(o, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf).run(ctx, items, others)
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
@@ -97,7 +98,7 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 	}
 	synctest.Wait()
 	reconcileAll(t, sets, set, scenario.Resources, keasubnet.Kind, keasubnet.TopicsOf)
-	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind, keareservation.TopicsOf)
+	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf)
 
 	var errs []error
 	for i, c := range clients {

@@ -210,9 +210,9 @@ spec:
                         another resource'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
-                      message: 'a DUID must have at least 3 bytes: use the whole DUID,
-                        such as 00:03:00:01:52:54:00:00:00:10'
-                      rule: 'self.type != ''duid'' || (self.value.startsWith(''\x27'')
+                      message: 'a duid or flex-id must have at least 3 bytes: use
+                        the whole identifier, such as 00:03:00:01:52:54:00:00:00:10'
+                      rule: '!(self.type in [''duid'', ''flex-id'']) || (self.value.startsWith(''\x27'')
                         ? size(self.value) - 2 : size(self.value.replace(''0x'', "").replace('':'',
                         "")) / 2) >= 3'
                     - fieldPath: .value

@@ -5,7 +5,6 @@ package keareservation
 import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
@@ -13,45 +12,45 @@ import (
 )
 
 // desiredInScope returns the desired state of a KeaReservation with the rights of a scope.
-func desiredInScope(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
+func desiredInScope(mg lifecycle.Resource, scope lifecycle.Scope) (reservation.Desired, error) {
 	desired, err := desiredOf(mg)
 	desired.Grant = scope.Grant
 	return desired, err
 }
 
 // desiredWithPrecedence is desiredInScope with the resource's precedence among its rivals.
-func (s *shared) desiredWithPrecedence(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) (reservation.Desired, error) {
+func (s *shared[T]) desiredWithPrecedence(mg T, scope lifecycle.Scope) (reservation.Desired, error) {
 	desired, err := desiredInScope(mg, scope)
 	if err != nil {
 		return desired, err
 	}
 	desired.WasReserved = lastKnownOf(mg).drifts
 	if desired.Adopt && !desired.Grant.Denies(desired.Subnet) {
-		desired.Adopt, desired.Spare = s.rivals(mg).Adoption(func(rival *v1alpha1.KeaReservation) bool { return sameSubnet(rival, mg) })
+		desired.Adopt, desired.Spare = s.rivals(mg).Adoption(func(rival T) bool { return sameSubnet(rival, mg) })
 	}
 	return desired, nil
 }
 
 // rivals returns the KeaReservations of the same device.
-func (s *shared) rivals(mg *v1alpha1.KeaReservation) lifecycle.Rivals[*v1alpha1.KeaReservation] {
-	return lifecycle.Rivals[*v1alpha1.KeaReservation]{Self: mg, All: s.all.With(externalKeyOf(mg)), Sets: s.sets, IsBlocked: isBlocked}
+func (s *shared[T]) rivals(mg T) lifecycle.Rivals[T] {
+	return lifecycle.Rivals[T]{Self: mg, All: s.all.With(externalKeyOf(mg)), Sets: s.sets, IsBlocked: isBlocked}
 }
 
 // sameSubnet reports whether two KeaReservations are in the same subnet. One may name the subnet by
 // its prefix and the other by its ID.
-func sameSubnet(a, b *v1alpha1.KeaReservation) bool {
-	if x, y := a.Status.AtProvider.SubnetID, b.Status.AtProvider.SubnetID; x != nil && y != nil {
+func sameSubnet(a, b lifecycle.Resource) bool {
+	if x, y := convert.StatusOf(a).SubnetID, convert.StatusOf(b).SubnetID; x != nil && y != nil {
 		return *x == *y
 	}
-	x, errX := convert.ReservationSubnet(a.Spec.ForProvider)
-	y, errY := convert.ReservationSubnet(b.Spec.ForProvider)
+	x, errX := convert.SubnetOf(a)
+	y, errY := convert.SubnetOf(b)
 	return errX == nil && errY == nil && x == y
 }
 
 // reportUnmarkedAdoption reports the adoption of a reservation that gets no ownership marker, because
 // the write would erase an option or the management policies forbid updates. Deleting the resource
 // still deletes the reservation. The adoption is reported once per generation.
-func (e *external) reportUnmarkedAdoption(mg *v1alpha1.KeaReservation, o apply.Observation) {
+func (e *external[T]) reportUnmarkedAdoption(mg T, o apply.Observation) {
 	previous := xpv2.ConditionedStatus{Conditions: e.conditions}
 	updates := len(o.Steps) > 0 && lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 	if updates || !lastKnownOf(mg).reserved || !lifecycle.AnnouncesAdoption(mg, e.last.reserved, previous.GetCondition(xpv2.TypeReady)) {

@@ -61,7 +61,7 @@ func TestAdoptsFirst(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
-			desired, err := (&shared{all: cacheOf(t, mg, tc.rival), sets: connection.NewSets()}).desiredWithPrecedence(mg, lifecycle.Scope{})
+			desired, err := (&shared[*v1alpha1.KeaReservation]{all: cacheOf(t, mg, tc.rival), sets: connection.NewSets()}).desiredWithPrecedence(mg, lifecycle.Scope{})
 			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Spare, tc.spare) {
 				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Spare is %q, %v", tc.reason, desired.Adopt, desired.Spare, err)
 			}
@@ -91,7 +91,7 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	open(connection.RefOf(rival), errors.New("no Secret"))
 	set, _ := sets.Running(connection.RefOf(rival))
 	set.AwaitTried(ctx)
-	desired, err := (&shared{all: cacheOf(t, mg, rival), sets: sets}).desiredWithPrecedence(mg, lifecycle.Scope{})
+	desired, err := (&shared[*v1alpha1.KeaReservation]{all: cacheOf(t, mg, rival), sets: sets}).desiredWithPrecedence(mg, lifecycle.Scope{})
 	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Spare, want) {
 		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Spare is %q, %v, want it to take over, and %q spared", desired.Adopt, desired.Spare, err, want)
 	}

@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 )
@@ -15,10 +15,10 @@ import (
 // namedByAnother returns reservation.Allocation.Named for a KeaReservation. It considers the resources
 // that use the same Kea servers. The spec of a resource counts only if the resource may use the
 // subnet; otherwise a tenant could exhaust the pools of another tenant.
-func (s *shared) namedByAnother(mg *v1alpha1.KeaReservation, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
+func (s *shared[T]) namedByAnother(mg T, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
 	return func(subnet netip.Prefix, address netip.Addr) bool {
-		return slices.ContainsFunc(s.all.With(mirror.AddressTopic(address)), func(other *v1alpha1.KeaReservation) bool {
-			names := publishedAddress(other) == address || other.Spec.ForProvider.IPAddress == address.String() && scope.MayUse(other, subnet)
+		return slices.ContainsFunc(s.all.With(mirror.AddressTopic(address)), func(other T) bool {
+			names := convert.StatusOf(other).IPAddress == address.String() || convert.SpecOf(other).IPAddress == address.String() && scope.MayUse(other, subnet)
 			return names && lifecycle.Name(other) != lifecycle.Name(mg) && slices.Contains(s.sets.Sharing(connection.RefOf(mg)), connection.RefOf(other))
 		})
 	}

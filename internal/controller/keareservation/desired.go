@@ -4,7 +4,6 @@ package keareservation
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -17,35 +16,29 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
-// desiredOf returns the desired state of a KeaReservation, with its annotations and history. It
+// desiredOf returns the desired state of a resource, with its annotations and history. It
 // returns an error for a spec that the API server would refuse.
-func desiredOf(mg *v1alpha1.KeaReservation) (reservation.Desired, error) {
+func desiredOf(mg lifecycle.Resource) (reservation.Desired, error) {
 	desired, err := convert.DesiredReservation(mg)
 	if err != nil {
 		return reservation.Desired{}, err
 	}
 	desired.Adopt, desired.Abandon = lifecycle.Adopts(mg), lifecycle.Abandoned(mg)
 	desired.Begun, desired.Accepted, desired.LastObserved = hasBegun(mg), acceptedOf(mg), lastObservedOf(mg)
-	desired.Published = publishedAddress(mg)
+	desired.SetPublished(convert.StatusOf(mg).Addresses())
 	// A resource that was restored from a backup has no status, but its address is long established.
-	isRestored := lifecycle.IsRestored(mg) && !desired.Published.IsValid()
-	desired.MayWithdraw = !meta.GetExternalCreatePending(mg).IsZero() && !isRestored && !lifecycle.ObserveOnly(mg)
+	isNew := !meta.GetExternalCreatePending(mg).IsZero() && !lifecycle.IsRestored(mg)
+	desired.MayWithdraw = (isNew || wasInKea(mg)) && !lifecycle.ObserveOnly(mg)
 	if lifecycle.ObserveOnly(mg) {
 		desired.Allocation = nil
 	}
 	return desired, nil
 }
 
-// publishedAddress returns the address in the status, or the zero Addr.
-func publishedAddress(mg *v1alpha1.KeaReservation) netip.Addr {
-	address, _ := netip.ParseAddr(mg.Status.AtProvider.IPAddress)
-	return address
-}
-
 // setExternalName sets the external name to the device's identifier in its canonical form. It returns
 // an error if the resource already has a different external name.
-func setExternalName(mg *v1alpha1.KeaReservation) error {
-	id, err := convert.ReservationDevice(mg.Spec.ForProvider)
+func setExternalName(mg lifecycle.Resource) error {
+	id, err := convert.DeviceOf(mg)
 	if err != nil {
 		return err
 	}
@@ -60,8 +53,8 @@ func setExternalName(mg *v1alpha1.KeaReservation) error {
 
 // acceptedOf returns the reservation in the status if it was up to date with the current spec, and
 // nil otherwise. After a restart, this tells the provider how Kea normalized the spec.
-func acceptedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
-	p := mg.Status.AtProvider
+func acceptedOf(mg lifecycle.Resource) *kea.Reservation {
+	p := convert.StatusOf(mg)
 	reserved := func(s v1alpha1.ServerObservation) bool { return s.State == v1alpha1.ServerStateReserved }
 	differs := func(s v1alpha1.ServerObservation) bool { return !reserved(s) && s.State != v1alpha1.ServerStateUnknown }
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() || !slices.ContainsFunc(p.Servers, reserved) || slices.ContainsFunc(p.Servers, differs) {
@@ -71,11 +64,12 @@ func acceptedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
 }
 
 // lastObservedOf returns the reservation in the status, whichever spec it was written for. It
-// returns nil if the status has no address, or shows a reservation that the resource has not adopted.
-func lastObservedOf(mg *v1alpha1.KeaReservation) *kea.Reservation {
-	p := mg.Status.AtProvider
-	notAdopted := []xpv2.ConditionReason{v1alpha1.ReasonNotAllowed, v1alpha1.ReasonAddressDiffers, v1alpha1.ReasonMayServeDHCPv6}
-	if p.IPAddress == "" || lifecycle.ObserveOnly(mg) || slices.Contains(notAdopted, mg.GetCondition(xpv2.TypeReady).Reason) {
+// returns nil if the status has neither an address nor a delegated prefix, or shows a reservation
+// that the resource has not adopted.
+func lastObservedOf(mg lifecycle.Resource) *kea.Reservation {
+	p := convert.StatusOf(mg)
+	notAdopted := []xpv2.ConditionReason{v1alpha1.ReasonNotAllowed, v1alpha1.ReasonAddressDiffers, v1alpha1.ReasonMayServeDHCPv6, v1alpha1.ReasonMayServeDHCPv4}
+	if p.IPAddress == "" && len(p.DelegatedPrefixes) == 0 || lifecycle.ObserveOnly(mg) || slices.Contains(notAdopted, mg.GetCondition(xpv2.TypeReady).Reason) {
 		return nil
 	}
 	return convert.ReservationFromStatus(p)

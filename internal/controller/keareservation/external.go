@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"time"
 
@@ -16,31 +15,32 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
-// connector creates the external client of a KeaReservation.
-type connector struct {
-	*shared
+// connector creates the external client of a resource.
+type connector[T Resource] struct {
+	*shared[T]
 
 	openScope lifecycle.ScopeOpener
 	recorder  event.Recorder
 }
 
 // Connect returns a client for the Kea servers of the resource's ProviderConfig.
-func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.TypedExternalClient[*v1alpha1.KeaReservation], error) {
+func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
 	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated && !c.inherits(mg) {
-		return lifecycle.NothingToDelete[*v1alpha1.KeaReservation](), nil
+		return lifecycle.NothingToDelete[T](), nil
 	}
 	scope, err := c.openScope(ctx, mg)
 	if err != nil {
 		return nil, err
 	}
 	if hasExpectedAddress(mg) {
-		mg.Spec.ForProvider.IPAddress = "" // The lease may have changed. Observe fills in the address again.
+		convert.SetSpecAddresses(mg, nil) // The lease may have changed. Observe fills in the address again.
 	}
 	desired, err := c.desiredWithPrecedence(mg, scope)
 	if err != nil {
@@ -51,12 +51,12 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaReservation) (m
 	if desired.Allocation != nil {
 		desired.Allocation.Named = c.namedByAnother(mg, scope)
 	}
-	return &external{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(mg.Status.Conditions)}, nil
+	return &external[T]{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(convert.ConditionsOf(mg).Conditions)}, nil
 }
 
 // external manages one host reservation in Kea during one reconcile.
-type external struct {
-	*connector
+type external[T Resource] struct {
+	*connector[T]
 
 	scope   lifecycle.Scope
 	desired reservation.Desired
@@ -69,7 +69,7 @@ type external struct {
 
 // Observe compares the reservation in Kea with the spec. A reservation that is blocked or waits for
 // a lease is reported as existing and up to date, with the reason in the Ready condition.
-func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalObservation, error) {
+func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		remains, err := e.remains(ctx, mg)
 		return managed.ExternalObservation{ResourceExists: remains}, err
@@ -100,24 +100,24 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaReservation) (ma
 }
 
 // Create adds the reservation to every server.
-func (e *external) Create(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalCreation, error) {
+func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
 	return managed.ExternalCreation{}, e.reserve(ctx, mg, true)
 }
 
 // Update adopts or corrects the reservation, and restores it on the servers that lost it.
-func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalUpdate, error) {
+func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
 	return managed.ExternalUpdate{}, e.reserve(ctx, mg, false)
 }
 
 // Delete removes the reservation from every server, unless a successor inherits it.
-func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaReservation) (managed.ExternalDelete, error) {
+func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
 	switch {
 	case e.hasSuccessor(mg):
 		if err := e.handOver(ctx, mg); err == nil || len(e.desired.Abandon) == 0 {
 			return managed.ExternalDelete{}, err
 		}
 	case e.awaitsSuccessor(mg):
-		return managed.ExternalDelete{}, errAwaitingSuccessor
+		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
 	}
 	err := apply.Release(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
@@ -127,13 +127,13 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaReservation) (man
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
-func (e *external) Disconnect(context.Context) error {
+func (e *external[T]) Disconnect(context.Context) error {
 	e.scope.Close()
 	return nil
 }
 
 // remains reports whether Delete has work to do or an error to report.
-func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bool, error) {
+func (e *external[T]) remains(ctx context.Context, mg T) (bool, error) {
 	switch {
 	case e.hasSuccessor(mg):
 		if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
@@ -142,7 +142,7 @@ func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bo
 		wait := e.rivals(mg).CheckHandOver(e.scope, e.sameSubnet(mg))
 		return wait != nil, lifecycle.WaitQuietly(mg, wait)
 	case e.awaitsSuccessor(mg):
-		return true, lifecycle.WaitQuietly(mg, errAwaitingSuccessor)
+		return true, lifecycle.WaitQuietly(mg, e.errAwaitingSuccessor())
 	default:
 		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg)), nil
 	}
@@ -151,7 +151,7 @@ func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaReservation) (bo
 // read observes the reservation, without access to Kea if the resource may not use its subnet. adds
 // tells Refresh that a missing reservation is added next. Server errors are hidden from a resource
 // whose rights are not known yet.
-func (e *external) read(ctx context.Context, adds bool) (apply.Observation, error) {
+func (e *external[T]) read(ctx context.Context, adds bool) (apply.Observation, error) {
 	grant, subnet := e.desired.Grant, e.desired.Subnet
 	if grant.Denies(subnet) {
 		return apply.Observation{Observation: reservation.Observe(nil, e.desired, ownership.Owner{})}, nil
@@ -168,12 +168,13 @@ func (e *external) read(ctx context.Context, adds bool) (apply.Observation, erro
 }
 
 // reserve writes the reservation and reads it back into the status, even if the write fails.
-func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, creating bool) error {
+func (e *external[T]) reserve(ctx context.Context, mg T, creating bool) error {
 	desired := e.desired
-	desired.Address, _ = netip.ParseAddr(mg.Spec.ForProvider.IPAddress)
+	desired.SetAddresses(convert.SpecOf(mg).Addresses())
 	desired.LateInitialized = e.pinned
 	// Observe has put any address that Kea already had into the status. Every other address is new.
-	desired.Published, desired.MayWithdraw = publishedAddress(mg), true
+	desired.SetPublished(convert.StatusOf(mg).Addresses())
+	desired.MayWithdraw = true
 	result, err := apply.Reserve(ctx, e.scope.Servers, desired)
 	if result.Adopted {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
@@ -182,7 +183,8 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 		e.recorder.Event(mg, lifecycle.ContentLost(text))
 	}
 	if e.unpins(err, creating) {
-		mg.Spec.ForProvider.IPAddress, desired.Address = "", netip.Addr{}
+		convert.SetSpecAddresses(mg, nil)
+		desired.SetAddresses(nil)
 	}
 
 	desired.LateInitialized, desired.Begun = false, hasBegun(mg)
@@ -199,7 +201,7 @@ func (e *external) reserve(ctx context.Context, mg *v1alpha1.KeaReservation, cre
 
 // stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that
 // never had access must not end the polling for another resource with the same device.
-func (e *external) stopWaiting(mg *v1alpha1.KeaReservation) {
+func (e *external[T]) stopWaiting(mg T) {
 	if e.scope.Servers != nil && mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAwaitingLease {
 		apply.StopWaiting(e.scope.Servers, e.desired)
 	}
@@ -207,7 +209,7 @@ func (e *external) stopWaiting(mg *v1alpha1.KeaReservation) {
 
 // exists reports whether there is something to observe, update or leave alone. A reservation that
 // waits or is blocked is no reason to create one.
-func exists(mg *v1alpha1.KeaReservation, o apply.Observation, last lastKnown) bool {
+func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
 	switch {
 	case o.State == reservation.NotAllowed:
 		return true
@@ -231,6 +233,6 @@ func exists(mg *v1alpha1.KeaReservation, o apply.Observation, last lastKnown) bo
 
 // upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
 // create.
-func upToDate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+func upToDate(mg lifecycle.Resource, o apply.Observation) bool {
 	return len(o.Steps) == 0 || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
 }

@@ -63,7 +63,7 @@ func TestInherits(t *testing.T) {
 					t.Fatal(err)
 				}
 				set.AwaitTried(t.Context())
-				all := &shared{all: cacheOf(t, first, other), sets: sets}
+				all := &shared[*v1alpha1.KeaReservation]{all: cacheOf(t, first, other), sets: sets}
 				scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return !tc.closing }}
 				first.Spec.ForProvider.IPAddress = "10.123.0.50"
 				if leaves := connect(t, all, scope, nil, first).hasSuccessor(first); leaves != tc.leaves {
@@ -93,7 +93,7 @@ func TestHandOver(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})
 		sets, set := setOf(t, k)
 		scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}
-		e := connect(t, &shared{sets: sets, all: cacheOf(t, first, successor)}, scope, nil, first)
+		e := connect(t, &shared[*v1alpha1.KeaReservation]{sets: sets, all: cacheOf(t, first, successor)}, scope, nil, first)
 
 		expect := func(exists bool, reservations int) {
 			t.Helper()

@@ -10,6 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // lastKnown is the state of a KeaReservation at its last observation, according to its status and
@@ -31,8 +33,8 @@ type lastKnown struct {
 	createFailed bool
 }
 
-func lastKnownOf(mg *v1alpha1.KeaReservation) lastKnown {
-	p, ready := mg.Status.AtProvider, mg.GetCondition(xpv2.TypeReady)
+func lastKnownOf(mg lifecycle.Resource) lastKnown {
+	p, ready := convert.StatusOf(mg), mg.GetCondition(xpv2.TypeReady)
 	// A server with the subnet had a conflicting reservation, which was left unchanged.
 	blocked := slices.ContainsFunc(p.Servers, func(s v1alpha1.ServerObservation) bool {
 		return s.State == v1alpha1.ServerStateBlocked && s.SubnetID != nil

@@ -4,39 +4,44 @@ package keareservation
 
 import (
 	"errors"
+	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
+// maxAddresses is the limit of spec.forProvider.ipAddresses. An adopted reservation with more
+// addresses keeps them, but they appear only in the status.
+const maxAddresses = 16
+
 // pin late-initializes the address, and reports whether it did. A leased address is saved with the
 // write that precedes the create, unless the management policies prevent its reservation. An
 // allocated address is saved only after Kea has confirmed it. So is the address of a create that is
 // retried, because setting and clearing the field would enqueue the resource despite its backoff.
-func pin(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	if mg.Spec.ForProvider.IPAddress != "" || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
+func pin(mg lifecycle.Resource, o apply.Observation) bool {
+	if convert.SpecOf(mg).IPAddress != "" || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
-	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && o.Observed.IPAddress == o.Address
+	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses())
 	switch {
 	case reservation.InfoOf(o.State).UpToDate:
 	case o.State == reservation.Pending && (reserved || toBeReserved(mg, o)):
 	default:
 		return false
 	}
-	if !o.Address.IsValid() {
+	if !o.Address.IsValid() || len(o.Addresses()) > maxAddresses {
 		return false
 	}
-	mg.Spec.ForProvider.IPAddress = o.Address.String()
+	convert.SetSpecAddresses(mg, o.Addresses())
 	return true
 }
 
 // toBeReserved reports whether the management policies let the address be reserved now.
-func toBeReserved(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+func toBeReserved(mg lifecycle.Resource, o apply.Observation) bool {
 	if o.Observed == nil {
 		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
 	}
@@ -47,7 +52,7 @@ func toBeReserved(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 // Another host may have taken the address, or the device may have a different reservation or lease.
 // If Kea reserved the address without answering, the next reconcile finds it. An update reads all of
 // this first, so its address stays unless the write was blocked.
-func (e *external) unpins(err error, creating bool) bool {
+func (e *external[T]) unpins(err error, creating bool) bool {
 	if err == nil || !e.pinned {
 		return false
 	}

@@ -76,7 +76,7 @@ func TestUnpins(t *testing.T) {
 		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(reservation.OwnedByAnother), want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := (&external{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {
+			if got := (&external[*v1alpha1.KeaReservation]{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {
 				t.Errorf("%s\nunpins(...): %t", tc.reason, got)
 			}
 		})

@@ -30,10 +30,10 @@ const (
 	afterWrite  moment = true
 )
 
-// setStatus puts an observation into the status of a KeaReservation.
-func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, m moment) {
+// setStatus puts an observation into the status of a resource.
+func setStatus(mg lifecycle.Resource, o apply.Observation, now time.Time, m moment) {
 	o = withLastCounts(mg, o)
-	mg.Status.AtProvider = atProvider(mg, o, now)
+	convert.SetStatus(mg, atProvider(mg, o, now))
 	conditions := []xpv2.Condition{leaseConfirmed(o), replicated(mg, o)}
 	if c, ok := ready(mg, o, m); ok {
 		conditions = append(conditions, c)
@@ -50,7 +50,7 @@ func setStatus(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time, 
 
 // withLastCounts keeps the message of a resource that still finds no free address. Otherwise every
 // change in a full subnet would cause a status write for each resource that waits.
-func withLastCounts(mg *v1alpha1.KeaReservation, o apply.Observation) apply.Observation {
+func withLastCounts(mg lifecycle.Resource, o apply.Observation) apply.Observation {
 	last := mg.GetCondition(xpv2.TypeReady)
 	if o.State != reservation.NoFreeAddress || last.Reason != v1alpha1.ReasonNoFreeAddress || !reservation.SameShortage(last.Message, o.Message) {
 		return o
@@ -66,28 +66,28 @@ func withLastCounts(mg *v1alpha1.KeaReservation, o apply.Observation) apply.Obse
 }
 
 // setWarnings reports settings that Kea honors but that are probably mistakes.
-func setWarnings(mg *v1alpha1.KeaReservation, o apply.Observation) {
+func setWarnings(mg lifecycle.Resource, o apply.Observation) {
 	reason, messages := v1alpha1.ReasonOptionProblem, o.OptionWarnings
 	if reservesRouter(mg, o) {
 		reason, messages = v1alpha1.ReasonRouterAddress, slices.Insert(messages, 0, fmt.Sprintf(
 			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
 	}
-	lifecycle.SetWarnings(&mg.Status.ConditionedStatus, mg.GetGeneration(), reason, messages)
+	lifecycle.SetWarnings(convert.ConditionsOf(mg), mg.GetGeneration(), reason, messages)
 }
 
 // reservesRouter reports whether the address is one of the subnet's routers. The gateway in the
 // status covers the time after a start in which the subnet's options have not been read.
-func reservesRouter(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
-	return o.Address.Is4() && (slices.Contains(o.Options.Routers, o.Address.As4()) || mg.Status.AtProvider.Gateway == o.Address.String())
+func reservesRouter(mg lifecycle.Resource, o apply.Observation) bool {
+	return o.Address.Is4() && (slices.Contains(o.Options.Routers, o.Address.As4()) || convert.StatusOf(mg).Gateway == o.Address.String())
 }
 
 // keepTransitions keeps the last transition time of conditions that are the same as before the
 // reconcile. Restoring a lost reservation therefore does not change the status.
-func keepTransitions(mg *v1alpha1.KeaReservation, before []xpv2.Condition) {
-	for i, now := range mg.Status.Conditions {
+func keepTransitions(mg lifecycle.Resource, before []xpv2.Condition) {
+	for i, now := range convert.ConditionsOf(mg).Conditions {
 		for _, was := range before {
 			if was.Type == now.Type && was.Equal(now) {
-				mg.Status.Conditions[i] = was
+				convert.ConditionsOf(mg).Conditions[i] = was
 			}
 		}
 	}
@@ -95,25 +95,25 @@ func keepTransitions(mg *v1alpha1.KeaReservation, before []xpv2.Condition) {
 
 // atProvider returns the reservation as Kea reports it. If the resource has lost access to its
 // subnet, only the subnet and the addresses remain, to show that Kea still has a reservation.
-func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time) v1alpha1.KeaReservationObservation {
-	if last := mg.Status.AtProvider; o.State == reservation.NotAllowed {
-		if !wasInKea(mg) {
-			return v1alpha1.KeaReservationObservation{}
+func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) convert.ReservationStatus {
+	var out convert.ReservationStatus
+	last := convert.StatusOf(mg)
+	if o.State == reservation.NotAllowed {
+		if wasInKea(mg) {
+			out.SubnetID, out.Subnet, out.HWAddress, out.Identifier = last.SubnetID, last.Subnet, last.HWAddress, last.Identifier
+			out.IPAddress, out.MoreAddresses = last.IPAddress, last.MoreAddresses
 		}
-		return v1alpha1.KeaReservationObservation{SubnetID: last.SubnetID, Subnet: last.Subnet, HWAddress: last.HWAddress, Identifier: last.Identifier, IPAddress: last.IPAddress}
+		return out
 	}
-	out := v1alpha1.KeaReservationObservation{
-		SubnetID: subnetID(firstSubnetID(o.Servers)),
-		Lease:    leaseOf(mg.Status.AtProvider.Lease, o.Lease, now),
-	}
+	out.SubnetID = subnetID(firstSubnetID(o.Servers))
 	if o.Subnet.Prefix.IsValid() {
 		out.Subnet = o.Subnet.Prefix.String()
 	}
 	if o.State == reservation.SubnetNotFound {
 		// The last subnet-id identifies the network if its prefix becomes wider or narrower. The
 		// prefix from the spec fills the SUBNET column of kubectl.
-		out.SubnetID = mg.Status.AtProvider.SubnetID
-		if ref, err := convert.ReservationSubnet(mg.Spec.ForProvider); err == nil && ref.Prefix.IsValid() {
+		out.SubnetID = last.SubnetID
+		if ref, err := convert.SubnetOf(mg); err == nil && ref.Prefix.IsValid() {
 			out.Subnet = ref.Prefix.String()
 		}
 	}
@@ -122,10 +122,14 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 		convert.SetReservationStatus(&out, o.Observed)
 	case o.Observed == nil && awaitsRestore(mg, o):
 		found := out
-		out = mg.Status.AtProvider
-		out.SubnetID, out.Subnet, out.Lease, out.Servers = found.SubnetID, found.Subnet, found.Lease, nil
+		out = last
+		out.SubnetID, out.Subnet, out.Servers = found.SubnetID, found.Subnet, nil
 	}
-	out.Gateway, out.DNSServers = subnetOptions(mg.Status.AtProvider, o)
+	out.Lease, out.LeaseDUID = leaseOf(last.Lease, o.Lease, now), ""
+	if o.Lease != nil {
+		out.LeaseDUID = convert.Printable(o.Lease.DUID)
+	}
+	out.Gateway, out.DNSServers = subnetOptions(last.KeaReservationObservation, o)
 	for _, s := range o.Servers {
 		out.Servers = append(out.Servers, v1alpha1.ServerObservation{
 			Name: s.Name, SubnetID: subnetID(s.SubnetID), State: serverState(s), Message: bounded(s.Message),
@@ -136,11 +140,16 @@ func atProvider(mg *v1alpha1.KeaReservation, o apply.Observation, now time.Time)
 
 // awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
 // reservation may have to be restored from the status.
-func awaitsRestore(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
+	if p := convert.SpecOf(mg); p.Allocate != nil && p.IPAddress == "" && lastObservedOf(mg) != nil {
+		return true // Without late initialization, only the status records an allocated address.
+	}
 	if o.State == reservation.SubnetNotFound {
 		// After a restart of Kea, the subnet may be restored a moment later. A spec that Kea has
 		// accepted is sufficient to restore the reservation then; any other spec may be refused.
-		return lastObservedOf(mg) != nil && acceptedOf(mg) == nil
+		// No spec contains the delegated prefixes.
+		last := lastObservedOf(mg)
+		return last != nil && (acceptedOf(mg) == nil || len(last.DelegatedPrefixes()) > 0)
 	}
 	return o.State == reservation.Pending || len(o.Steps) > 0
 }
@@ -148,13 +157,13 @@ func awaitsRestore(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
 // lastSeen returns the states of the servers. For a server that has been down since the provider
 // started, it uses the state in the status: a server that had the desired reservation most likely
 // still has it. The provider reads the server when it returns.
-func lastSeen(mg *v1alpha1.KeaReservation, servers []reservation.ServerPlan) []reservation.ServerPlan {
+func lastSeen(mg lifecycle.Resource, servers []reservation.ServerPlan) []reservation.ServerPlan {
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
 		return servers
 	}
 	out := slices.Clone(servers)
 	for i, s := range out {
-		for _, last := range mg.Status.AtProvider.Servers {
+		for _, last := range convert.StatusOf(mg).Servers {
 			if s.State == reservation.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
 				out[i] = reservation.ServerPlan{
 					Name: s.Name, State: reservation.Reserved, Exists: true, Unavailable: true,
@@ -247,7 +256,7 @@ func serverState(s reservation.ServerPlan) v1alpha1.ServerState {
 
 // ready returns the Ready condition, which is True if the address is reserved and Kea honors the
 // reservation. It returns false if a create follows that will determine the condition.
-func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Condition, bool) {
+func ready(mg lifecycle.Resource, o apply.Observation, m moment) (xpv2.Condition, bool) {
 	info := reservation.InfoOf(o.State)
 	switch {
 	case lifecycle.ObserveOnly(mg) && o.Observed != nil && o.Observed.IPAddress.IsValid():
@@ -258,7 +267,7 @@ func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Con
 		return lifecycle.Unavailable(info.Reason, joinNonEmpty(": ", o.Message, remedy(mg, o.State))), true
 	case o.Ignored != "":
 		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), o.Ignored), true
-	case o.Observed != nil && o.Observed.IPAddress.IsValid() && acceptsAddress(mg, o.Observed.IPAddress):
+	case o.Observed != nil && o.Observed.IPAddress.IsValid() && acceptsAddresses(mg, o.Observed.Addresses()):
 		// Other fields differ, but the address is reserved.
 		return reserved(differs(o)), true
 	case m == beforeWrite && mayCreate(mg, o):
@@ -270,16 +279,17 @@ func ready(mg *v1alpha1.KeaReservation, o apply.Observation, m moment) (xpv2.Con
 
 // remedy returns the remedy for a state. If a NetworkConfiguration controls the resource, the
 // subnet comes from VitiStack and has to be corrected there.
-func remedy(mg *v1alpha1.KeaReservation, s reservation.State) string {
+func remedy(mg lifecycle.Resource, s reservation.State) string {
+	family := convert.FamilyOf(mg)
 	if c := metav1.GetControllerOf(mg); s == reservation.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
-		return "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace"
+		return reservation.InFamily(family, "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace")
 	}
-	return reservation.InfoOf(s).Remedy
+	return reservation.Remedy(s, family)
 }
 
 // mayCreate reports whether the reservation is missing and the management policies allow creating
 // it.
-func mayCreate(mg *v1alpha1.KeaReservation, o apply.Observation) bool {
+func mayCreate(mg lifecycle.Resource, o apply.Observation) bool {
 	return !o.Exists && lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 }
 
@@ -318,106 +328,15 @@ func joinNonEmpty(separator string, parts ...string) string {
 	return strings.Join(out, separator)
 }
 
-// acceptsAddress reports whether the spec has this address or no address.
-func acceptsAddress(mg *v1alpha1.KeaReservation, a netip.Addr) bool {
-	return mg.Spec.ForProvider.IPAddress == "" || mg.Spec.ForProvider.IPAddress == a.String()
-}
-
-// leaseConfirmed returns the condition that reports whether the device has leased the reserved
-// address.
-func leaseConfirmed(o apply.Observation) xpv2.Condition {
-	condition := func(status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) xpv2.Condition {
-		return xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, Status: status, Reason: reason, LastTransitionTime: metav1.Now()}.WithMessage(bounded(message))
-	}
-	other := otherLease(o)
-	switch {
-	case o.State == reservation.NotAllowed:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "")
-	case !o.LeasesKnown && o.Subnet.ID == 0:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition")
-	case !o.LeasesKnown:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea does not load libdhcp_lease_cmds.so, so leases cannot be looked up")
-	case o.Anonymous && o.Occupant == nil:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea's leases in this subnet do not show this type of identifier")
-	case o.Lease == nil && o.Occupant != nil:
-		return condition(corev1.ConditionUnknown, occupantReason(o), reservation.Occupied(*o.Occupant))
-	case o.Lease == nil:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet")
-	case other != nil && other.ClientID != o.Lease.ClientID:
-		// Sort by address, so that renewals do not change the message.
-		first, second := *o.Lease, *other
-		if second.IPAddress.Less(first.IPAddress) {
-			first, second = second, first
-		}
-		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, fmt.Sprintf("the device has two active leases: %s and %s: "+
-			"its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea", leaseText(first), leaseText(second)))
-	case o.Observed != nil && o.Lease.IPAddress == o.Observed.IPAddress && other == nil:
-		return condition(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, "")
-	case o.Occupant != nil:
-		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, reservation.Occupied(*o.Occupant)))
-	default:
-		return condition(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, otherAddress(o))
-	}
-}
-
-// otherAddress describes the address that the device has instead of the reserved one.
-func otherAddress(o apply.Observation) string {
-	text := fmt.Sprintf("the device has %s", o.Lease.IPAddress)
-	if other := notReserved(o); other != nil {
-		text = fmt.Sprintf("the device has %s", other.IPAddress)
-		if len(o.Servers) > 1 {
-			text += " on server " + other.Server
-		}
-	}
-	switch {
-	case o.Ignored != "":
-		return text + "; " + o.Ignored
-	case o.State == reservation.Reserved:
-		return text + "; it gets the reserved address at its next DHCP request"
-	default:
-		return text
-	}
-}
-
-// notReserved returns an active lease of the device that is not the reserved address; nil if there is
-// none.
-func notReserved(o apply.Observation) *reservation.ServerLease {
-	for i, l := range o.Leases {
-		if o.Observed == nil || l.IPAddress != o.Observed.IPAddress {
-			return &o.Leases[i]
-		}
-	}
-	return nil
-}
-
-// otherLease returns an active lease of the device with another address than its newest one; nil if
-// there is none.
-func otherLease(o apply.Observation) *kea.Lease {
-	for i, l := range o.Leases {
-		if o.Lease != nil && l.IPAddress != o.Lease.IPAddress {
-			return &o.Leases[i].Lease
-		}
-	}
-	return nil
-}
-
-func occupantReason(o apply.Observation) xpv2.ConditionReason {
-	if o.Occupant.State == kea.LeaseStateDeclined {
-		return v1alpha1.ReasonAddressDeclined
-	}
-	return v1alpha1.ReasonAddressInUse
-}
-
-func leaseText(l kea.Lease) string {
-	if l.ClientID == "" {
-		return fmt.Sprintf("%s without client-id", l.IPAddress)
-	}
-	return fmt.Sprintf("%s under client-id %s", l.IPAddress, l.ClientID)
+// acceptsAddresses reports whether the spec has these addresses or no address.
+func acceptsAddresses(mg lifecycle.Resource, addresses []netip.Addr) bool {
+	wanted := convert.SpecOf(mg).Addresses()
+	return len(wanted) == 0 || slices.Equal(wanted, addresses)
 }
 
 // replicated returns the condition that reports whether every server has the desired reservation.
 // For an observe-only resource, any reservation of the device counts.
-func replicated(mg *v1alpha1.KeaReservation, o apply.Observation) xpv2.Condition {
+func replicated(mg lifecycle.Resource, o apply.Observation) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
 	if reservation.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved

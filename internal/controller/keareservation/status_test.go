@@ -276,7 +276,7 @@ func TestAtProvider(t *testing.T) {
 			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
 		}},
 	}
-	if diff := cmp.Diff(want, atProvider(wanted(policies("*")), o, someTime)); diff != "" {
+	if diff := cmp.Diff(want, atProvider(wanted(policies("*")), o, someTime).KeaReservationObservation); diff != "" {
 		t.Errorf("atProvider(...): -want, +got:\n%s", diff)
 	}
 }

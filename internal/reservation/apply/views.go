@@ -117,7 +117,7 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 	} else {
 		out.ForeignTombstone = true
 	}
-	return out
+	return reservation.WithoutWithdrawn(out, e.desired)
 }
 
 // isOwn reports whether a mark names the desired reservation's resource, or a resource that it

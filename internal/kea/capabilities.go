@@ -4,6 +4,7 @@ package kea
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,10 +32,8 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 	if err != nil {
 		return Capabilities{}, err
 	}
-	if other := c.family.Other(); slices.Contains(commands, other.Name(commandOfDaemon)) {
-		// Each daemon answers the commands of the other family as if it had no subnets and no leases.
-		reason := fmt.Sprintf("the server is %s: set the URL to %s's control socket", other.Daemon(), c.family.Daemon())
-		return Capabilities{}, &MalformedError{Command: "list-commands", Reason: reason}
+	if slices.Contains(commands, c.family.Other().Name(commandOfDaemon)) {
+		return Capabilities{}, c.otherDaemon("list-commands")
 	}
 	short, extended, err := c.version(ctx)
 	if err != nil {
@@ -47,6 +46,15 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 		HostCache:    slices.Contains(loaded, HookHostCache),
 		HostBackend:  hasHostBackend(extended),
 	}, nil
+}
+
+// ErrOtherDaemon is the cause of the *MalformedError for a URL that reaches the daemon of the other
+// family. That daemon answers as if it had no subnets and no leases.
+var ErrOtherDaemon = errors.New("the server serves the other version of DHCP")
+
+func (c *Client) otherDaemon(command string) error {
+	reason := fmt.Sprintf("the server is %s: set the URL to %s's control socket", c.family.Other().Daemon(), c.family.Daemon())
+	return &MalformedError{Command: command, Reason: reason, cause: ErrOtherDaemon}
 }
 
 // commandOfDaemon is a built-in command that each daemon has only in its own family. The hook

@@ -23,6 +23,9 @@ type Configuration struct {
 	HostDatabases []HostDatabase
 	// Identifiers is host-reservation-identifiers. Kea ignores reservations of other types.
 	Identifiers []string
+	// MACSources is mac-sources: where kea-dhcp6 looks for a client's hardware address. It is nil in
+	// DHCPv4.
+	MACSources []string
 	// AddressesUnique is ip-reservations-unique: Kea refuses a second reservation of an address in
 	// the same store.
 	AddressesUnique bool
@@ -144,11 +147,15 @@ func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
 	if err != nil {
 		return Configuration{}, err
 	}
-	daemon := [...]*wireConfiguration{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}[c.family]
-	if daemon == nil {
+	daemons := [...]*wireConfiguration{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}
+	daemon := daemons[c.family]
+	switch {
+	case daemon == nil && daemons[c.family.Other()] != nil:
+		return Configuration{}, c.otherDaemon(commandConfigGet)
+	case daemon == nil:
 		return Configuration{}, shapeError(commandConfigGet, errors.New("there is no "+c.family.Name("Dhcp4")))
 	}
-	cfg, err := daemon.configuration()
+	cfg, err := daemon.configuration(c.family)
 	if err != nil {
 		return Configuration{}, shapeError(commandConfigGet, err)
 	}
@@ -182,6 +189,8 @@ type wireConfiguration struct {
 	Classes        []wireClass        `json:"client-classes"`
 	Networks       []wireNetwork      `json:"shared-networks"`
 	Subnets        []wireSubnet       `json:"subnet4"`
+	Subnets6       []wireSubnet       `json:"subnet6"`
+	MACSources     []string           `json:"mac-sources"`
 	NextServer     string             `json:"next-server"`
 	Listens        struct {
 		Interfaces []string `json:"interfaces"`
@@ -231,8 +240,9 @@ type wireNetwork struct {
 	wireDefaults
 	wireClassLists
 
-	Name    string       `json:"name"`
-	Subnets []wireSubnet `json:"subnet4"`
+	Name     string       `json:"name"`
+	Subnets  []wireSubnet `json:"subnet4"`
+	Subnets6 []wireSubnet `json:"subnet6"`
 }
 
 type wireSubnet struct {
@@ -288,11 +298,20 @@ func (h *wireHosts) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 	})
 }
 
-// defaultIdentifiers is Kea's default (Kea ARM, "Host Reservations in DHCPv4").
-var defaultIdentifiers = []string{memberHWAddress, memberDUID, memberCircuitID, memberClientID}
+// defaultIdentifiers is Kea's default (Kea ARM, "Host Reservations in DHCPv4" and "in DHCPv6").
+var defaultIdentifiers = [...][]string{
+	DHCPv4: {memberHWAddress, memberDUID, memberCircuitID, memberClientID},
+	DHCPv6: {memberHWAddress, memberDUID},
+}
 
 // configuration converts the answer, using Kea's defaults for missing members.
-func (w *wireConfiguration) configuration() (Configuration, error) {
+func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
+	if f == DHCPv6 {
+		w.Subnets = w.Subnets6
+		for i := range w.Networks {
+			w.Networks[i].Subnets = w.Networks[i].Subnets6
+		}
+	}
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
 	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
@@ -305,8 +324,13 @@ func (w *wireConfiguration) configuration() (Configuration, error) {
 	if w.HostsDatabase != (HostDatabase{}) {
 		out.HostDatabases = append([]HostDatabase{w.HostsDatabase}, out.HostDatabases...)
 	}
+	if f == DHCPv6 {
+		if out.MACSources = w.MACSources; len(w.MACSources) == 0 {
+			out.MACSources = []string{"any"}
+		}
+	}
 	if out.Identifiers == nil {
-		out.Identifiers = slices.Clone(defaultIdentifiers)
+		out.Identifiers = slices.Clone(defaultIdentifiers[f])
 	}
 	lists := addressLists{}
 	global := w.over(SubnetPolicy{ReservationsInSubnet: true, Options: SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}}, lists)

@@ -14,13 +14,14 @@ import (
 //
 //   - If Kea accepted a host that it cannot read back, it refuses every page that would include
 //     that host, which hides all later hosts.
-//   - A database that is shared with kea-dhcp6 has rows without an IPv4 subnet. Kea counts them
-//     towards the page size but omits them, so a page of only such rows looks like the end.
+//   - A database that kea-dhcp4 and kea-dhcp6 share has rows of the other family. Each daemon
+//     counts them towards the page size but omits them, so a page of only such rows looks like the
+//     end.
 //
 // A listing works around both by varying only the size and the start of its pages:
 //
 //	ids  1 … 40   41       42 … 99   100 … 5099    5100 …
-//	     hosts    refused  hosts     DHCPv6 only   hosts
+//	     hosts    refused  hosts     other family  hosts
 //
 // After a refused page, it bisects to find the refused row (41) and continues after that ID. After
 // an empty page, it advances by the page size and tries a larger page. The listing ends when a page
@@ -50,7 +51,7 @@ type listing struct {
 	size uint64 // of the next page, in rows
 
 	// refusal is set during the search for a row that Kea refuses to read. The next readable rows
-	// contain no IPv4 host, and the refused row is among the next refused rows, where readable and
+	// contain no host of this family, and the refused row is among the next refused rows, where readable and
 	// refused are the bounds of the bisection.
 	refusal           *RejectedError
 	readable, refused uint64
@@ -192,7 +193,7 @@ func (l *listing) skip(ctx context.Context) (ReservationPage, bool, error) {
 // in the IDs before those rows.
 const nearby = 16
 
-// look reports whether a page contains an IPv4 host or a row that Kea refuses to read.
+// look reports whether a page contains a host of this family or a row that Kea refuses to read.
 func (l *listing) look(ctx context.Context, size, from uint64) (host, refused bool, err error) {
 	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from})
 	if _, refused = errors.AsType[*RejectedError](err); refused {

@@ -97,6 +97,8 @@ func (o *OptionData) Unreadable() string {
 	switch {
 	case form == otherForm, o.Data == "" && form == addressListForm:
 		return ""
+	case o.Data == "" && form == domainListForm && o.Space == DHCPv6.Space():
+		return ""
 	case o.Data == "":
 		return "has no data"
 	case o.CSVFormat != nil && !*o.CSVFormat:

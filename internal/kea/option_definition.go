@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// OptionDefinition describes the data of a DHCPv4 option. It is either built into Kea or an entry
+// OptionDefinition describes the data of a DHCP option. It is either built into Kea or an entry
 // of option-def in Kea's configuration.
 type OptionDefinition struct {
 	Code  uint16
@@ -62,7 +62,7 @@ func (d OptionDefinition) Defines(o OptionData) bool {
 // Definition returns the definition of the option. It searches the entries of option-def first,
 // because they may redefine option 43, and then the standard options.
 func (o OptionData) Definition(configured []OptionDefinition) (OptionDefinition, bool) {
-	for _, list := range [][]OptionDefinition{configured, standardOptions} {
+	for _, list := range [][]OptionDefinition{configured, standardOptions, standardOptions6} {
 		if i := slices.IndexFunc(list, func(d OptionDefinition) bool { return d.Defines(o) }); i >= 0 {
 			return list[i], true
 		}
@@ -82,8 +82,8 @@ const (
 	addressListForm
 )
 
-// standardOptions are the options built into Kea (Kea ARM, "Standard DHCPv4 Options"). The contract
-// test Reread and the tests of option.Check compare this table with a real Kea.
+// standardOptions are the options built into kea-dhcp4 (Kea ARM, "Standard DHCPv4 Options"). The
+// contract test Reread and the tests of option.Check compare this table with a real Kea.
 var standardOptions = slices.Concat(
 	define(OptionDefinition{form: textForm, MaxValues: 1}, `12 host-name 14 merit-dump 17 root-path 18 extensions-path
 		40 nis-domain 47 netbios-scope 56 dhcp-message 60 vendor-class-identifier 62 nwip-domain-name 64 nisplus-domain-name

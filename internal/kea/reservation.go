@@ -170,7 +170,7 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 	out := Reservation(w.plainReservation)
 	out.Identifier = w.identifier()
 	if len(w.IPAddresses) > 0 {
-		if slices.ContainsFunc(w.IPAddresses, func(a netip.Addr) bool { return !a.Is6() }) {
+		if !allIPv6(w.IPAddresses) {
 			return errors.New("cannot read a host reservation: ip-addresses contains a value that is not an IPv6 address")
 		}
 		out.SetAddresses(w.IPAddresses...)
@@ -209,6 +209,7 @@ func (r Reservation) MarshalJSON() ([]byte, error) {
 type Host struct {
 	// SubnetID, Identifier and IPAddress are the same as in the Reservation.
 	SubnetID   uint32
+	more       uint32 // the number of MoreAddresses
 	Identifier Identifier
 	IPAddress  netip.Addr
 
@@ -226,7 +227,7 @@ func HostOf(r *Reservation) Host {
 	if h, ok := new(hostParser).parse(raw); ok {
 		return h
 	}
-	return Host{SubnetID: r.SubnetID, Identifier: r.Identifier, IPAddress: r.IPAddress, json: string(raw)}
+	return Host{SubnetID: r.SubnetID, more: uint32(len(r.MoreAddresses)), Identifier: r.Identifier, IPAddress: r.IPAddress, json: string(raw)} //nolint:gosec // Bounded by maxHost.
 }
 
 // Reservation parses the host. The caller may modify the result.
@@ -239,13 +240,18 @@ func (h *Host) Reservation() Reservation {
 
 // Addresses returns all reserved addresses in Kea's order.
 func (h *Host) Addresses() []netip.Addr {
+	if h.more == 0 && h.IPAddress.IsValid() {
+		return []netip.Addr{h.IPAddress} // Inlining keeps this common case off the heap.
+	}
+	return h.parseAddresses()
+}
+
+func (h *Host) parseAddresses() []netip.Addr {
+	if h.more == 0 {
+		return nil
+	}
 	var w wireAddresses
-	if h.IPAddress.Is6() {
-		_ = decode([]byte(h.json), &w) // The JSON was validated when h was created.
-	}
-	if len(w.IPAddresses) == 0 && h.IPAddress.IsValid() {
-		return []netip.Addr{h.IPAddress}
-	}
+	_ = decode([]byte(h.json), &w) // The JSON was validated when h was created.
 	return w.IPAddresses
 }
 
@@ -263,7 +269,8 @@ func (h *Host) UserContext() map[string]any {
 // Memory estimates the bytes that the host uses, including its entries in the mirror's indexes.
 func (h *Host) Memory() int {
 	const besideJSON = 240 // measured in the tests of the mirror
-	return besideJSON + len(h.json)
+	const eachMoreAddress = 80
+	return besideJSON + len(h.json) + int(h.more)*eachMoreAddress
 }
 
 // Size returns the length of the host's JSON.
@@ -338,9 +345,11 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 		case memberIPAddress:
 			ip = span{from + 1, len(p.text) - 1}
 		case memberIPAddresses:
-			if h.IPAddress, ok = firstIPv6Address(p.text[from:]); !ok {
+			var addresses []netip.Addr
+			if decode(p.text[from:], &addresses) != nil || !allIPv6(addresses) {
 				return Host{}, false
 			}
+			h.IPAddress, h.more = addresses[0], uint32(len(addresses)-1) //nolint:gosec // Bounded by maxHost.
 		}
 		p.text = append(p.text, ',')
 	}
@@ -359,14 +368,8 @@ func (p *hostParser) parse(raw []byte) (h Host, ok bool) {
 	return h, true
 }
 
-// firstIPv6Address returns the first entry of a JSON list. It returns false unless all entries are
-// IPv6 addresses.
-func firstIPv6Address(list []byte) (netip.Addr, bool) {
-	var addresses []netip.Addr
-	if decode(list, &addresses) != nil || slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !a.Is6() }) {
-		return netip.Addr{}, false
-	}
-	return addresses[0], true
+func allIPv6(addresses []netip.Addr) bool {
+	return !slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !a.Is6() })
 }
 
 // checkMember reports whether a member of a host has a non-default value, and whether it is in the

@@ -11,15 +11,16 @@ import (
 
 const commandStatisticGet = "statistic-get"
 
-// LeasesChanged returns the timestamp of the statistic subnet[id].assigned-addresses, with
-// microsecond resolution. Compare it only for equality. It changes when a lease is granted, added
-// with lease4-add (as an HA partner does), deleted or expired, but not when a lease is renewed. It
-// does not reflect changes that another server makes to a shared lease database.
+// LeasesChanged returns the timestamp of the statistic subnet[id].assigned-addresses
+// (assigned-nas in DHCPv6), with microsecond resolution. Compare it only for equality. It changes
+// when a lease is granted, added with lease4-add (as an HA partner does), deleted or expired, but
+// not when a lease is renewed. It does not reflect changes that another server makes to a shared
+// lease database.
 //
 // It returns "" and no error if the statistic is unavailable: the server refuses or lacks the
 // command, the account may not run it, or the statistic does not exist.
 func (c *Client) LeasesChanged(ctx context.Context, subnetID uint32) (string, error) {
-	return c.lastSample(ctx, fmt.Sprintf("subnet[%d].assigned-addresses", subnetID))
+	return c.lastSample(ctx, c.addressStatistic(subnetID, "assigned"))
 }
 
 // SubnetsChanged is like LeasesChanged for the statistic subnet[id].total-addresses. It detects a
@@ -27,7 +28,13 @@ func (c *Client) LeasesChanged(ctx context.Context, subnetID uint32) (string, er
 // configuration and whenever a subnet is added, updated or deleted. It does not detect a subnet
 // joining or leaving a shared network; use Subnets for that.
 func (c *Client) SubnetsChanged(ctx context.Context, subnetID uint32) (string, error) {
-	return c.lastSample(ctx, fmt.Sprintf("subnet[%d].total-addresses", subnetID))
+	return c.lastSample(ctx, c.addressStatistic(subnetID, "total"))
+}
+
+// addressStatistic returns the name of a statistic that counts a subnet's addresses.
+func (c *Client) addressStatistic(subnetID uint32, which string) string {
+	unit := [...]string{DHCPv4: "addresses", DHCPv6: "nas"}[c.family]
+	return fmt.Sprintf("subnet[%d].%s-%s", subnetID, which, unit)
 }
 
 // lastSample returns the timestamp of a statistic's latest sample, or "" if it is unavailable.
@@ -80,11 +87,11 @@ func (s sample) time() (string, error) {
 	return "", shapeError(commandStatisticGet, errors.New("a sample is not a pair of a value and a timestamp"))
 }
 
-// instanceStatistic is initialized to 0 when kea-dhcp4 starts (the Dhcpv4Srv constructor in
-// dhcp4_srv.cc). It counts received DHCPNAKs, which clients never send, so it almost never changes.
-const instanceStatistic = "pkt4-nak-received"
+// instanceStatistic is initialized to 0 when the daemon starts (the constructors of Dhcpv4Srv and
+// Dhcpv6Srv). It counts received messages that only servers send, so it almost never changes.
+var instanceStatistic = [...]string{DHCPv4: "pkt4-nak-received", DHCPv6: "pkt6-advertise-received"}
 
-// Instance identifies the running kea-dhcp4 process by the microsecond timestamp at which it
+// Instance identifies the running Kea process by the microsecond timestamp at which it
 // initialized its statistics (statistic-get). Compare it only for equality. Status cannot tell
 // processes apart, because the PID is 1 in every container and its times are in whole seconds.
 //
@@ -95,10 +102,10 @@ const instanceStatistic = "pkt4-nak-received"
 // It returns "" and no error if the statistic is unavailable: the server refuses or lacks the
 // command, the account may not run it, or the statistic was removed (statistic-remove).
 func (c *Client) Instance(ctx context.Context) (string, error) {
-	samples, err := c.statistic(ctx, instanceStatistic)
+	samples, err := c.statistic(ctx, instanceStatistic[c.family])
 	if err != nil || len(samples) == 0 {
 		return "", err
 	}
-	// Use the oldest sample. Kea keeps 20, so the initial one survives a few stray DHCPNAKs.
+	// Use the oldest sample. Kea keeps 20, so the initial one survives a few stray messages.
 	return samples[len(samples)-1].time()
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Subnet is one configured IPv4 subnet.
+// Subnet is one configured subnet.
 type Subnet struct {
 	// ID is Kea's subnet ID, which is never 0. The same prefix can have different IDs on different
 	// servers.
@@ -64,18 +64,18 @@ func (c *Client) Subnets(ctx context.Context) ([]Subnet, error) {
 	var answer struct {
 		Subnets []Subnet `json:"subnets"`
 	}
-	err := c.run(ctx, request{Command: command, limit: subnetsAnswer, entries: upTo[*Subnet](maxSubnets, command, "subnets")}, &answer)
+	err := c.run(ctx, request{Command: command, limit: subnetsAnswer, entries: upTo[*Subnet](maxSubnets, c.family.Name(command), "subnets")}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return nil, nil
 	case err != nil:
 		return nil, err
 	case answer.Subnets == nil:
-		return nil, shapeError(command, errors.New("there are no subnets"))
+		return nil, shapeError(c.family.Name(command), errors.New("there are no subnets"))
 	}
 	for i := range answer.Subnets {
 		if err := answer.Subnets[i].normalize(); err != nil {
-			return nil, shapeError(command, err)
+			return nil, shapeError(c.family.Name(command), err)
 		}
 	}
 	return answer.Subnets, nil

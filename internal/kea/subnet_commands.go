@@ -16,14 +16,16 @@ import (
 func (c *Client) SubnetConfig(ctx context.Context, subnetID uint32) (SubnetConfig, error) {
 	const command = "subnet4-get"
 	var answer struct {
-		Subnets []SubnetConfig `json:"subnet4"`
+		Subnets  []SubnetConfig `json:"subnet4"`
+		Subnets6 []SubnetConfig `json:"subnet6"`
 	}
 	err := c.run(ctx, request{Command: command, Arguments: bySubnetID(subnetID), limit: subnetAnswer}, &answer)
 	if err != nil {
 		return SubnetConfig{}, err
 	}
+	answer.Subnets = append(answer.Subnets, answer.Subnets6...)
 	if len(answer.Subnets) != 1 || answer.Subnets[0].ID != subnetID || !answer.Subnets[0].Prefix.IsValid() {
-		return SubnetConfig{}, shapeError(command, errors.New("the subnet is not there"))
+		return SubnetConfig{}, shapeError(c.family.Name(command), errors.New("the subnet is not there"))
 	}
 	return answer.Subnets[0], nil
 }

@@ -24,23 +24,25 @@ func newAddresses(room int) addresses {
 	return addresses{first: make(map[addressKey]*entry, room), rest: map[addressKey][]*entry{}}
 }
 
-func addressOfEntry(e *entry) addressKey { return addressKey{e.SubnetID, e.IPAddress} }
-
-// add adds a host, if it has an address.
+// add adds a host under each of its addresses.
 func (a addresses) add(e *entry) {
-	k := addressOfEntry(e)
-	switch {
-	case !e.IPAddress.IsValid():
-	case a.first[k] == nil:
-		a.first[k] = e
-	default:
-		a.rest[k] = append(a.rest[k], e)
+	for _, address := range e.Addresses() {
+		if k := (addressKey{e.SubnetID, address}); a.first[k] == nil {
+			a.first[k] = e
+		} else {
+			a.rest[k] = append(a.rest[k], e)
+		}
 	}
 }
 
 // remove removes a host if it is present.
 func (a addresses) remove(e *entry) {
-	k := addressOfEntry(e)
+	for _, address := range e.Addresses() {
+		a.removeAt(addressKey{e.SubnetID, address}, e)
+	}
+}
+
+func (a addresses) removeAt(k addressKey, e *entry) {
 	rest := a.rest[k]
 	switch {
 	case a.first[k] != e:

@@ -146,5 +146,7 @@ func (c *Changes) subnetBy(sub kea.Subnet, cause string) {
 // host adds a reservation that was changed externally.
 func (c *Changes) host(h *kea.Host) {
 	c.device(h.Identifier, "")
-	c.address(h.IPAddress, "")
+	for _, a := range h.Addresses() {
+		c.address(a, "")
+	}
 }

@@ -69,7 +69,7 @@ func (l *LeaseListing) Memory() int { return l.leases.memory }
 
 // add adds a lease. Of a lease that is neither active nor declined, it keeps only the address.
 func (l *leases) add(lease *kea.Lease, now time.Time) {
-	if !lease.IPAddress.Is4() {
+	if !lease.IPAddress.IsValid() {
 		return
 	}
 	if lease.State != kea.LeaseStateDeclined && !lease.Active(now) {
@@ -84,7 +84,7 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)
 		}
 	}
-	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.Hostname)
+	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.DUID) + len(lease.Hostname)
 }
 
 // ofDevice returns the leases of a device that were active when they were read. It may return
@@ -184,7 +184,8 @@ func compareLeases(c *Changes, older, newer *leases) {
 // compareLease compares the leases of one address. The zero lease means no lease. A renewal does
 // not count as a change, so an idle fleet enqueues nothing.
 func compareLease(c *Changes, a netip.Addr, older, newer kea.Lease) {
-	if older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.SubnetID == newer.SubnetID && older.State == newer.State {
+	sameHolder := older.HWAddress == newer.HWAddress && older.ClientID == newer.ClientID && older.DUID == newer.DUID && older.IAID == newer.IAID
+	if sameHolder && older.SubnetID == newer.SubnetID && older.State == newer.State {
 		return
 	}
 	c.address(a, "")

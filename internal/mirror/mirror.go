@@ -61,7 +61,8 @@ type Settings struct {
 	Database bool
 	// Shared reports whether several servers share the database.
 	Shared bool
-	// MayServeDHCPv6 reports whether kea-dhcp6 may use the rows of the database too.
+	// MayServeDHCPv6 reports whether the daemon of the other family may use the rows of the database
+	// too.
 	MayServeDHCPv6 bool
 	// SubnetsKnown and LeasesKnown are false if the server lacks the hook library that lists them.
 	SubnetsKnown, LeasesKnown bool

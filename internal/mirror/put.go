@@ -55,8 +55,8 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 	return true
 }
 
-// changesOfMove returns the topics that a change of one host affects. Its previous address is now
-// free. Its device is affected if the owner has changed or the cause is unknown.
+// changesOfMove returns the topics that a change of one host affects. Its previous addresses may be
+// free now. Its device is affected if the owner has changed or the cause is unknown.
 func changesOfMove(old, now *entry, cause string) Changes {
 	var c Changes
 	if cause == "" && (old == nil) != (now == nil) || cause == "" && old != nil && !old.Same(&now.Host) {
@@ -65,8 +65,14 @@ func changesOfMove(old, now *entry, cause string) Changes {
 	if old == nil {
 		return c
 	}
-	if now == nil || now.IPAddress != old.IPAddress {
-		c.address(old.IPAddress, cause)
+	var kept []netip.Addr
+	if now != nil {
+		kept = now.Addresses()
+	}
+	for _, a := range old.Addresses() {
+		if !slices.Contains(kept, a) {
+			c.address(a, cause)
+		}
 	}
 	before, _ := old.owner()
 	after, _ := now.owner()

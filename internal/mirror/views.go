@@ -55,6 +55,9 @@ type View struct {
 	// Leases contains the device's active leases in the subnet, newest first. Occupants contains
 	// other devices' active leases of the addresses, and the declined leases of the addresses.
 	Leases, Occupants []kea.Lease
+	// Unattributed contains the active leases of the addresses that do not show the device's kind of
+	// identifier, such as a DHCPv6 lease without a hardware address. They may be the device's own.
+	Unattributed []kea.Lease
 	// Anonymous means that the subnet's leases do not show the device's kind of identifier. Occupants
 	// then contains only declined leases, because any other lease may be the device's own.
 	Anonymous bool
@@ -126,7 +129,7 @@ func (q Query) addresses(views []View) []netip.Addr {
 	for _, v := range views {
 		for _, r := range []*kea.Reservation{v.Host, v.Former, v.Tombstone} {
 			if r != nil {
-				out = append(out, r.IPAddress)
+				out = append(out, r.Addresses()...)
 			}
 		}
 		for _, l := range v.Leases {
@@ -155,7 +158,14 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			for _, id := range subnets {
 				v.Holders = append(v.Holders, st.holdersBut(addressKey{id, a}, q.Device)...)
 			}
-			if l, ok := s.leases.byAddress[a]; ok && (l.State == kea.LeaseStateDeclined || !v.Anonymous && !l.BelongsTo(q.Device) && l.Active(now)) {
+			switch l, ok := s.leases.byAddress[a]; {
+			case !ok:
+			case l.State == kea.LeaseStateDeclined:
+				v.Occupants = append(v.Occupants, l)
+			case !l.Active(now) || l.BelongsTo(q.Device):
+			case v.Anonymous || l.MayBelongTo(q.Device):
+				v.Unattributed = append(v.Unattributed, l)
+			default:
 				v.Occupants = append(v.Occupants, l)
 			}
 		}

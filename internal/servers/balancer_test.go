@@ -77,14 +77,14 @@ func TestBalancer(t *testing.T) {
 					return nil
 				})
 			}
-			await(errSeveralProcesses)
+			await(severalProcessesError{})
 			if !set.Servers()[0].LastRead.IsZero() {
 				t.Error("the server was used before the balancer was detected")
 			}
 			b.n.Store(1)
 			await(nil)
 			b.n.Store(2)
-			await(errSeveralProcesses)
+			await(severalProcessesError{})
 		})
 	}
 }

@@ -7,14 +7,19 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// sameServerError reports that two configured servers are the same kea-dhcp4 process.
-type sameServerError struct{ first string }
+// sameServerError reports that two configured servers are the same Kea process.
+type sameServerError struct {
+	first  string
+	family kea.Family
+}
 
 // Error names the other server and the remedy.
 func (e *sameServerError) Error() string {
-	return fmt.Sprintf("the URL reaches the same kea-dhcp4 process as server %s: correct the URL, or remove this server from spec.servers", e.first)
+	return fmt.Sprintf("the URL reaches the same %s process as server %s: correct the URL, or remove this server from %s", e.family.Daemon(), e.first, serversField(e.family))
 }
 
 // checkDistinct returns an error if an earlier server of the configuration is the same process.
@@ -26,7 +31,7 @@ func (s *Server) checkDistinct() error {
 	}
 	for _, other := range s.set.before(s) {
 		if other.identity.currentInstance() == own {
-			return &sameServerError{first: other.Name}
+			return &sameServerError{first: other.Name, family: s.set.family}
 		}
 	}
 	return nil

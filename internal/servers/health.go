@@ -103,19 +103,29 @@ func (h *health) read(now time.Time) {
 	h.state = Up
 }
 
-// Errors of a server that answers.
-var (
-	// errSeveralProcesses reports that the URL reaches several servers, each with its own
-	// reservations and subnets. The cause is a load balancer or a host name with several addresses.
-	errSeveralProcesses = errors.New("the URL reaches more than one kea-dhcp4 process, probably through a load balancer: list each Kea server with its own URL in spec.servers")
-	ErrSubnetsLost      = errors.New("Kea no longer has any subnets: its configuration may not have arrived yet; the subnets count as deleted unless they return within a minute")
-)
+// severalProcessesError reports that the URL reaches several servers, each with its own reservations
+// and subnets. The cause is a load balancer or a host name with several addresses.
+type severalProcessesError struct{ family kea.Family }
+
+// Error names the remedy.
+func (e severalProcessesError) Error() string {
+	return fmt.Sprintf("the URL reaches more than one %s process, probably through a load balancer: list each Kea server with its own URL in %s",
+		e.family.Daemon(), serversField(e.family))
+}
+
+// serversField returns the field of a provider configuration that lists the servers of a family.
+func serversField(f kea.Family) string {
+	return [...]string{kea.DHCPv4: "spec.servers", kea.DHCPv6: "spec.dhcp6.servers"}[f]
+}
+
+// ErrSubnetsLost reports a server that answers, but has just lost all its subnets.
+var ErrSubnetsLost = errors.New("Kea no longer has any subnets: its configuration may not have arrived yet; the subnets count as deleted unless they return within a minute")
 
 // Errors of a server that is temporarily unavailable.
 var (
 	// errNoAnswer reports that the first attempt to read a server is still running.
-	errNoAnswer = errors.New("the server has not answered yet: check that kea-dhcp4 is running and not overloaded")
-	errSuspect  = errors.New("the server did not answer a command: check that kea-dhcp4 is running and not overloaded")
+	errNoAnswer = errors.New("the server has not answered yet: check that Kea is running and not overloaded")
+	errSuspect  = errors.New("the server did not answer a command: check that Kea is running and not overloaded")
 	errUnsteady = errors.New("the server keeps failing and recovering: it is used again after it has answered for a whole snapshotInterval")
 )
 

@@ -24,7 +24,7 @@ const (
 	confirmConnections = 16
 )
 
-// identity tracks which kea-dhcp4 process a server's URL reaches. Only currentInstance is safe for
+// identity tracks which Kea process a server's URL reaches. Only currentInstance is safe for
 // concurrent use; everything else belongs to the loop.
 type identity struct {
 	settings func() *settings
@@ -33,7 +33,7 @@ type identity struct {
 
 	// process answered the latest heartbeat.
 	process process
-	// balanced is set while new connections reach several kea-dhcp4 processes.
+	// balanced is set while new connections reach several Kea processes.
 	balanced bool
 }
 
@@ -75,8 +75,8 @@ func (id *identity) isSameProcess(ctx context.Context, pid int) bool {
 	return err == nil && instance == known
 }
 
-// checkSingleProcess returns errSeveralProcesses if new connections to the server's URL reach
-// different kea-dhcp4 processes. Heartbeats cannot detect a balancer that chooses a server per
+// checkSingleProcess returns a severalProcessesError if new connections to the server's URL reach
+// different Kea processes. Heartbeats cannot detect a balancer that chooses a server per
 // connection, because they reuse one connection.
 func (id *identity) checkSingleProcess(ctx context.Context, connections int) error {
 	unpooled := id.settings().unpooled
@@ -89,7 +89,7 @@ func (id *identity) checkSingleProcess(ctx context.Context, connections int) err
 	// Confirm with new connections only. The first difference may have been a restart, or a
 	// kept-alive connection to a server that is being replaced.
 	if id.balanced = id.reachesSeveral(ctx, slices.Repeat([]*kea.Client{unpooled}, confirmConnections)); id.balanced {
-		return errSeveralProcesses
+		return severalProcessesError{id.settings().client.Family()}
 	}
 	id.settings().client.Close() // Its connections may lead to a process that new connections no longer reach.
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -28,12 +29,12 @@ const (
 
 // A Change describes what the provider changed in Kea for one resource.
 type Change struct {
-	// Kind and Resource identify the resource. Resource has the form "namespace/name".
-	Kind, Resource string
-	Operation      Operation
+	// Resource has the form "namespace/name".
+	Resource  string
+	Operation Operation
 	// Servers are the servers that accepted the change. Their order and duplicates do not matter.
 	Servers []string
-	// Address is the reserved address or the subnet's prefix.
+	// Address contains the reserved addresses, separated by commas, or the subnet's prefix.
 	Address string
 	// Device is set for a reservation.
 	Device kea.Identifier
@@ -41,16 +42,18 @@ type Change struct {
 
 // ReservationChange describes a change of a host reservation.
 func ReservationChange(op Operation, resource string, r kea.Reservation, servers ...string) Change {
-	c := Change{Kind: "KeaReservation", Resource: resource, Operation: op, Servers: servers, Device: r.Identifier}
-	if r.IPAddress.IsValid() {
-		c.Address = r.IPAddress.String()
+	c := Change{Resource: resource, Operation: op, Servers: servers, Device: r.Identifier}
+	var addresses []string
+	for _, a := range r.Addresses() {
+		addresses = append(addresses, a.String())
 	}
+	c.Address = strings.Join(addresses, ",")
 	return c
 }
 
 // SubnetChange describes a change of a subnet.
 func SubnetChange(op Operation, resource string, prefix netip.Prefix, servers ...string) Change {
-	return Change{Kind: "KeaSubnet", Resource: resource, Operation: op, Servers: servers, Address: prefix.String()}
+	return Change{Resource: resource, Operation: op, Servers: servers, Address: prefix.String()}
 }
 
 // LogChange logs a change if any server accepted it. Restores are summarized, because a restart of
@@ -61,10 +64,10 @@ func (set *Set) LogChange(c Change) {
 		return
 	}
 	if c.Operation == OperationRestore {
-		set.restores.Log(fmt.Sprint(c.Kind, c.serverNames()), msg, c.fields()...)
+		set.restores.Log(fmt.Sprint(set.kindOf(c), c.serverNames()), msg, set.fieldsOf(c)...)
 		return
 	}
-	set.log.Info(msg, c.fields()...)
+	set.log.Info(msg, set.fieldsOf(c)...)
 }
 
 // Log logs a message about the server.
@@ -74,15 +77,27 @@ func (s *Server) Log(msg string, keysAndValues ...any) {
 
 // LogUnmarkedAdoption logs an adoption that wrote nothing to Kea.
 func (set *Set) LogUnmarkedAdoption(c Change) {
-	set.log.Info("Adopted without an ownership marker", c.fields()...)
+	set.log.Info("Adopted without an ownership marker", set.fieldsOf(c)...)
 }
 
 func (c Change) serverNames() []string {
 	return slices.Compact(slices.Sorted(slices.Values(c.Servers)))
 }
 
-func (c Change) fields() []any {
-	fields := []any{"kind", c.Kind, "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
+// kindOf returns the kind of the resource that a change was made for.
+func (set *Set) kindOf(c Change) string {
+	switch {
+	case c.Device.IsZero():
+		return "KeaSubnet"
+	case set.family == kea.DHCPv6:
+		return "KeaReservation6"
+	default:
+		return "KeaReservation"
+	}
+}
+
+func (set *Set) fieldsOf(c Change) []any {
+	fields := []any{"kind", set.kindOf(c), "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
 	switch {
 	case c.Device.Type == kea.TypeHWAddress:
 		fields = append(fields, "hwAddress", c.Device.Value)

@@ -252,7 +252,7 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	}
 	s.updateStatus(func(status *ServerStatus) { status.HAState, status.HA = haState, st.HA })
 	if another {
-		return true, errSeveralProcesses
+		return true, severalProcessesError{s.set.family}
 	}
 	if restarted && !first {
 		s.set.log.Info("Kea server restarted or reloaded its configuration", "server", s.Name)

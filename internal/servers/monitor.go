@@ -136,7 +136,8 @@ func (m *monitor) answered(balanced bool) (unsteady bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var unreachable *kea.UnreachableError
-	if m.health.state == Suspect || errors.As(m.status.Err, &unreachable) || errors.Is(m.status.Err, errSeveralProcesses) && !balanced {
+	_, several := errors.AsType[severalProcessesError](m.status.Err)
+	if m.health.state == Suspect || errors.As(m.status.Err, &unreachable) || several && !balanced {
 		m.health.answered(now)
 	}
 	return m.health.unsteady(now, m.settings().interval)

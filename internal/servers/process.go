@@ -8,7 +8,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// process is the kea-dhcp4 process that answered a heartbeat. In containers every Kea has the same
+// process is the Kea process that answered a heartbeat. In containers every Kea has the same
 // PID, so the start time is part of its identity.
 type process struct {
 	pid  int

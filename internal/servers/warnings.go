@@ -79,7 +79,7 @@ var (
 // lacking returns an error if the server lacks a hook library.
 func (s *Server) lacking(hook string) error {
 	if s.Lacks(hook) {
-		return &kea.UnsupportedError{Hook: hook}
+		return &kea.UnsupportedError{Hook: hook, Family: s.set.family}
 	}
 	return nil
 }

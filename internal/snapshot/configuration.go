@@ -72,6 +72,9 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
 		return err // The server is down. The next snapshot tries again.
 	}
+	if errors.Is(err, kea.ErrOtherDaemon) {
+		return err // Probe misses this if the account sees only some commands in list-commands.
+	}
 	_, malformed := errors.AsType[*kea.MalformedError](err)
 	if malformed && !r.inspection.due {
 		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.

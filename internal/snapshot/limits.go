@@ -37,14 +37,14 @@ type LimitError struct{ reason string }
 func (e *LimitError) Error() string { return e.reason }
 
 func errTooMuch(memory int) error {
-	remedy := "check that the URL points directly to kea-dhcp4"
+	remedy := "check that the URL points directly to a Kea server"
 	if memory < OwnMemory {
 		remedy = "use a ClusterProviderConfig, which has a higher limit, or delete unused reservations"
 	}
 	return &LimitError{fmt.Sprintf("the server's reservations and leases take more than %d MiB of memory, which is the limit for each server: %s", memory>>20, remedy)}
 }
 
-var errCircular = &LimitError{"the server lists the same host reservations repeatedly: check that the URL points to one kea-dhcp4 process, without a caching proxy"}
+var errCircular = &LimitError{"the server lists the same host reservations repeatedly: check that the URL points to one Kea process, without a caching proxy"}
 
 // repeatsAllowed is the number of repeated reservations that a listing may contain, in addition to
 // one repetition of each. A reservation that is updated during the listing appears again.

@@ -110,7 +110,7 @@ func (r *Reader) Probe(ctx context.Context) (kea.Capabilities, error) {
 // Kea loaded its configuration.
 func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error) {
 	if r.Lacks(kea.HookHostCmds) {
-		return Outcome{}, &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: r.Capabilities().Version}
+		return Outcome{}, &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: r.Capabilities().Version, Family: r.client().Family()}
 	}
 	draft := r.mirror.BeginSnapshot(r.name, time.Now())
 	if r.memoryLost {

@@ -191,7 +191,7 @@ func (s *Source) CheckDatabase(ctx context.Context) error {
 		// A read-only database is connected, and a read-only account can do no harm.
 		err = nil
 	case err == nil && !has:
-		err = ErrNoDatabase
+		err = s.ofFamily(ErrNoDatabase)
 	}
 	if err != nil {
 		err = fmt.Errorf("cannot verify the connection to Kea's hosts-database: %w", err)

@@ -29,6 +29,14 @@ var (
 	ErrDatabaseUnclear  = errors.New("cannot determine whether Kea has a hosts-database, because libdhcp_host_cache.so answers like a database and Kea's configuration cannot be read: set hosts.storage to Memory or Database")
 )
 
+// ofFamily adds the location of hosts.storage to one of the errors above if the server is kea-dhcp6.
+func (s *Source) ofFamily(err error) error {
+	if s.client().Family() == kea.DHCPv6 {
+		return fmt.Errorf("%w (for kea-dhcp6, hosts.storage is in spec.dhcp6)", err)
+	}
+	return err
+}
+
 // settings returns the mirror's settings of the server, based on the probe, the configuration and a
 // snapshot. It returns an error if the server cannot be used as it is configured.
 func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.Settings, error) {
@@ -39,7 +47,7 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	}
 	out := mirror.Settings{
 		Primary: kea.TargetMemory, Database: database,
-		MayServeDHCPv6: database && !o.DHCP4Only,
+		MayServeDHCPv6: database && (!o.DHCP4Only || o.Client.Family() == kea.DHCPv6),
 		SubnetsKnown:   !r.Lacks(kea.HookSubnetCmds), LeasesKnown: !r.Lacks(kea.HookLeaseCmds),
 	}
 	if r.inspection.configuration != nil {
@@ -48,9 +56,9 @@ func (r *Reader) settings(ctx context.Context, draft *mirror.Snapshot) (mirror.S
 	}
 	switch {
 	case o.Storage == StorageDatabase && !database:
-		return mirror.Settings{}, ErrNoDatabase
+		return mirror.Settings{}, r.ofFamily(ErrNoDatabase)
 	case database && o.Storage != StorageMemory && r.databaseReadOnly():
-		return mirror.Settings{}, ErrDatabaseReadOnly
+		return mirror.Settings{}, r.ofFamily(ErrDatabaseReadOnly)
 	case database && o.Storage != StorageMemory:
 		out.Primary = kea.TargetDatabase
 	}
@@ -71,7 +79,7 @@ func (r *Reader) hasDatabase(ctx context.Context, draft *mirror.Snapshot) (bool,
 	case r.probedDatabase != nil:
 		return *r.probedDatabase, nil
 	case c.HostCache && o.Storage == StorageAuto:
-		return false, ErrDatabaseUnclear
+		return false, r.ofFamily(ErrDatabaseUnclear)
 	case c.HostCache:
 		return o.Storage == StorageDatabase, nil
 	case o.ProbeDatabase == nil:

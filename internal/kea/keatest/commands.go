@@ -45,6 +45,12 @@ func commands() map[string]command {
 		"network4-del":               {kea.HookSubnetCmds, (*Server).networkDel},
 		"network4-subnet-add":        {kea.HookSubnetCmds, (*Server).networkSubnetAdd},
 		"network4-subnet-del":        {kea.HookSubnetCmds, (*Server).networkSubnetDel},
+		"subnet6-list":               {kea.HookSubnetCmds, (*Server).subnetList},
+		"subnet6-get":                {kea.HookSubnetCmds, (*Server).subnetGet},
+		"lease6-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
+		"lease6-get":                 {kea.HookLeaseCmds, (*Server).leaseGet},
+		"lease6-get-by-duid":         {kea.HookLeaseCmds, (*Server).leaseGetByDUID},
+		"lease6-get-page":            {kea.HookLeaseCmds, (*Server).leaseGetPage},
 		"lease4-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
 		"lease4-get":                 {kea.HookLeaseCmds, (*Server).leaseGet},
 		"lease4-get-by-client-id":    {kea.HookLeaseCmds, (*Server).leaseGetByClientID},
@@ -68,6 +74,9 @@ func (s *Server) execute(req request) answer {
 	c, known := commands()[req.Command]
 	if !known || !s.options.loads(c.hook) {
 		return answer{Result: resultUnsupported, Text: fmt.Sprintf("'%s' command not supported.", req.Command)}
+	}
+	if s.options.ofOtherFamily(req.Command) {
+		return empty("0 found.", nil)
 	}
 	a := c.run(s, req.Arguments)
 	toHosts := strings.HasPrefix(req.Command, "reservation-") && writes(req.Command) && !strings.Contains(string(req.Arguments), `"memory"`)

@@ -16,17 +16,22 @@ import (
 func (s *Server) configGet(json.RawMessage) answer {
 	o := &s.options
 	unset := Level{ReservationsGlobal: new(false), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false)}
-	dhcp4 := o.levelObject(unset)
-	maps.Copy(dhcp4, o.levelObject(o.Global))
-	maps.Copy(dhcp4, globalDefaults())
+	daemon := o.levelObject(unset)
+	maps.Copy(daemon, o.levelObject(o.Global))
+	maps.Copy(daemon, globalDefaults())
 	identifiers := o.Identifiers
 	if identifiers == nil {
-		identifiers = []string{kindHWAddress, kindDUID, kindCircuitID, kindClientID}
+		identifiers = o.defaultIdentifiers()
 	}
-	maps.Copy(dhcp4, object{
+	if o.DHCPv6 {
+		if daemon["mac-sources"] = o.MACSources; o.MACSources == nil {
+			daemon["mac-sources"] = []string{"any"}
+		}
+	}
+	maps.Copy(daemon, object{
 		"ip-reservations-unique": !o.AddressesNotUnique, "host-reservation-identifiers": identifiers,
 		"hooks-libraries": o.hookObjects(), "option-def": o.definitionObjects(), "client-classes": o.classObjects(),
-		memberNetworks: s.networkObjects(), memberSubnets: s.subnetObjects(""),
+		memberNetworks: s.networkObjects(), o.family().Name(memberSubnets): s.subnetObjects(""),
 	})
 	if s.database.of != nil {
 		database := object{"type": "postgresql", memberName: "kea", "user": "kea", "password": "secret"}
@@ -37,12 +42,12 @@ func (s *Server) configGet(json.RawMessage) answer {
 		if o.ReadOnlyBehind {
 			databases = append(databases, object{"type": "mysql", "readonly": true})
 		}
-		dhcp4["hosts-databases"] = databases
+		daemon["hosts-databases"] = databases
 	}
 	if hosts := s.hostObjects(0); len(hosts) > 0 {
-		dhcp4["reservations"] = hosts
+		daemon["reservations"] = hosts
 	}
-	return success("", object{"Dhcp4": dhcp4, "hash": "0"})
+	return success("", object{o.family().Name("Dhcp4"): daemon, "hash": "0"})
 }
 
 func (o *Options) hookObjects() []object {
@@ -60,7 +65,7 @@ func (o *Options) definitionObjects() []object {
 	for _, d := range o.OptionDefs {
 		space := d.Space
 		if space == "" {
-			space = kea.DefaultSpace
+			space = o.family().Space()
 		}
 		out = append(out, object{
 			memberName: d.Name, "code": d.Code, "space": space, "type": d.Type, "encapsulate": d.Encapsulate, "array": false, "record-types": "",
@@ -88,7 +93,7 @@ func (s *Server) networkObjects() []object {
 func (s *Server) networkObject(name string) object {
 	network := s.options.levelObject(s.options.SharedNetworks[name])
 	maps.Copy(network, globalDefaults())
-	network[memberName], network[memberSubnets] = name, s.subnetObjects(name)
+	network[memberName], network[s.options.family().Name(memberSubnets)] = name, s.subnetObjects(name)
 	return network
 }
 

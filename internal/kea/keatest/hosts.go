@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -27,6 +28,7 @@ const (
 	memberName       = "name"
 	memberNetworks   = "shared-networks"
 	memberOptionData = "option-data"
+	memberPrefixes   = "prefixes"
 	memberSubnets    = "subnet4"
 )
 
@@ -97,8 +99,13 @@ func (o *Options) parseHost(raw json.RawMessage) (r kea.Reservation, hasSubnet b
 	if err := json.Unmarshal(raw, &r); err != nil {
 		return r, false, err
 	}
-	for name := range r.Extra {
-		return r, false, fmt.Errorf("unsupported configuration parameter '%s'", name)
+	for name := range m {
+		if _, unknown := r.Extra[name]; unknown && !isPrefixMember(name) || o.refusesMember(name) {
+			return r, false, fmt.Errorf("unsupported configuration parameter '%s'", name)
+		}
+	}
+	if addresses := r.Addresses(); len(slices.Compact(slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare))) < len(addresses) {
+		return r, false, errors.New("failed on attempt to add a duplicated reservation for an address")
 	}
 	var kinds []string
 	for _, kind := range []string{kindHWAddress, kindDUID, kindClientID, kindCircuitID, kindFlexID} {
@@ -138,6 +145,8 @@ func (o *Options) hostObject(h host) object {
 	if r.IPAddress.IsValid() {
 		out["ip-address"] = r.IPAddress
 	}
+	out["ip-addresses"], out[memberPrefixes] = append([]netip.Addr{}, r.Addresses()...), []string{}
+	maps.DeleteFunc(out, func(name string, _ any) bool { return o.refusesMember(name) })
 	if len(r.UserContext) > 0 {
 		out["user-context"] = r.UserContext
 	}

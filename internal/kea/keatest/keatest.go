@@ -72,6 +72,8 @@ type lease struct {
 	kea.Lease
 
 	unreadable bool
+	// prefixBits is the length of a delegated prefix, or 0 for the lease of an address.
+	prefixBits int
 }
 
 // Subnet returns a minimal subnet for Options and SetSubnets.
@@ -114,7 +116,9 @@ func newServer(o Options) *Server {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	if o.Subnets == nil {
+	if o.Subnets == nil && o.DHCPv6 {
+		o.Subnets = []SubnetConfig{Subnet(1, "2001:db8:123::/64")}
+	} else if o.Subnets == nil {
 		o.Subnets = []SubnetConfig{Subnet(1, "10.123.0.0/24")}
 	}
 	s := &Server{
@@ -141,7 +145,7 @@ func newServer(o Options) *Server {
 func (s *Server) ClientConfig() kea.Config {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c := kea.Config{URL: s.URL, Username: s.options.Username, Password: s.options.Password}
+	c := kea.Config{URL: s.URL, Family: s.options.family(), Username: s.options.Username, Password: s.options.Password}
 	if s.http == nil {
 		c.Transport = s
 		return c
@@ -156,7 +160,7 @@ func (s *Server) ClientConfig() kea.Config {
 
 var _ http.RoundTripper = (*Server)(nil)
 
-// Restart simulates a restart of kea-dhcp4. The PID changes, the uptime is reset and open
+// Restart simulates a restart of Kea. The PID changes, the uptime is reset and open
 // connections are closed. Host reservations in memory are lost unless config-write saved them. The
 // database and the leases are kept.
 func (s *Server) Restart() {
@@ -242,7 +246,7 @@ func (s *Server) SetHA(ha ...kea.HAStatus) {
 func (s *Server) AddLease(l kea.Lease) { s.setLease(lease{Lease: l}) }
 
 // AddUnreadableLease is like AddLease, but the lease is returned in a form that cannot be parsed.
-func (s *Server) AddUnreadableLease(l kea.Lease) { s.setLease(lease{l, true}) }
+func (s *Server) AddUnreadableLease(l kea.Lease) { s.setLease(lease{Lease: l, unreadable: true}) }
 
 func (s *Server) setLease(l lease) {
 	s.mu.Lock()

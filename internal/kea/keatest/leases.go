@@ -3,6 +3,7 @@
 package keatest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -14,16 +15,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// leaseAdd implements the parts of lease4-add that tests use.
+// leaseAdd implements the parts of lease4-add and lease6-add that tests use.
 func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	var args struct {
-		IPAddress string `json:"ip-address"`
-		HWAddress string `json:"hw-address"`
-		ClientID  string `json:"client-id"`
-		Hostname  string `json:"hostname"`
-		State     int    `json:"state"`
-		ValidLft  *int64 `json:"valid-lft"`
-		Expire    *int64 `json:"expire"`
+		IPAddress  string `json:"ip-address"`
+		HWAddress  string `json:"hw-address"`
+		ClientID   string `json:"client-id"`
+		DUID       string `json:"duid"`
+		IAID       uint32 `json:"iaid"`
+		PrefixBits int    `json:"prefix-len"`
+		Hostname   string `json:"hostname"`
+		State      int    `json:"state"`
+		ValidLft   *int64 `json:"valid-lft"`
+		Expire     *int64 `json:"expire"`
 	}
 	if err := json.Unmarshal(raw, &args); err != nil {
 		return failure("bad arguments: %v", err)
@@ -46,7 +50,8 @@ func (s *Server) leaseAdd(raw json.RawMessage) answer {
 	if args.Expire != nil {
 		begin = *args.Expire - lifetime
 	}
-	s.leases[ip] = lease{Lease: kea.Lease{
+	s.leases[ip] = lease{prefixBits: args.PrefixBits, Lease: kea.Lease{
+		DUID: strings.ToLower(args.DUID), IAID: args.IAID,
 		IPAddress: ip, HWAddress: kea.HWAddress(strings.ToLower(args.HWAddress)), ClientID: args.ClientID, SubnetID: subnet.ID, State: args.State,
 		CLTT: time.Unix(begin, 0).UTC(), ValidLifetime: time.Duration(lifetime) * time.Second, Hostname: strings.ToLower(args.Hostname),
 	}}
@@ -80,7 +85,7 @@ func (s *Server) leaseGetByClientID(raw json.RawMessage) answer {
 	return leaseList(s.leasesWhere(func(l lease) bool { return strings.EqualFold(l.ClientID, args.ClientID) }), nil)
 }
 
-// leaseGet implements lease4-get by address.
+// leaseGet implements lease4-get and lease6-get by address.
 func (s *Server) leaseGet(raw json.RawMessage) answer {
 	var args struct {
 		IPAddress netip.Addr `json:"ip-address"`
@@ -89,7 +94,7 @@ func (s *Server) leaseGet(raw json.RawMessage) answer {
 		return failure("bad arguments: %v", err)
 	}
 	l, ok := s.leases[args.IPAddress]
-	if !ok {
+	if !ok || l.prefixBits > 0 {
 		return empty("Lease not found.", nil)
 	}
 	return success("IPv4 lease found.", l.object())
@@ -161,6 +166,15 @@ func (l lease) object() object {
 	}
 	if l.ClientID != "" {
 		o[kindClientID] = l.ClientID
+	}
+	if l.IPAddress.Is6() {
+		o[kindDUID], o["iaid"], o["type"] = cmp.Or(l.DUID, "00:00:00"), l.IAID, "IA_NA"
+		if l.HWAddress.IsZero() {
+			delete(o, kindHWAddress)
+		}
+	}
+	if l.prefixBits > 0 {
+		o["type"], o["prefix-len"] = "IA_PD", l.prefixBits
 	}
 	if l.unreadable {
 		o["state"] = "unreadable"

@@ -37,22 +37,23 @@ func (s *Server) record(req request, outcome string) {
 
 // logged contains the arguments that appear in the log.
 type logged struct {
-	Target   string          `json:"operation-target"`
-	SubnetID json.Number     `json:"subnet-id"`
-	ID       json.Number     `json:"id"`
-	Subnet   string          `json:"subnet"`
-	Value    string          `json:"identifier"`
-	Device   string          `json:"hw-address"`
-	DUID     string          `json:"duid"`
-	ClientID string          `json:"client-id"`
-	Circuit  string          `json:"circuit-id"`
-	FlexID   string          `json:"flex-id"`
-	Address  string          `json:"ip-address"`
-	From     json.RawMessage `json:"from"`
-	Source   json.Number     `json:"source-index"`
-	Host     *logged         `json:"reservation"`
-	Subnets  []logged        `json:"subnet4"`
-	Networks []logged        `json:"shared-networks"`
+	Target    string          `json:"operation-target"`
+	SubnetID  json.Number     `json:"subnet-id"`
+	ID        json.Number     `json:"id"`
+	Subnet    string          `json:"subnet"`
+	Value     string          `json:"identifier"`
+	Device    string          `json:"hw-address"`
+	DUID      string          `json:"duid"`
+	ClientID  string          `json:"client-id"`
+	Circuit   string          `json:"circuit-id"`
+	FlexID    string          `json:"flex-id"`
+	Address   string          `json:"ip-address"`
+	Addresses []string        `json:"ip-addresses"`
+	From      json.RawMessage `json:"from"`
+	Source    json.Number     `json:"source-index"`
+	Host      *logged         `json:"reservation"`
+	Subnets   []logged        `json:"subnet4"`
+	Networks  []logged        `json:"shared-networks"`
 }
 
 func logLine(req request, outcome string) string {
@@ -70,6 +71,7 @@ func (l *logged) words() []string {
 		words = append(words, inner.words()...)
 	}
 	words = append(words, l.SubnetID.String(), l.ID.String(), l.Subnet, l.Value, l.Device, l.DUID, l.ClientID, l.Circuit, l.FlexID, l.Address)
+	words = append(words, l.Addresses...)
 	switch {
 	case l.Source != "":
 		words = append(words, fmt.Sprintf("from %s:%s", l.Source, l.From))

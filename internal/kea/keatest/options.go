@@ -28,6 +28,8 @@ type Options struct {
 	OptionDefs []OptionDef
 	// Identifiers are host-reservation-identifiers; nil is Kea's default.
 	Identifiers []string
+	// MACSources is mac-sources of kea-dhcp6; nil is Kea's default.
+	MACSources []string
 	// AddressesNotUnique sets ip-reservations-unique to false.
 	AddressesNotUnique bool
 
@@ -43,7 +45,8 @@ type Options struct {
 	HostBackend bool
 	// HostCache loads libdhcp_host_cache.
 	HostCache bool
-	// DHCPv6 makes the server identify itself as kea-dhcp6.
+	// DHCPv6 makes the server behave as kea-dhcp6, whose default subnet is 2001:db8:123::/64. It has
+	// no commands that change subnets. It can share a Database with a kea-dhcp4.
 	DHCPv6 bool
 	// MissingHooks are the hook libraries that are not loaded.
 	MissingHooks []string
@@ -82,7 +85,7 @@ type Level struct {
 type OptionDef struct {
 	Name string
 	Code uint16
-	// Space is the option space; "" is dhcp4.
+	// Space is the option space; "" is dhcp4 or dhcp6.
 	Space string
 	// Type is the option type in Kea, such as string, uint8 or empty.
 	Type        string

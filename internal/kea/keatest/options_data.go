@@ -15,8 +15,19 @@ import (
 const typeEmpty = "empty"
 
 // builtIn returns the subset of Kea's standard options that a Server knows by name.
-func builtIn() []OptionDef {
+func (o *Options) builtIn() []OptionDef {
 	const addresses, str = "ipv4-address", "string"
+	if o.DHCPv6 {
+		return []OptionDef{
+			{Name: "preference", Code: 7, Type: "uint8"},
+			{Name: "vendor-opts", Code: 17, Type: "uint32"},
+			{Name: "dns-servers", Code: 23, Type: "ipv6-address"},
+			{Name: "domain-search", Code: 24, Type: "fqdn"},
+			{Name: "sntp-servers", Code: 31, Type: "ipv6-address"},
+			{Name: "bootfile-url", Code: 59, Type: str},
+			{Name: "s46-cont-mape", Code: 94, Type: typeEmpty, Encapsulate: "s46-cont-mape-options"},
+		}
+	}
 	return []OptionDef{
 		{Name: "routers", Code: 3, Type: addresses},
 		{Name: "time-servers", Code: 4, Type: addresses},
@@ -38,11 +49,11 @@ func builtIn() []OptionDef {
 func (o *Options) definition(d kea.OptionData) (OptionDef, bool) {
 	space := d.Space
 	if space == "" {
-		space = kea.DefaultSpace
+		space = o.family().Space()
 	}
-	for _, def := range append(builtIn(), o.OptionDefs...) {
+	for _, def := range append(o.builtIn(), o.OptionDefs...) {
 		if def.Space == "" {
-			def.Space = kea.DefaultSpace
+			def.Space = o.family().Space()
 		}
 		if def.Space == space && (d.Name != "" && def.Name == d.Name || d.Name == "" && def.Code == d.Code) {
 			return def, true
@@ -55,7 +66,7 @@ func (o *Options) definition(d kea.OptionData) (OptionDef, bool) {
 // reverse, the space, the flags, hexadecimal data in upper case.
 func (o *Options) canonicalOption(d *kea.OptionData) error {
 	if d.Space == "" {
-		d.Space = kea.DefaultSpace
+		d.Space = o.family().Space()
 	}
 	def, defined := o.definition(*d)
 	switch {

@@ -96,5 +96,5 @@ func (s *Server) place(target kea.Target) *store {
 	if s.database.of == nil {
 		panic("keatest: this server has no database")
 	}
-	return &s.database.of.store
+	return s.database.of.store(s.options.family())
 }

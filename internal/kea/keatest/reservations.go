@@ -87,6 +87,9 @@ func (s *Server) reservationUpdate(raw json.RawMessage) answer {
 
 // addTo adds a host to one store. PostgreSQL does not keep the client classes of options.
 func (s *Server) addTo(p *store, r kea.Reservation) error {
+	if p == s.memory && s.options.DHCPv6 {
+		return s.addToMemory6(r)
+	}
 	h := host{Reservation: r}
 	if p != s.memory && p != s.cache {
 		if err := checkColumns(r); err != nil {
@@ -115,17 +118,19 @@ func (s *Server) checkSubnet(r kea.Reservation) error {
 		return nil // global
 	}
 	subnet := s.subnetByID(r.SubnetID)
-	switch {
-	case subnet == nil:
-		return errNoSubnet(r.SubnetID)
-	case r.IPAddress.IsValid() && !subnet.Prefix.Contains(r.IPAddress):
-		return fmt.Errorf("specified reservation '%s' is not matching the IPv4 subnet prefix '%s'", r.IPAddress, subnet.Prefix)
+	if subnet == nil {
+		return s.errNoSubnet(r.SubnetID)
+	}
+	for _, a := range r.Addresses() {
+		if !subnet.Prefix.Contains(a) {
+			return fmt.Errorf("specified reservation '%s' is not matching the %s subnet prefix '%s'", a, s.options.family().Name("IPv4"), subnet.Prefix)
+		}
 	}
 	return nil
 }
 
-func errNoSubnet(id uint32) error {
-	return fmt.Errorf("IPv4 subnet with ID of '%d' is not configured", id)
+func (s *Server) errNoSubnet(id uint32) error {
+	return fmt.Errorf("%s subnet with ID of '%d' is not configured", s.options.family().Name("IPv4"), id)
 }
 
 // clashed returns the error that the store p reports for a conflict.
@@ -138,8 +143,8 @@ func (s *Server) clashed(c clash, p *store, r kea.Reservation) error {
 	case p != s.memory:
 		return errors.New("Database duplicate entry error")
 	case c == sameIdentifier:
-		return fmt.Errorf("failed to add new host using the HW address '%s' to the IPv4 subnet id '%d' "+
-			"as this host has already been added", r.Identifier, r.SubnetID)
+		return fmt.Errorf("failed to add new host using the HW address '%s' to the %s subnet id '%d' "+
+			"as this host has already been added", r.Identifier, s.options.family().Name("IPv4"), r.SubnetID)
 	default:
 		return fmt.Errorf("failed to add new host using the HW address '%s and DUID '(null)' to the IPv4 subnet id '%d' "+
 			"for the address %s: There's already a reservation for this address", r.Identifier, r.SubnetID, r.IPAddress)
@@ -170,7 +175,7 @@ func parseSelector(raw json.RawMessage) (selector, func(kea.Reservation) bool, e
 		if err != nil {
 			return a, nil, fmt.Errorf("Failed to convert string to address '%s': Invalid argument", a.IPAddress)
 		}
-		return a, func(r kea.Reservation) bool { return inSubnet(r) && r.IPAddress == ip }, nil
+		return a, func(r kea.Reservation) bool { return inSubnet(r) && r.HasAddress(ip) }, nil
 	}
 	value, err := canonicalIdentifier(a.Kind, a.Value)
 	if err != nil {
@@ -252,7 +257,7 @@ func (s *Server) databasePlace(doing string) ([]*store, error) {
 	case d.lost:
 		return nil, nil
 	default:
-		return []*store{&d.of.store}, nil
+		return []*store{d.of.store(s.options.family())}, nil
 	}
 }
 
@@ -306,9 +311,9 @@ func (s *Server) reservationGetAll(raw json.RawMessage) answer {
 	case args.SubnetID == nil:
 		return failure("missing parameter 'subnet-id'")
 	case s.subnetByID(*args.SubnetID) == nil:
-		return failure("%s", errNoSubnet(*args.SubnetID))
+		return failure("%s", s.errNoSubnet(*args.SubnetID))
 	}
-	return s.hostList(args.Target, func(r kea.Reservation) bool { return r.SubnetID == *args.SubnetID })
+	return s.hostList(args.Target, func(r kea.Reservation) bool { return r.SubnetID == *args.SubnetID }, nil)
 }
 
 func (s *Server) reservationGetByAddress(raw json.RawMessage) answer {
@@ -317,9 +322,10 @@ func (s *Server) reservationGetByAddress(raw json.RawMessage) answer {
 	case err != nil:
 		return failure("%s", err)
 	case args.SubnetID != nil && *args.SubnetID != 0 && s.subnetByID(*args.SubnetID) == nil:
-		return failure("%s", errNoSubnet(*args.SubnetID))
+		return failure("%s", s.errNoSubnet(*args.SubnetID))
 	}
-	return s.hostList(args.Target, fits)
+	ip, _ := netip.ParseAddr(args.IPAddress)
+	return s.hostList(args.Target, fits, func(h host) bool { return !h.isFoundBy(ip) })
 }
 
 func (s *Server) reservationGetByID(raw json.RawMessage) answer {
@@ -327,11 +333,11 @@ func (s *Server) reservationGetByID(raw json.RawMessage) answer {
 	if err != nil {
 		return failure("%s", err)
 	}
-	return s.hostList(args.Target, fits)
+	return s.hostList(args.Target, fits, nil)
 }
 
-// hostList responds with all matching hosts.
-func (s *Server) hostList(target string, fits func(kea.Reservation) bool) answer {
+// hostList responds with all matching hosts, except the hidden hosts. hidden may be nil.
+func (s *Server) hostList(target string, fits func(kea.Reservation) bool, hidden func(host) bool) answer {
 	places, err := s.places(target, targetAll, "")
 	if err != nil {
 		return failure("%s", err)
@@ -344,6 +350,9 @@ func (s *Server) hostList(target string, fits func(kea.Reservation) bool) answer
 	}
 	list := []object{}
 	for _, h := range slices.Concat(found...) {
+		if hidden != nil && hidden(h) {
+			continue
+		}
 		if h.refusal != "" {
 			return failure("%s", h.refusal)
 		}
@@ -379,7 +388,7 @@ func (s *Server) reservationGetPage(raw json.RawMessage) answer {
 		}
 		page := places[source].page(from, args.Limit, func(host) bool { return true })
 		if len(page) > 0 {
-			return s.options.hostPage(page, source)
+			return s.options.hostPage(page, places[source].family, source)
 		}
 	}
 	return noHosts
@@ -387,16 +396,16 @@ func (s *Server) reservationGetPage(raw json.RawMessage) answer {
 
 var noHosts = empty("0 IPv4 host(s) found.", object{memberHosts: []object{}, memberCount: 0})
 
-// hostPage omits hosts without an IPv4 subnet after they have counted towards the page size, as Kea
+// hostPage omits hosts of the other family after they have counted towards the page size, as Kea
 // does.
-func (o *Options) hostPage(page []host, source int) answer {
+func (o *Options) hostPage(page []host, family kea.Family, source int) answer {
 	list := make([]object, 0, len(page))
 	var last uint64
 	for _, h := range page {
 		if h.refusal != "" {
 			return failure("%s", h.refusal)
 		}
-		if !h.dhcpv6 {
+		if h.family == family {
 			list, last = append(list, o.hostObject(h)), h.id
 		}
 	}

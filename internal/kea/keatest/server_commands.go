@@ -19,9 +19,7 @@ func (s *Server) listCommands(json.RawMessage) answer {
 			names = append(names, name)
 		}
 	}
-	if s.options.DHCPv6 {
-		names = append(names, "subnet6-select-test")
-	}
+	names = append(names, s.options.family().Name("subnet4-select-test"))
 	slices.Sort(names)
 	return success("", names)
 }

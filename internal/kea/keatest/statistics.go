@@ -24,6 +24,7 @@ func newTime(now time.Time) string {
 // messages are the statistics that Kea resets at startup but not on a reload. keatest leaves them
 // at 0.
 var messages = []string{
+	"pkt6-advertise-received", "pkt6-received", "pkt6-sent",
 	"pkt4-ack-received", "pkt4-ack-sent", "pkt4-decline-received", "pkt4-discover-received", "pkt4-inform-received", "pkt4-nak-received",
 	"pkt4-nak-sent", "pkt4-offer-received", "pkt4-offer-sent", "pkt4-received", "pkt4-release-received", "pkt4-request-received", "pkt4-sent",
 }
@@ -37,7 +38,7 @@ func (s *Server) statisticGet(raw json.RawMessage) answer {
 		return failure("missing mandatory 'name' parameter.")
 	}
 	out := object{}
-	if slices.Contains(messages, args.Name) {
+	if slices.Contains(messages, args.Name) && !s.options.ofOtherFamily(args.Name) {
 		out[args.Name] = []any{[]any{0, s.instance}}
 	}
 	var (
@@ -47,10 +48,14 @@ func (s *Server) statisticGet(raw json.RawMessage) answer {
 	if _, err := fmt.Sscanf(args.Name, "subnet[%d].%s", &id, &what); err != nil || s.subnetByID(id) == nil {
 		return success("", out)
 	}
+	unit := "addresses"
+	if s.options.DHCPv6 {
+		unit = "nas"
+	}
 	switch what {
-	case "assigned-addresses":
+	case "assigned-" + unit:
 		out[args.Name] = []any{[]any{len(s.leasesWhere(func(l lease) bool { return l.SubnetID == id })), cmp.Or(s.assigned[id], s.instance)}}
-	case "total-addresses":
+	case "total-" + unit:
 		out[args.Name] = []any{[]any{0, cmp.Or(s.subnetsAt, s.instance)}} // Only the timestamp is simulated.
 	}
 	return success("", out)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,14 @@ import (
 
 // store holds the hosts of one source in insertion order.
 type store struct {
+	*rows
+
+	// family selects the rows that one daemon sees in a database.
+	family kea.Family
+}
+
+// rows are the hosts of both families.
+type rows struct {
 	mu    sync.Mutex
 	last  uint64
 	hosts []host
@@ -26,17 +35,18 @@ type host struct {
 	id uint64
 	kea.Reservation
 
-	dhcpv6     bool   // it has no IPv4 subnet
-	unreadable bool   // it is answered so that it cannot be parsed
-	refusal    string // why Kea refuses to read it; "" if it does not
+	family     kea.Family   // of the store through which it was added
+	unindexed  []netip.Addr // the addresses by which Kea does not find it
+	unreadable bool         // it is answered so that it cannot be parsed
+	refusal    string       // why Kea refuses to read it; "" if it does not
 }
 
-func newStore() *store { return &store{} }
+func newStore() *store { return &store{rows: &rows{}} }
 
 func (t *store) clone() *store {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	out := &store{last: t.last, hosts: slices.Clone(t.hosts)}
+	out := &store{rows: &rows{last: t.last, hosts: slices.Clone(t.hosts)}}
 	for i := range out.hosts {
 		out.hosts[i].Reservation = out.hosts[i].Clone()
 	}
@@ -58,15 +68,15 @@ func (t *store) add(h host, unique bool) clash {
 	defer t.mu.Unlock()
 	for _, other := range t.hosts {
 		switch {
-		case other.dhcpv6 || h.dhcpv6 || other.SubnetID != h.SubnetID:
+		case other.family != t.family || other.SubnetID != h.SubnetID:
 		case other.Identifier == h.Identifier:
 			return sameIdentifier
-		case unique && h.IPAddress.IsValid() && other.IPAddress == h.IPAddress:
+		case unique && slices.ContainsFunc(h.Addresses(), other.HasAddress):
 			return sameAddress
 		}
 	}
 	t.last++
-	h.id, h.Reservation = t.last, h.Clone()
+	h.id, h.family, h.Reservation = t.last, t.family, h.Clone()
 	t.hosts = append(t.hosts, h)
 	return noClash
 }
@@ -76,7 +86,7 @@ func (t *store) remove(fits func(kea.Reservation) bool) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	before := len(t.hosts)
-	t.hosts = slices.DeleteFunc(t.hosts, func(h host) bool { return !h.dhcpv6 && fits(h.Reservation) })
+	t.hosts = slices.DeleteFunc(t.hosts, func(h host) bool { return h.family == t.family && fits(h.Reservation) })
 	return before - len(t.hosts)
 }
 
@@ -88,7 +98,7 @@ func (t *store) empty() bool {
 
 // find returns the matching hosts.
 func (t *store) find(fits func(kea.Reservation) bool) []host {
-	return t.page(0, math.MaxInt, func(h host) bool { return !h.dhcpv6 && fits(h.Reservation) })
+	return t.page(0, math.MaxInt, func(h host) bool { return h.family == t.family && fits(h.Reservation) })
 }
 
 // page returns up to limit matching hosts with an ID above from.
@@ -107,15 +117,22 @@ func (t *store) page(from uint64, limit int, fits func(host) bool) []host {
 
 // Database is a hosts-database that behaves like PostgreSQL. It survives server restarts, and
 // several servers can share it.
-type Database struct{ store }
+type Database struct{ rows }
+
+// store returns the database as the daemon of a family sees it.
+func (d *Database) store(f kea.Family) *store { return &store{&d.rows, f} }
 
 // NewDatabase returns an empty database.
 func NewDatabase() *Database { return &Database{} }
 
 // AddDHCPv6Hosts adds n hosts without an IPv4 subnet, as kea-dhcp6 does in a shared database.
 func (d *Database) AddDHCPv6Hosts(n int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	for range n {
-		d.add(host{dhcpv6: true}, false)
+		d.last++
+		id := kea.Identifier{Type: kea.TypeFlexID, Value: fmt.Sprintf("%016X", d.last)}
+		d.hosts = append(d.hosts, host{id: d.last, family: kea.DHCPv6, Reservation: kea.Reservation{SubnetID: 1, Identifier: id}})
 	}
 }
 

@@ -143,7 +143,7 @@ func (s *Server) subnetGet(raw json.RawMessage) answer {
 	}
 	for _, n := range s.subnets {
 		if (args.ID != nil && n.ID == *args.ID) || (args.Subnet != nil && n.Prefix.String() == *args.Subnet) {
-			return success(fmt.Sprintf("Info about IPv4 subnet %s (id %d) returned", n.Prefix, n.ID), object{memberSubnets: []object{s.options.subnetObject(n.SubnetConfig)}})
+			return success(fmt.Sprintf("Info about IPv4 subnet %s (id %d) returned", n.Prefix, n.ID), object{s.options.family().Name(memberSubnets): []object{s.options.subnetObject(n.SubnetConfig)}})
 		}
 	}
 	if args.ID != nil {

@@ -171,8 +171,7 @@ func contractLeases(t *testing.T, st stand) {
 	if err != nil || len(got) != 0 {
 		t.Errorf("no leases: got %v, %v", got, err)
 	}
-	_, err = s.LeasesOf(t.Context(), kea.HWAddress("000000000001"))
-	wantClass(t, "Kea wants colons", err, "rejected")
+	wantResult(t, "Kea wants colons", s.raw(t, "lease4-get-by-hw-address", `{"hw-address": "000000000001"}`), 1)
 	wantClass(t, "a host for a client with a lease", s.AddReservation(t.Context(), s.target, host(hw1, "10.123.0.9")), "ok")
 	got, err = s.LeasesOf(t.Context(), hw1)
 	if err != nil || len(got) != len(want) {

@@ -30,7 +30,7 @@ func (e *entry) Memory() int { return e.Host.Memory() + len(e.resource) }
 // newEntry returns the entry of a host.
 func (m *Mirror) newEntry(h kea.Host) *entry {
 	e := &entry{Host: h}
-	if owner, marked := e.owner(); marked && owner.Cluster == m.cluster {
+	if owner, marked := e.owner(); marked && owner.Cluster == m.cluster && owner.Kind == m.kind {
 		e.resource = owner.Resource
 	}
 	return e

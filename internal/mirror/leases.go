@@ -16,7 +16,7 @@ import (
 // The leases of unmanaged devices are kept, so that a new resource finds its device's lease and the
 // holder of its address without a command.
 type leases struct {
-	byAddress map[netip.Addr]kea.Lease
+	byAddress leaseTable
 	// byDevice contains the addresses of each device's active leases, under each of its identifiers.
 	// Some may belong to other devices by now.
 	byDevice map[deviceHash][]netip.Addr
@@ -47,7 +47,7 @@ const leaseMemory = 380
 func newLeases(asked time.Time) *leases {
 	return &leases{
 		asked: asked, askedOf: map[kea.Identifier]time.Time{},
-		byAddress: map[netip.Addr]kea.Lease{}, byDevice: map[deviceHash][]netip.Addr{}, ended: map[netip.Addr]struct{}{},
+		byAddress: leaseTable{}, byDevice: map[deviceHash][]netip.Addr{}, ended: map[netip.Addr]struct{}{},
 	}
 }
 
@@ -77,8 +77,8 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 		l.memory += endedMemory
 		return
 	}
-	old := l.byAddress[lease.IPAddress]
-	l.byAddress[lease.IPAddress] = *lease
+	old := l.byAddress.get(lease.IPAddress)
+	l.byAddress.put(lease)
 	for id := range lease.Identifiers() {
 		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
 			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)
@@ -92,7 +92,7 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 func (l *leases) ofDevice(id kea.Identifier) []kea.Lease {
 	var out []kea.Lease
 	for _, a := range l.byDevice[hashOf(id)] {
-		if lease := l.byAddress[a]; lease.BelongsTo(id) && lease.State == kea.LeaseStateDefault && len(out) < maxLeasesOf {
+		if lease := l.byAddress.get(a); lease.BelongsTo(id) && lease.State == kea.LeaseStateDefault && len(out) < maxLeasesOf {
 			out = append(out, lease)
 		}
 	}
@@ -114,19 +114,19 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 	for i := range all {
 		a := all[i].IPAddress
 		if _, own := before[a]; !own {
-			before[a] = l.byAddress[a]
+			before[a] = l.byAddress.get(a)
 		}
 		l.add(&all[i], asked)
 	}
 	l.askedOf[id] = asked
 	for a, old := range before {
-		compareLease(c, a, old, l.byAddress[a])
+		compareLease(c, a, old, l.byAddress.get(a))
 	}
 }
 
 // remove removes the lease of an address, if there is one.
 func (l *leases) remove(a netip.Addr) {
-	for id := range l.byAddress[a].Identifiers() {
+	for id := range l.byAddress.get(a).Identifiers() {
 		k := hashOf(id)
 		if l.byDevice[k] = slices.DeleteFunc(l.byDevice[k], func(o netip.Addr) bool { return o == a }); len(l.byDevice[k]) == 0 {
 			delete(l.byDevice, k)
@@ -171,12 +171,12 @@ func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.L
 // compareLeases adds the devices that gained or lost a lease, and the addresses that gained or lost
 // a holder.
 func compareLeases(c *Changes, older, newer *leases) {
-	for a, o := range older.byAddress {
-		compareLease(c, a, o, newer.byAddress[a])
+	for o := range older.byAddress.all() {
+		compareLease(c, o.IPAddress, o, newer.byAddress.get(o.IPAddress))
 	}
-	for a, n := range newer.byAddress {
+	for a := range newer.byAddress {
 		if _, had := older.byAddress[a]; !had {
-			compareLease(c, a, kea.Lease{}, n)
+			compareLease(c, a, kea.Lease{}, newer.byAddress.get(a))
 		}
 	}
 }

@@ -4,7 +4,6 @@ package mirror
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -41,5 +40,5 @@ func (m *Mirror) AllLeases(name string) []kea.Lease {
 	if !ok || s.leases == nil {
 		return nil
 	}
-	return slices.AppendSeq(make([]kea.Lease, 0, len(s.leases.byAddress)), maps.Values(s.leases.byAddress))
+	return slices.AppendSeq(make([]kea.Lease, 0, len(s.leases.byAddress)), s.leases.byAddress.all())
 }

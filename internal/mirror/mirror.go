@@ -17,6 +17,9 @@ import (
 type Mirror struct {
 	// cluster is the UID in the ownership markers of this cluster's resources.
 	cluster string
+	// kind is the kind in those markers. A row of a hosts-database can serve both families, and
+	// belongs only to the family that its marker names.
+	kind string
 
 	mu      sync.RWMutex
 	servers map[string]*server
@@ -100,9 +103,12 @@ func (s Settings) places() []kea.Target {
 	return []kea.Target{kea.TargetMemory}
 }
 
-// New returns an empty mirror for the resources of a cluster.
-func New(cluster string) *Mirror {
-	return &Mirror{cluster: cluster, servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
+// New returns an empty mirror of kea-dhcp4 servers for the resources of a cluster.
+func New(cluster string) *Mirror { return NewOf(kea.DHCPv4, cluster) }
+
+// NewOf is like New for the servers of a family.
+func NewOf(family kea.Family, cluster string) *Mirror {
+	return &Mirror{cluster: cluster, kind: ownership.KindOf(family), servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
 }
 
 // LastSnapshot returns when the last snapshot of a server began, or the zero time if there is none.

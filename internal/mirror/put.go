@@ -238,12 +238,12 @@ func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, 
 	if !ok || asked.Before(s.leases.asked) {
 		return c
 	}
-	old := s.leases.byAddress[a]
+	old := s.leases.byAddress.get(a)
 	s.leases.remove(a)
 	if lease != nil {
 		s.leases.add(lease, asked)
 	}
-	compareLease(&c, a, old, s.leases.byAddress[a])
+	compareLease(&c, a, old, s.leases.byAddress.get(a))
 	return c
 }
 

@@ -108,7 +108,7 @@ func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 			}
 		}
 	}
-	for _, l := range s.leases.byAddress {
+	for l := range s.leases.byAddress.all() {
 		if l.SubnetID == subnetID && l.Active(now) {
 			out.Leases = append(out.Leases, l)
 		}

@@ -59,7 +59,7 @@ func (s *server) reserves(subnetID uint32, a netip.Addr) bool {
 }
 
 func (l *leases) use(a netip.Addr, now time.Time) allocation.Use {
-	lease, listed := l.byAddress[a]
+	lease, listed := l.byAddress.find(a)
 	_, ended := l.ended[a]
 	switch {
 	case listed && (lease.State == kea.LeaseStateDeclined || lease.Active(now)):

@@ -158,7 +158,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 			for _, id := range subnets {
 				v.Holders = append(v.Holders, st.holdersBut(addressKey{id, a}, q.Device)...)
 			}
-			switch l, ok := s.leases.byAddress[a]; {
+			switch l, ok := s.leases.byAddress.find(a); {
 			case !ok:
 			case l.State == kea.LeaseStateDeclined:
 				v.Occupants = append(v.Occupants, l)

@@ -16,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // newFixture6 returns a fixture with one kea-dhcp6, which has the subnet 2001:db8:123::/64 with ID 1.
@@ -162,4 +163,21 @@ func TestDHCPv6ChangeIsLoggedWithItsKind(t *testing.T) {
 			t.Errorf("the log lacks %q: %s", want, &out)
 		}
 	}
+}
+
+// A row of a hosts-database can serve both daemons, which then return the same marker.
+func TestMarkerOfTheOtherFamilyIsNotAnOrphan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture6(t)
+		for i, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
+			r := kea.Reservation{SubnetID: 1, Identifier: machine(i).Identifier}
+			r.UserContext = ownership.WithMark(nil, ownership.Owner{Cluster: fx.config.Cluster, Resource: "ns/" + family.String(), Kind: ownership.KindOf(family)}, nil)
+			fx.keas[0].PutReservation(kea.TargetMemory, r)
+		}
+		fx.start()
+		orphans, err := fx.set.Mirror.Orphans(func(string, kea.Identifier) (bool, error) { return false, nil })
+		if err != nil || len(orphans) != 1 || orphans[0].Resource != "ns/DHCPv6" {
+			t.Errorf("got the orphans %v, %v; want only ns/DHCPv6", orphans, err)
+		}
+	})
 }

@@ -99,11 +99,12 @@ type Set struct {
 
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
-	set := &Set{Cluster: c.Cluster, Mirror: mirror.New(c.Cluster), shared: c.Shared, begun: time.Now()}
+	set := &Set{Cluster: c.Cluster, shared: c.Shared, begun: time.Now()}
 	set.newRestorers = c.Restorers
 	if len(c.Servers) > 0 {
 		set.family = c.Servers[0].Kea.Family
 	}
+	set.Mirror = mirror.NewOf(set.family, c.Cluster)
 	if c.Notify != nil {
 		set.notify = func(changes mirror.Changes) {
 			c.Notify(changes)

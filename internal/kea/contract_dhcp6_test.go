@@ -24,13 +24,15 @@ type dualStack struct {
 	*server
 
 	dhcp4 *server
+	// database is nil for keatest.
+	database *testenv.Postgres
 }
 
 func newDualStack(t *testing.T, url6, url4 string, restart func()) dualStack {
 	t.Helper()
 	return dualStack{
-		&server{Client: newClient(t, kea.Config{URL: url6, Family: kea.DHCPv6}), url: url6, restart: restart},
-		&server{Client: newClient(t, kea.Config{URL: url4}), url: url4},
+		server: &server{Client: newClient(t, kea.Config{URL: url6, Family: kea.DHCPv6}), url: url6, restart: restart},
+		dhcp4:  &server{Client: newClient(t, kea.Config{URL: url4}), url: url4},
 	}
 }
 
@@ -59,7 +61,9 @@ func realDualStack(t *testing.T) dualStack {
 		DHCPv6: true, Postgres: database, Subnets: []testenv.Subnet{testenv.DefaultSubnet6(), b},
 		Extra: map[string]any{"option-def": []any{map[string]any{"name": "rack", "code": 1000, "type": "string"}}},
 	})
-	return newDualStack(t, k.URL, testenv.StartKea(t, testenv.KeaOptions{Postgres: database}).URL, func() { k.Restart(t) })
+	s := newDualStack(t, k.URL, testenv.StartKea(t, testenv.KeaOptions{Postgres: database}).URL, func() { k.Restart(t) })
+	s.database = database
+	return s
 }
 
 // TestContractDHCPv6 verifies how kea-dhcp6 differs from kea-dhcp4. The cases share their servers,
@@ -80,7 +84,8 @@ func TestContractDHCPv6(t *testing.T) {
 			t.Run("Configuration", s.configuration)
 			t.Run("SharedDatabase", s.sharedDatabase)
 			t.Run("Unreadable", s.unreadable)
-			if s.fake == nil { // keatest knows only a few options.
+			if s.fake == nil { // keatest knows only a few options, and has no rows that serve both daemons.
+				t.Run("RowOfBothDaemons", s.rowOfBoth)
 				t.Run("Options", s.options)
 			}
 			t.Run("Leases", s.leases)
@@ -252,6 +257,25 @@ func (s dualStack) sharedDatabase(t *testing.T) {
 	s.wantRefused(t, "kea-dhcp6", []kea.Reservation{r}, "")
 	s.wantHost(t, r.Identifier, &r)
 	s.dhcp4.wantRefused(t, "kea-dhcp4", hosts4, "")
+}
+
+// Only SQL can create a row that serves both daemons. An update or a delete through kea-dhcp6 removes
+// the DHCPv4 half of the row, which is why an unmarked row is left alone.
+func (s dualStack) rowOfBoth(t *testing.T) {
+	r := host6(hw1, ip6(11))
+	for what, write := range map[string]func() error{
+		"an update": func() error { return s.UpdateReservation(t.Context(), kea.TargetDatabase, r) },
+		"a delete":  func() error { return s.DeleteReservation(t.Context(), kea.TargetDatabase, subnetA, hw1) },
+	} {
+		s.mustAdd(t, kea.TargetDatabase, r)
+		s.database.Exec(t, "UPDATE hosts SET dhcp4_subnet_id = 1 WHERE dhcp6_subnet_id = 1")
+		_, err := s.dhcp4.Reservation(t.Context(), kea.TargetDatabase, subnetA, hw1)
+		wantClass(t, "the DHCPv4 half before "+what, err, "ok")
+		wantClass(t, what, write(), "ok")
+		_, err = s.dhcp4.Reservation(t.Context(), kea.TargetDatabase, subnetA, hw1)
+		wantClass(t, "the DHCPv4 half after "+what, err, "not found")
+		s.database.Exec(t, "DELETE FROM hosts WHERE dhcp6_subnet_id = 1")
+	}
 }
 
 func (s dualStack) unreadable(t *testing.T) {

@@ -155,7 +155,9 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 			return Outcome{}, err
 		}
 	}
-	r.readLayouts(ctx, draft)
+	if r.client().Family() == kea.DHCPv4 { // Address usage is not reported for DHCPv6.
+		r.readLayouts(ctx, draft)
+	}
 	out := Outcome{Settings: settings}
 	if settings.LeasesKnown {
 		out.LeasePages, err = r.readLeases(ctx, draft)

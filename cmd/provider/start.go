@@ -216,6 +216,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	subnets := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)
 	keasubnet.Setup(mgr, g, o, subnets)
 	reservations := keareservation.Setup(mgr, g, o, lister)
+	o6 := o
+	o6.Sets = families.DHCP6
+	keareservation.Setup(mgr, g, o6, lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, keareservation.TopicsOf))
 	networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,

@@ -85,7 +85,11 @@ func TestSettings(t *testing.T) {
 			Connection: connection.Environment{URLs: urls, TLSSecret: types.NamespacedName{Namespace: "other", Name: "tls"}},
 		},
 		server + "KEA_REQUIRE_CLIENT_CLASSES=pxe, uefi,,pxe": {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{"pxe", "uefi"}},
-		server + "KEA_REQUIRE_CLIENT_CLASSES=,":              {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{}},
+		server + "KEA_PORT=1;KEA_DHCP6_URL=https://kea;KEA_DHCP6_SECONDARY_URLS=b:8006,;KEA_DHCP6_HOSTS_STORAGE=memory;KEA_DHCP6_HOSTS_PERSIST=ConfigWrite": {
+			Connection: connection.Environment{URLs: []string{"https://kea:1"}, DHCP6URLs: []string{"https://kea", "http://b:8006"}},
+			DHCP6Hosts: Hosts{Storage: v1alpha1.HostStorageMemory, Persist: v1alpha1.HostPersistenceConfigWrite},
+		},
+		server + "KEA_REQUIRE_CLIENT_CLASSES=,": {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{}},
 		server + "KEA_HOSTS_STORAGE=database;KEA_HOSTS_SHARED=true;KEA_HOSTS_DHCP4_ONLY=false;KEA_HOSTS_PERSIST=ConfigWrite": {
 			Connection: connection.Environment{URLs: urls},
 			Hosts:      Hosts{Storage: v1alpha1.HostStorageDatabase, Shared: new(true), DHCP4Only: new(false), Persist: v1alpha1.HostPersistenceConfigWrite},
@@ -101,10 +105,13 @@ func TestSettings(t *testing.T) {
 func TestIgnored(t *testing.T) {
 	const server = "KEA_URL=https://kea;"
 	for env, want := range map[string]string{
-		"KEA_PORT=tcp://10.96.0.5:8000":                                                                  "",
-		server + "KEA_PORT=udp://10.96.0.5:67":                                                           "KEA_PORT",
-		"KEA_PORT=8000;KEA_SECONDARY_URL=b;KEA_BASIC_AUTH_PASSWORD=s3cret":                               "KEA_PORT KEA_SECONDARY_URL KEA_BASIC_AUTH_PASSWORD",
-		"KEA_PIN_RESERVATIONS=off;LOG_COLORIZE=true;DEVELOPMENT=true":                                    "KEA_PIN_RESERVATIONS LOG_COLORIZE DEVELOPMENT",
+		"KEA_PORT=tcp://10.96.0.5:8000":                                    "",
+		server + "KEA_PORT=udp://10.96.0.5:67":                             "KEA_PORT",
+		"KEA_PORT=8000;KEA_SECONDARY_URL=b;KEA_BASIC_AUTH_PASSWORD=s3cret": "KEA_PORT KEA_SECONDARY_URL KEA_BASIC_AUTH_PASSWORD",
+		"KEA_PIN_RESERVATIONS=off;LOG_COLORIZE=true;DEVELOPMENT=true":      "KEA_PIN_RESERVATIONS LOG_COLORIZE DEVELOPMENT",
+		"KEA_DHCP6_URL=a": "KEA_DHCP6_URL",
+		server + "KEA_DHCP6_SECONDARY_URLS=b;KEA_DHCP6_HOSTS_SHARED=true":                                "KEA_DHCP6_SECONDARY_URLS KEA_DHCP6_HOSTS_SHARED",
+		"KEA_URL=http://a;KEA_DHCP6_URL=https://a;KEA_TLS_ENABLED=true;KEA_TLS_CA_FILE=ca":               "",
 		server + "KEA_BASE_URL=b;KEA_HOST=c":                                                             "KEA_BASE_URL KEA_HOST",
 		server + "KEA_BASIC_AUTH_PASSWORD=s3cret":                                                        "KEA_BASIC_AUTH_PASSWORD",
 		server + "KEA_TLS_SECRET_NAMESPACE=ns":                                                           "KEA_TLS_SECRET_NAMESPACE",
@@ -132,6 +139,7 @@ func TestInvalid(t *testing.T) {
 		`KEA_URL="http://kea"`, `KEA_URL='kea'`, "KEA_URL=http://a,http://b", "KEA_URL=http:/kea", "KEA_URL=http//kea", "KEA_URL=http://kea/" + strings.Repeat("a", maxURLLength),
 		"KEA_URL=https://admin:s3cret@kea", "KEA_URL=https://admin:s3cret/%@kea", "KEA_SECONDARY_URL=admin:s3cret@kea", "KEA_SECONDARY_URLS=a,b,c,d,e,f,g,h",
 		"KEA_URL=;KEA_HOST=/run/kea.sock", "KEA_PORT=http", "KEA_PORT=0", "KEA_PORT=65536",
+		"KEA_DHCP6_URL=https://admin:s3cret@kea", "KEA_DHCP6_URL=a;KEA_DHCP6_SECONDARY_URLS=b,c,d,e,f,g,h,i", "KEA_DHCP6_URL=a;KEA_DHCP6_HOSTS_STORAGE=Memory;KEA_DHCP6_HOSTS_SHARED=true",
 		"KEA_TIMEOUT_SECONDS=10s", "KEA_TIMEOUT_SECONDS=0", "KEA_TIMEOUT_SECONDS=-1", "KEA_TIMEOUT_SECONDS=301",
 		"KEA_DISABLE_KEEPALIVES=maybe", "KEA_TLS_ENABLED=on", "KEA_TLS_INSECURE=no!", "KEA_URL=;KEA_STRICT_DEFAULTS=2",
 		"KEA_TLS_ENABLED=true;KEA_TLS_CERT_FILE=crt", "KEA_TLS_ENABLED=true;KEA_TLS_KEY_FILE=key",

@@ -97,6 +97,28 @@ func TestChartSettings(t *testing.T) {
 				"Secret/provider-kea":           `null`,
 			},
 		},
+		"DHCP6WithURL": {
+			reason: "With kea.url, kea.dhcp6 should set variables, and kea.dhcp6.servers should be reported.",
+			values: `kea: {url: kea1, dhcp6: {url: "kea1:8006", secondaryUrls: "kea2:8006", hosts: {storage: Database, shared: true, persist: Never}, ` + servers + `}}`,
+			want: map[string]string{
+				env + "KEA_DHCP6_URL value":            `kea1:8006`,
+				env + "KEA_DHCP6_SECONDARY_URLS value": `kea2:8006`,
+				env + "KEA_DHCP6_HOSTS_STORAGE value":  `Database`,
+				env + "KEA_DHCP6_HOSTS_SHARED value":   `"true"`,
+				env + "KEA_DHCP6_HOSTS_PERSIST value":  `Never`,
+				env + "KEA_HOSTS_STORAGE":              `null`,
+			},
+			ignored: []string{"kea.dhcp6.servers"},
+		},
+		"DHCP6WithServers": {
+			reason: "With kea.servers, kea.dhcp6 should set spec.dhcp6, and kea.dhcp6.url should be reported.",
+			values: `kea: {` + servers + `, hosts: {persist: ConfigWrite}, dhcp6: {url: kea1, servers: [{name: kea1, url: "http://kea1:8006"}], hosts: {shared: "true"}}}`,
+			want: map[string]string{
+				"ClusterProviderConfig/default spec dhcp6": `{servers: [{name: kea1, url: "http://kea1:8006"}], hosts: {shared: true}}`,
+				env + "KEA_DHCP6_URL":                      `null`,
+			},
+			ignored: []string{"kea.dhcp6.url"},
+		},
 		"Variables": {
 			reason: "Each value should set its variable, whether it is a string, a boolean or a number.",
 			values: `

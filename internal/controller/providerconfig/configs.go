@@ -30,10 +30,6 @@ type config interface {
 	SetServers(s []v1alpha1.ServerStatus, serving string)
 	GetObservedGeneration() int64
 	SetObservedGeneration(g int64)
-	GetOrphans() int64
-	SetOrphans(n int64)
-	GetOrphanSubnets() int64
-	SetOrphanSubnets(n int64)
 }
 
 // kind is a kind of provider configuration.

@@ -9,11 +9,14 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -76,35 +79,37 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return ctrl.Result{}, nil
 	}
 	running, ok := r.sets.Running(ref)
-	if !ok {
+	if !ok || connection.SpecOf(r.sets.Family(), pc.GetSpec()) == nil {
 		// Another process may serve the configuration now. Otherwise, the set enqueues it when it starts.
 		r.sets.ForgetOrphans(ref)
 		return ctrl.Result{RequeueAfter: orphansInterval}, nil
 	}
-	if r.sets.Family() == kea.DHCPv6 {
-		return ctrl.Result{}, nil
-	}
-	if !r.usage.IsCounted(v1alpha1.KeaReservationKind) || !running.Probed() { // Without a cache, every resource would seem to be missing.
+	family := r.sets.Family()
+	kind := reservationKinds[family]
+	if !r.usage.IsCounted(kind.name) || !running.Probed() { // Without a cache, every resource would seem to be missing.
 		return ctrl.Result{RequeueAfter: orphansDelay}, nil
 	}
-	orphans, err := running.Mirror.Orphans(reservationExists(ctx, r.configs))
+	orphans, err := running.Mirror.Orphans(kind.exists(ctx, r.configs))
 	if err != nil {
-		return ctrl.Result{}, fmt.Errorf("cannot count reservations without a KeaReservation: %w", err)
+		return ctrl.Result{}, fmt.Errorf("cannot count reservations without a %s: %w", kind.name, err)
 	}
 	devices := countDevices(orphans)
 	unread := slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() })
-	if unread {
-		devices = max(devices, pc.GetOrphans()) // The server that has not been read may have the rest.
+	// A server that has not been read may have the rest of the orphans that were counted before.
+	update := func(stored *int64, counted int64, complete bool) int64 {
+		if complete && !unread || counted > *stored {
+			*stored = counted
+		}
+		return *stored
 	}
-	subnets, complete := r.countSubnets(ctx, running)
-	if unread || !complete {
-		subnets = max(subnets, pc.GetOrphanSubnets())
-	}
-	r.sets.SetOrphans(ref, devices)
-	connection.SetOrphanSubnets(ref, subnets)
 	before := pc.DeepCopyObject().(config)
-	pc.SetOrphans(devices)
-	pc.SetOrphanSubnets(subnets)
+	if family == kea.DHCPv6 {
+		r.sets.SetOrphans(ref, update(&dhcp6Status(pc).Orphans, devices, true))
+	} else {
+		subnets, complete := r.countSubnets(ctx, running)
+		r.sets.SetOrphans(ref, update(&pc.GetStatus().Orphans, devices, true))
+		connection.SetOrphanSubnets(ref, update(&pc.GetStatus().OrphanSubnets, subnets, complete))
+	}
 	return ctrl.Result{RequeueAfter: orphansInterval}, r.configs.patchStatus(ctx, pc, before)
 }
 
@@ -149,18 +154,68 @@ func getMarked(ctx context.Context, reader client.Reader, kind, resource string,
 	return err == nil, nil
 }
 
-// reservationExists returns a function that reports whether a KeaReservation exists and names a
-// device. Its provider configuration does not matter, because several can connect to one Kea.
-func reservationExists(ctx context.Context, reader client.Reader) func(resource string, id kea.Identifier) (bool, error) {
-	mg := &v1alpha1.KeaReservation{} // It is reused, because there may be 50,000 calls.
+// reservationKind is the kind that owns the reservations of one DHCP version.
+type reservationKind struct {
+	name    string
+	new     func() resource.Managed
+	newList func() resource.ManagedList
+}
+
+var reservationKinds = map[kea.Family]reservationKind{
+	kea.DHCPv4: {
+		name:    v1alpha1.KeaReservationKind,
+		new:     func() resource.Managed { return &v1alpha1.KeaReservation{} },
+		newList: func() resource.ManagedList { return &v1alpha1.KeaReservationList{} },
+	},
+	kea.DHCPv6: {
+		name:    v1alpha1.KeaReservation6Kind,
+		new:     func() resource.Managed { return &v1alpha1.KeaReservation6{} },
+		newList: func() resource.ManagedList { return &v1alpha1.KeaReservation6List{} },
+	},
+}
+
+// existsFunc reports whether the resource that a marker names exists and names a device.
+type existsFunc = func(resource string, device kea.Identifier) (bool, error)
+
+// exists returns an existsFunc that gets each resource. The resource's provider configuration does
+// not matter, because several can connect to one Kea.
+func (k reservationKind) exists(ctx context.Context, reader client.Reader) existsFunc {
+	mg := k.new() // It is reused, because there may be 50,000 calls.
 	return func(resource string, id kea.Identifier) (bool, error) {
-		*mg = v1alpha1.KeaReservation{}
-		found, err := getMarked(ctx, reader, v1alpha1.KeaReservationKind, resource, mg)
+		reflect.ValueOf(mg).Elem().SetZero()
+		found, err := getMarked(ctx, reader, k.name, resource, mg)
 		return found && deviceOf(mg) == id, err
 	}
 }
 
-// subnetExists is reservationExists for KeaSubnets. The prefixes only have to overlap, because Kea
+// listed returns an existsFunc that needs no request for the resources that exist now. Call it
+// before reading Kea. A resource that is deleted in between is then still listed, and its
+// reservation is not mistaken for an orphan.
+func (k reservationKind) listed(ctx context.Context, reader client.Reader) (existsFunc, error) {
+	const page = 500
+	devices := map[string]kea.Identifier{}
+	for token := ""; ; {
+		list := k.newList()
+		if err := reader.List(ctx, list, client.Limit(page), client.Continue(token)); err != nil {
+			return nil, fmt.Errorf("cannot list %ss: %w", k.name, err)
+		}
+		for _, mg := range list.GetItems() {
+			devices[mg.GetNamespace()+"/"+mg.GetName()] = deviceOf(mg)
+		}
+		if token = list.GetContinue(); token == "" {
+			break
+		}
+	}
+	existsNow := k.exists(ctx, reader)
+	return func(resource string, device kea.Identifier) (bool, error) {
+		if devices[resource] == device {
+			return true, nil
+		}
+		return existsNow(resource, device)
+	}, nil
+}
+
+// subnetExists is reservationKind.exists for KeaSubnets. The prefixes only have to overlap, because Kea
 // may still have a subnet as it was before it was widened.
 func subnetExists(ctx context.Context, reader client.Reader) func(resource string, prefix netip.Prefix) (bool, error) {
 	return func(resource string, prefix netip.Prefix) (bool, error) {
@@ -171,9 +226,9 @@ func subnetExists(ctx context.Context, reader client.Reader) func(resource strin
 	}
 }
 
-// deviceOf returns the device of a KeaReservation, or the zero value if it is invalid.
-func deviceOf(mg *v1alpha1.KeaReservation) kea.Identifier {
-	id, _ := convert.ReservationDevice(mg.Spec.ForProvider)
+// deviceOf returns the device of a reservation resource, or the zero value if it is invalid.
+func deviceOf(mg resource.Managed) kea.Identifier {
+	id, _ := convert.DeviceOf(mg)
 	return id
 }
 
@@ -182,6 +237,8 @@ type Orphan struct {
 	mirror.Orphan
 
 	Config connection.Ref
+	// Kind is the kind of the missing resource: KeaReservation or KeaReservation6.
+	Kind string
 }
 
 // OrphanSubnet is an orphaned subnet on a server of a provider configuration.
@@ -220,19 +277,18 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 	if err != nil {
 		return Orphans{}, err
 	}
-	// List the resources before reading Kea. A resource that is deleted in between is then still
-	// listed, and its reservation is not mistaken for an orphan.
-	devices, err := l.devices(ctx)
+	exists, err := reservationKinds[kea.DHCPv4].listed(ctx, l.Reader)
 	if err != nil {
 		return Orphans{}, err
 	}
-	existsNow := reservationExists(ctx, l.Reader)
-	exists := func(resource string, device kea.Identifier) (bool, error) {
-		if devices[resource] == device {
-			return true, nil
+	// KeaReservation6s are listed only if they matter, because the user may lack the permission.
+	listed6 := sync.OnceValues(func() (existsFunc, error) {
+		exists, err := reservationKinds[kea.DHCPv6].listed(ctx, l.Reader)
+		if apimeta.IsNoMatchError(err) { // Without the CRD, no KeaReservation6 exists.
+			return func(string, kea.Identifier) (bool, error) { return false, nil }, nil
 		}
-		return existsNow(resource, device)
-	}
+		return exists, err
+	})
 	var (
 		out  Orphans
 		errs []error
@@ -244,6 +300,13 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 			continue
 		}
 		errs = append(errs, out.read(ctx, t, exists, subnetExists(ctx, l.Reader)))
+		if t.DHCP6 != nil {
+			exists6, err := listed6()
+			if err == nil {
+				err = out.read(ctx, t.DHCP6, exists6, nil)
+			}
+			errs = append(errs, err)
+		}
 	}
 	return out, errors.Join(errs...)
 }
@@ -273,29 +336,10 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 	return out, nil
 }
 
-// devices returns the hardware addresses of all KeaReservations by "namespace/name".
-func (l OrphanLister) devices(ctx context.Context) (map[string]kea.Identifier, error) {
-	const page = 500
-	out := map[string]kea.Identifier{}
-	for token := ""; ; {
-		list := &v1alpha1.KeaReservationList{}
-		if err := l.Reader.List(ctx, list, client.Limit(page), client.Continue(token)); err != nil {
-			return nil, fmt.Errorf("cannot list KeaReservations: %w", err)
-		}
-		for i := range list.Items {
-			mg := &list.Items[i]
-			out[mg.Namespace+"/"+mg.Name] = deviceOf(mg)
-		}
-		if token = list.GetContinue(); token == "" {
-			return out, nil
-		}
-	}
-}
-
 // read reads the servers of a provider configuration once, and appends their orphans. A reservation in
 // a shared database is listed for one of the servers.
 func (out *Orphans) read(ctx context.Context, t *connection.Target,
-	reservationExists func(string, kea.Identifier) (bool, error), subnetExists func(string, netip.Prefix) (bool, error),
+	reservationExists existsFunc, subnetExists func(string, netip.Prefix) (bool, error),
 ) error {
 	ref := t.Ref
 	t.Servers.ConfigurationLimit = snapshot.RoutineConfigurationLimit // Orphans are not worth a longer pause of DHCP.
@@ -305,15 +349,22 @@ func (out *Orphans) read(ctx context.Context, t *connection.Target,
 	}
 	defer set.Close()
 	var errs []error
+	server := "server"
+	if t.Family == kea.DHCPv6 {
+		server = "kea-dhcp6 server"
+	}
 	for _, st := range set.Servers() {
 		if st.Err != nil {
-			errs = append(errs, fmt.Errorf("cannot read server %s of %s: %w", st.Name, ref, st.Err))
+			errs = append(errs, fmt.Errorf("cannot read %s %s of %s: %w", server, st.Name, ref, st.Err))
 		}
 	}
 	orphans, err := set.Mirror.Orphans(reservationExists)
 	slices.SortFunc(orphans, compareOrphans)
 	for _, o := range orphans {
-		out.Reservations = append(out.Reservations, Orphan{Orphan: o, Config: ref})
+		out.Reservations = append(out.Reservations, Orphan{Orphan: o, Config: ref, Kind: reservationKinds[t.Family].name})
+	}
+	if t.Family == kea.DHCPv6 { // The provider manages no IPv6 subnets.
+		return errors.Join(append(errs, err)...)
 	}
 	subnets, subnetsErr := subnetapply.Orphans(ctx, set, subnetExists)
 	slices.SortStableFunc(subnets, func(a, b subnetapply.Orphan) int { return a.Prefix.Compare(b.Prefix) })

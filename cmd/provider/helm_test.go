@@ -115,7 +115,9 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	cluster.Namespace, cluster.Spec.ProviderConfigSpec = "", spec
 	subnet := &v1alpha1.KeaSubnet{ObjectMeta: meta("a", managed.FinalizerName, others)}
 	subnet.Spec.ForProvider.Subnet = "10.64.3.0/24"
-	objects := []client.Object{reservation, subnet, config, cluster}
+	reservation6 := &v1alpha1.KeaReservation6{ObjectMeta: meta("a", managed.FinalizerName, others)}
+	reservation6.Spec.ForProvider.Subnet, reservation6.Spec.ForProvider.HWAddress = "2001:db8:123::/64", "00:02:12:34:56:78"
+	objects := []client.Object{reservation, reservation6, subnet, config, cluster}
 	pod := &corev1.Pod{ObjectMeta: meta("provider-kea"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}}}
 	pod.Labels = map[string]string{"app.kubernetes.io/name": "provider-kea"}
 	lease := &coordinationv1.Lease{ObjectMeta: meta(leaseName)}

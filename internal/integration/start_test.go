@@ -57,13 +57,14 @@ func TestStart(t *testing.T) {
 	nc := fx.networkConfiguration("vm02", other)
 	fx.create(nc)
 
-	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.allow("provider-kea", rulesBeforeDHCP6(t)...)
 	fx.await(config, isReady)
 	fx.await(r, isReady, isSynced)
 	fx.awaitPhase(nc, vitistack.PhaseReady)
 	fx.awaitInKea(mac, "10.123.0.50")
 	fx.awaitInKea(other, "10.123.0.110")
 
+	c.checkDHCP6AfterUpgrade(fx)
 	c.checkOldUsages()
 
 	// The CRD goes, and all KeaReservations with it.

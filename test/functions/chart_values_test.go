@@ -457,6 +457,8 @@ func TestChartInvalidValues(t *testing.T) {
 		"Timeout":               {`kea: {url: kea1, timeoutSeconds: 301}`, "kea.timeoutSeconds is 301"},
 		"CertificateWithoutKey": {`kea: {url: kea1, tls: {enabled: true, certFile: /crt}}`, "kea.tls.keyFile"},
 		"SharedMemory":          {`{hosts: {shared: true}, kea: {url: kea1, hosts: {storage: Memory}}}`, "kea.hosts.shared requires"},
+		"DHCP6SharedMemory":     {`kea: {url: kea1, dhcp6: {url: kea1, hosts: {storage: Memory, shared: true}}}`, "kea.dhcp6.hosts.shared requires"},
+		"DHCP6DHCP4Only":        {`kea: {dhcp6: {hosts: {dhcp4Only: true}}}`, "dhcp4Only"},
 		"LogLevel":              {`logging: {level: loud}`, "level"},
 	}
 	for name, tc := range cases {

@@ -164,7 +164,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	if err := removeFinalizers(t.Context(), c, "default"); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([][]string{{others}, {others}, {others}, {others}}, finalizers()); diff != "" {
+	if diff := cmp.Diff([][]string{{others}, {others}, {others}, {others}, {others}}, finalizers()); diff != "" {
 		t.Errorf("removeFinalizers(...): -want, +got:\n%s", diff)
 	}
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(lease), lease); !kerrors.IsNotFound(err) {

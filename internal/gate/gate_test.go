@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	authv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/fake"
+	extfake "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/fake"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,6 +27,9 @@ var mayGet = May("get", schema.GroupResource{Resource: "namespaces"})
 // reviews is a fake SelfSubjectAccessReview client.
 type reviews struct {
 	authclient.SelfSubjectAccessReviewInterface
+
+	// refusesOnly is a resource for which every review is refused.
+	refusesOnly string
 
 	mu      sync.Mutex
 	refuses bool
@@ -42,7 +46,7 @@ func (r *reviews) set(refuses bool, err error) {
 func (r *reviews) Create(_ context.Context, review *authv1.SelfSubjectAccessReview, _ metav1.CreateOptions) (*authv1.SelfSubjectAccessReview, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	review.Status.Allowed = !r.refuses
+	review.Status.Allowed = !r.refuses && review.Spec.ResourceAttributes.Resource != r.refusesOnly
 	return review, r.err
 }
 
@@ -205,6 +209,44 @@ func TestLacks(t *testing.T) {
 			if got := g.Lacks(machines); got != tc.want {
 				t.Errorf("%s\nLacks(...): %t", tc.reason, got)
 			}
+		})
+	}
+}
+
+// TestOptionalCRD checks that the gate reports what an optional kind lacks only once it is required.
+func TestOptionalCRD(t *testing.T) {
+	kind := optional(machines)
+	kind.Remedy = "install it"
+	for name, tc := range map[string]struct {
+		installed bool
+		want      string
+	}{
+		"NoCRD":        {want: "Not serving machines: CustomResourceDefinition machines.example.com is missing: install it"},
+		"NoPermission": {installed: true, want: "Missing permissions: get namespaces: " + ApplyClusterRole},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				log, crds := &lines{Logger: logging.NewNopLogger()}, extfake.NewSimpleClientset()
+				if tc.installed {
+					crds = extfake.NewSimpleClientset(crdOf(kind))
+				}
+				g := &Gate{
+					options: Options{Announce: func(string) {}, AskEvery: askEvery}, log: log,
+					ask: make(chan struct{}, 1), required: map[string]bool{}, changed: make(chan struct{}),
+				}
+				g.clients.crds, g.clients.access = crds, &access{reviews: &reviews{refusesOnly: mayGet.resource.Resource}}
+				g.AddWhileServed(Part{Name: "machines", Need: Need{CRDs: []CRD{kind}, Permissions: []Permission{mayGet}}})
+				go func() { _ = g.Start(t.Context()) }()
+				after(time.Hour)
+				if got := log.all(); len(got) > 0 {
+					t.Errorf("before Require, the log contains %q", got)
+				}
+				g.Require(kind)
+				after(3 * askEvery)
+				if diff := cmp.Diff([]string{tc.want}, log.all()); diff != "" {
+					t.Errorf("after Require, log: -want, +got:\n%s", diff)
+				}
+			})
 		})
 	}
 }

@@ -80,7 +80,7 @@ func TestDHCP6Servers(t *testing.T) {
 			t.Errorf("the metrics lack %s (error: %v)", want, err)
 		}
 	}
-	kea6.Start()
+	kea6.Start(t)
 	testenv.Eventually(t, "the reservation to be restored", inKea6)
 
 	t.Log("Removing spec.dhcp6 keeps the reservation, and its deletion waits.")

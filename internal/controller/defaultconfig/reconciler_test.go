@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -146,6 +147,20 @@ func TestReconcile(t *testing.T) {
 		t.Errorf("the user got no time to recreate the deleted object: %+v, %v", result, err)
 	}
 	reconcileAfter(nil)
+
+	dualStack := environment.Settings{
+		Connection: connection.Environment{URLs: []string{environmentURL}, DHCP6URLs: []string{environmentURL + ":8006"}, Username: "kea"},
+		DHCP6Hosts: environment.Hosts{Storage: v1alpha1.HostStorageMemory},
+	}
+	r.desired, err = desired(dualStack)
+	reconcileAfter(err)
+	if diff := cmp.Diff(dualStack.Spec().DHCP6, pc.Spec.DHCP6); diff != "" || pc.Spec.DHCP6 == nil {
+		t.Errorf("spec.dhcp6 with KEA_DHCP6_URL: -want +got:\n%s", diff)
+	}
+	r.desired = object
+	if reconcileAfter(nil); pc.Spec.DHCP6 != nil {
+		t.Errorf("spec.dhcp6 without KEA_DHCP6_URL is %+v", pc.Spec.DHCP6)
+	}
 
 	reconcileAfter(applyAsUser(`{"snapshotInterval": "5s"}`))
 	if belongsToUser(pc) || pc.Spec.SnapshotInterval.Seconds() != 5 {

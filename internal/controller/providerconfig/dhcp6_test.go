@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"context"
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/gate"
+)
+
+// servedKinds records whether an optional kind was required. No kind is missing.
+type servedKinds struct{ required bool }
+
+func (k *servedKinds) Require(gate.CRD)  { k.required = true }
+func (*servedKinds) Lacks(gate.CRD) bool { return false }
+
+// TestDHCP6Reconciler checks that the DHCPv6 reconciler writes only its own part of the status, only
+// once, and only if spec.dhcp6 is set.
+func TestDHCP6Reconciler(t *testing.T) {
+	for name, tc := range map[string]struct {
+		dhcp6      *v1alpha1.DHCP6
+		wantWrites int
+		wantReason xpv2.ConditionReason
+		wantErr    string
+	}{
+		"NotConfigured": {wantErr: connection.ErrNoDHCP6.Error()},
+		"MissingSecret": {
+			dhcp6:      &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.invalid:8006", Credentials: basic("ns", "login6")}}},
+			wantWrites: 1, wantReason: v1alpha1.ReasonSecretUnusable, wantErr: "cannot get Secret ns/login6",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", Generation: 1}}
+			pc.Spec.ProviderConfigSpec = *specOf("ns")
+			pc.Spec.DHCP6 = tc.dhcp6
+			writes, kinds := 0, &servedKinds{}
+			r := newReconciler(t, pc, interceptor.Funcs{SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
+				writes++
+				return c.SubResource(sub).Patch(ctx, o, p, opts...)
+			}})
+			r.sets, r.kinds = connection.NewFamilies().DHCP6, kinds
+			for range 3 {
+				if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)}); err != nil || !res.IsZero() {
+					t.Fatalf("Reconcile(...) = %+v, %v", res, err)
+				}
+			}
+			if err := r.configs.Get(t.Context(), client.ObjectKeyFromObject(pc), pc); err != nil {
+				t.Fatal(err)
+			}
+			if got := pc.GetCondition(v1alpha1.TypeDHCP6Ready).Reason; got != tc.wantReason || writes != tc.wantWrites || kinds.required != (tc.dhcp6 != nil) {
+				t.Errorf("DHCP6Ready is %q after %d writes, want %q after %d; CRD required: %t", got, writes, tc.wantReason, tc.wantWrites, kinds.required)
+			}
+			if st := pc.Status; pc.GetCondition(xpv2.TypeReady).Reason != "" || pc.GetCondition(v1alpha1.TypeHealthy).Reason != "" || st.Serving != "" || st.ObservedGeneration != 0 {
+				t.Errorf("the status of kea-dhcp4 was changed: %+v", st)
+			}
+			if _, err := r.sets.Get(t.Context(), ref); !hasText(err, tc.wantErr) {
+				t.Errorf("a KeaReservation6 gets the error %v, want %q", err, tc.wantErr)
+			}
+		})
+	}
+}

@@ -218,7 +218,8 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	reservations := keareservation.Setup(mgr, g, o, lister)
 	o6 := o
 	o6.Sets = families.DHCP6
-	keareservation.Setup(mgr, g, o6, lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, keareservation.TopicsOf))
+	lister6 := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, keareservation.TopicsOf)
+	reservations6 := keareservation.Setup(mgr, g, o6, lister6)
 	networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,
@@ -236,6 +237,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		Reservations:            lister,
 		ExpectedAddress:         reservations.ExpectedAddress,
 		KeepIf:                  reservations.KeepIf,
+		IPv6:                    networkconfiguration.IPv6Options{Sets: o6.Sets, Reservations: lister6, ExpectedAddress: reservations6.ExpectedAddress, KeepIf: reservations6.KeepIf},
 		Shard:                   shard,
 		MaxRemovalPercent:       c.MaxRemovalPercent,
 		MaxConcurrentReconciles: c.MaxConcurrentReconciles,

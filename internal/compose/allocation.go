@@ -55,21 +55,20 @@ func allocates(nn *vitistack.NetworkNamespace) (on bool, invalid string) {
 // predecessor of its KeaReservation has an address to hand over. Kea may lack that reservation
 // after a restore from a backup, and an allocation would then give the machine a different address.
 func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
-	return at.Allocate && !slices.ContainsFunc(s.predecessors(mac, at), func(r *v1alpha1.KeaReservation) bool {
-		return r.Spec.ForProvider.IPAddress != ""
-	})
+	return at.Allocate && !slices.ContainsFunc(s.predecessors(mac, at), func(r Child) bool { return len(AddressesOf(r).Pinned) > 0 })
 }
 
 // followAllocation plans the change that makes a KeaReservation follow its network's annotation.
 // It skips a KeaReservation that has an address, on which the setting has no effect, so annotating
 // a network causes no writes for the machines that are already served.
-func (out *Plan) followAllocation(r *v1alpha1.KeaReservation, allocate bool) {
-	if r.Spec.ForProvider.IPAddress != "" || Holds(r) {
+func (out *Plan) followAllocation(child Child, allocate bool) {
+	r, ok := child.(*v1alpha1.KeaReservation)
+	if !ok || r.Spec.ForProvider.IPAddress != "" || Holds(r) {
 		return
 	}
 	current := r.Spec.ForProvider.Allocate
-	isFromNetwork := current != nil && *current == v1alpha1.Allocation{} && r.Annotations[annotationAllocateFromNetwork] != ""
-	if allocate && current == nil || !allocate && isFromNetwork {
+	isOurs := current != nil && *current == v1alpha1.Allocation{} && r.Annotations[annotationAllocateFromNetwork] != ""
+	if allocate && current == nil || !allocate && isOurs {
 		out.Allocations = append(out.Allocations, AllocationChange{r, allocate})
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-type reservations = []*v1alpha1.KeaReservation
+type reservations = []compose.Child
 
 // cluster is a compose.Source with one NetworkConfiguration.
 type cluster struct {
@@ -32,7 +32,7 @@ func (c cluster) Machine(string, string) (*vitistack.NetworkConfiguration, error
 	return c.machine, nil
 }
 
-func (c cluster) Reservation(_, name string) (*v1alpha1.KeaReservation, error) {
+func (c cluster) Reservation(_, name string) (compose.Child, error) {
 	return Named(c.children...)[name], nil
 }
 

@@ -11,6 +11,7 @@ import (
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -32,6 +33,7 @@ type Policy struct {
 // A Target is the subnet and provider configuration in which a NetworkConfiguration's reservations
 // belong.
 type Target struct {
+	Family  kea.Family
 	Network string // name of the NetworkNamespace
 	Prefix  string // as written in the NetworkNamespace's status
 	Subnet  string // prefix with the host bits cleared
@@ -68,9 +70,13 @@ type Assignment struct {
 	Ignored string
 }
 
-// AssignmentOf returns the assignment of a NetworkConfiguration whose namespace has the given
+// AssignmentOf returns the IPv4 assignment of a NetworkConfiguration whose namespace has the given
 // NetworkNamespaces.
 func (p Policy) AssignmentOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) Assignment {
+	return p.assignmentIn(kea.DHCPv4, nc, networks)
+}
+
+func (p Policy) assignmentIn(family kea.Family, nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) Assignment {
 	if ServedByOther(nc) {
 		return Assignment{}
 	}
@@ -90,9 +96,11 @@ func (p Policy) AssignmentOf(nc *vitistack.NetworkConfiguration, networks []viti
 		return s
 	}
 	var at network.Target
-	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetOf(nn)
+	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetIn(family, nn)
 	if s.Waiting == "" && s.Wrong == "" {
-		s.Target = &Target{Network: nn.Name, Prefix: strings.TrimSpace(nn.Status.IPv4Prefix), Subnet: at.Prefix.String(), Config: at.Config}
+		s.Target = &Target{Family: family, Network: nn.Name, Prefix: network.PrefixOf(family, nn), Subnet: at.Prefix.String(), Config: at.Config}
+	}
+	if s.Target != nil && family == kea.DHCPv4 {
 		s.Target.Allocate, s.Ignored = allocates(nn)
 	}
 	return s
@@ -201,8 +209,10 @@ func missing(nc *vitistack.NetworkConfiguration) string {
 // ConfigFor returns the provider configuration of a NetworkConfiguration's target, or the zero Ref
 // while it has no target.
 func (p Policy) ConfigFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
-	if at := p.AssignmentOf(nc, networks).Target; at != nil {
-		return at.Config
+	for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
+		if at := p.assignmentIn(family, nc, networks).Target; at != nil {
+			return at.Config
+		}
 	}
 	return connection.Ref{}
 }

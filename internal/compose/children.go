@@ -23,21 +23,21 @@ import (
 // Controls reports whether a NetworkConfiguration controls a KeaReservation. It compares UIDs
 // because names can be reused. Owners are always in the same namespace, so a reference from another
 // namespace is forged.
-func Controls(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
+func Controls(nc *vitistack.NetworkConfiguration, r Child) bool {
 	c := metav1.GetControllerOf(r)
-	return c != nil && c.UID == nc.UID && r.Namespace == nc.Namespace
+	return c != nil && c.UID == nc.UID && r.GetNamespace() == nc.Namespace
 }
 
 // OrphanOf reports whether a KeaReservation was created for a NetworkConfiguration of this name but
 // no longer has a controller. This happens after a deletion with --cascade=orphan, or a restore
 // from a backup without owner references.
-func OrphanOf(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
-	return metav1.GetControllerOf(r) == nil && r.Namespace == nc.Namespace && r.Labels[LabelNetworkConfiguration] == LabelValue(nc.Name)
+func OrphanOf(nc *vitistack.NetworkConfiguration, r Child) bool {
+	return metav1.GetControllerOf(r) == nil && r.GetNamespace() == nc.Namespace && r.GetLabels()[LabelNetworkConfiguration] == LabelValue(nc.Name)
 }
 
 // ControllerOf returns the name of the NetworkConfiguration in a KeaReservation's controller
 // reference. That NetworkConfiguration may not exist.
-func ControllerOf(r *v1alpha1.KeaReservation) (string, bool) {
+func ControllerOf(r Child) (string, bool) {
 	c := metav1.GetControllerOf(r)
 	if c == nil || c.Kind != vitistack.NetworkConfigurationKind {
 		return "", false
@@ -48,31 +48,21 @@ func ControllerOf(r *v1alpha1.KeaReservation) (string, bool) {
 
 // IsNamesake reports whether a KeaReservation belongs to an earlier NetworkConfiguration of the
 // same name, for example after a restore from a backup.
-func IsNamesake(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation) bool {
+func IsNamesake(nc *vitistack.NetworkConfiguration, r Child) bool {
 	name, ok := ControllerOf(r)
-	return ok && name == nc.Name && r.Namespace == nc.Namespace && !Controls(nc, r)
+	return ok && name == nc.Name && r.GetNamespace() == nc.Namespace && !Controls(nc, r)
 }
 
 // upToDate reports whether a KeaReservation has the desired subnet and metadata.
-func upToDate(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration, at *Target, mac kea.Identifier) bool {
+func upToDate(r Child, nc *vitistack.NetworkConfiguration, at *Target) bool {
 	for k, v := range LabelsOf(nc, at) {
-		if r.Labels[k] != v {
+		if r.GetLabels()[k] != v {
 			return false
 		}
 	}
 	c := metav1.GetControllerOf(r)
 	return c != nil && c.UID == nc.UID && !ptr.Deref(c.BlockOwnerDeletion, true) &&
-		meta.GetExternalName(r) == mac.String() && r.Spec.ForProvider.Subnet == at.Subnet
-}
-
-// HWAddressOf returns a KeaReservation's hardware address in canonical form, or the zero value if
-// it is invalid or the KeaReservation has another identifier.
-func HWAddressOf(r *v1alpha1.KeaReservation) kea.Identifier {
-	mac, err := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress)
-	if err != nil {
-		return kea.Identifier{}
-	}
-	return mac
+		meta.GetExternalName(r) == IdentifierOf(r).ExternalName() && AddressesOf(r).Subnet == at.Subnet
 }
 
 // Copies are a NetworkConfiguration's KeaReservations for one device. There is normally one. While
@@ -81,25 +71,26 @@ func HWAddressOf(r *v1alpha1.KeaReservation) kea.Identifier {
 type Copies struct {
 	// Current is the KeaReservation in the desired target, or nil. It may still need to be adopted
 	// or to have its subnet updated.
-	Current *v1alpha1.KeaReservation
+	Current Child
 
 	// Duplicates are further KeaReservations in the desired target that do not hold the address.
-	Duplicates []*v1alpha1.KeaReservation
+	Duplicates []Child
 
-	// Old are the KeaReservations in other targets that are not being deleted.
-	Old []*v1alpha1.KeaReservation
+	// Old are the KeaReservations in other targets, or with another identifier, that are not being
+	// deleted.
+	Old []Child
 }
 
 // copiesOf returns the KeaReservations of a device. It identifies them by controller, hardware
 // address and target, not by name.
 func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 	var out Copies
-	var here []*v1alpha1.KeaReservation
+	var here []Child
 	for _, r := range slices.Concat(s.Owned, s.Orphans) {
 		owned := Controls(s.Machine, r)
 		switch {
 		case HWAddressOf(r) != mac || !owned && !OrphanOf(s.Machine, r):
-		case !InTarget(r, at):
+		case !s.IsWanted(r, at):
 			if owned && !meta.WasDeleted(r) {
 				out.Old = append(out.Old, r)
 			}
@@ -119,18 +110,24 @@ func copiesOf(s *Situation, mac kea.Identifier, at *Target) Copies {
 	return out
 }
 
+// IsWanted reports whether a KeaReservation is in a target and has the identifier that its device
+// needs there.
+func (s *Situation) IsWanted(r Child, at *Target) bool {
+	return InTarget(r, at) && (s.IPv6 == nil || IdentifierOf(r) == s.identifierFor(HWAddressOf(r), at))
+}
+
 // predecessors returns a device's KeaReservations in a target that are being deleted or await
 // garbage collection. They hand their reservation over to the device's next KeaReservation.
-func (s *Situation) predecessors(mac kea.Identifier, at *Target) []*v1alpha1.KeaReservation {
-	return slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r *v1alpha1.KeaReservation) bool {
+func (s *Situation) predecessors(mac kea.Identifier, at *Target) []Child {
+	return slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
 		return HWAddressOf(r) != mac || !InTarget(r, at) || !meta.WasDeleted(r) && !IsNamesake(s.Machine, r)
 	})
 }
 
 // ByPrecedence sorts the KeaReservations of one device: those that hold the address first, then
 // from oldest to newest.
-func ByPrecedence(rs []*v1alpha1.KeaReservation) {
-	slices.SortFunc(rs, func(a, b *v1alpha1.KeaReservation) int {
+func ByPrecedence(rs []Child) {
+	slices.SortFunc(rs, func(a, b Child) int {
 		switch {
 		case Holds(a) != Holds(b):
 			if Holds(a) {
@@ -146,44 +143,54 @@ func ByPrecedence(rs []*v1alpha1.KeaReservation) {
 
 // InTarget reports whether a KeaReservation uses a target's provider configuration and either is in
 // the target's subnet or can be updated to it.
-func InTarget(r *v1alpha1.KeaReservation, at *Target) bool {
+func InTarget(r Child, at *Target) bool {
 	if connection.RefOf(r) != at.Config {
 		return false
 	}
-	return r.Spec.ForProvider.Subnet == at.Subnet || fits(r, at)
+	return AddressesOf(r).Subnet == at.Subnet || fits(r, at)
 }
 
 // fits reports whether validation allows a KeaReservation's subnet to change to a target's subnet.
 // The new prefix must contain the pinned address or, if there is none, the old prefix.
-func fits(r *v1alpha1.KeaReservation, at *Target) bool {
-	from, errFrom := netip.ParsePrefix(r.Spec.ForProvider.Subnet)
+func fits(r Child, at *Target) bool {
+	addresses := AddressesOf(r)
+	from, errFrom := netip.ParsePrefix(addresses.Subnet)
 	to, err := netip.ParsePrefix(at.Subnet)
 	if errFrom != nil || err != nil {
 		return false
 	}
-	address, err := netip.ParseAddr(r.Spec.ForProvider.IPAddress)
-	if err != nil {
+	if len(addresses.Pinned) == 0 {
 		return to.Bits() <= from.Bits() && to.Contains(from.Addr())
 	}
-	// A /31 or /32 has no network or broadcast address.
-	return to.Contains(address) && (to.Bits() > 30 || address != to.Addr() && address != kea.LastAddress(to))
+	return !slices.ContainsFunc(addresses.Pinned, func(text string) bool { return !isHostAddress(text, to) })
+}
+
+// isHostAddress reports whether a device in a subnet can have an address.
+func isHostAddress(text string, subnet netip.Prefix) bool {
+	address, err := netip.ParseAddr(text)
+	if err != nil || !subnet.Contains(address) {
+		return false
+	}
+	// Only an IPv4 subnet that is larger than a /31 has a network and a broadcast address.
+	return address.Is6() || subnet.Bits() > 30 || address != subnet.Addr() && address != kea.LastAddress(subnet)
 }
 
 // Holds reports whether Kea has reserved an address for a KeaReservation, according to its status.
 // The status is kept while Kea is unreachable. While the subnet is missing, an address in the status
 // is only a record for a later restore.
-func Holds(r *v1alpha1.KeaReservation) bool {
+func Holds(r Child) bool {
 	reason := r.GetCondition(xpv2.TypeReady).Reason
-	return IsReady(r) || r.Status.AtProvider.IPAddress != "" && reason != v1alpha1.ReasonOwnedByAnother && reason != v1alpha1.ReasonSubnetNotFound
+	return IsReady(r) || len(AddressesOf(r).Reserved) > 0 && reason != v1alpha1.ReasonOwnedByAnother && reason != v1alpha1.ReasonSubnetNotFound
 }
 
 // IsReady reports whether the device has its address reserved.
-func IsReady(r *v1alpha1.KeaReservation) bool {
+func IsReady(r Child) bool {
 	return r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 }
 
 // MayHaveAddress reports whether a KeaReservation shows any address for its device: pinned,
 // reserved or leased.
-func MayHaveAddress(r *v1alpha1.KeaReservation) bool {
-	return r.Spec.ForProvider.IPAddress != "" || r.Status.AtProvider.IPAddress != "" || r.Status.AtProvider.Lease != nil
+func MayHaveAddress(r Child) bool {
+	a := AddressesOf(r)
+	return len(a.Pinned) > 0 || len(a.Reserved) > 0 || a.Lease != ""
 }

@@ -9,6 +9,10 @@
 // its existing KeaReservations (children.go), and on other machines with the same hardware address
 // (duplicates.go).
 //
+// In a dual-stack network, the same rules give it a KeaReservation6 for each hardware address
+// (child.go). Policy.IPv6SituationOf collects that second situation, and ipv6.go contains the rules
+// that apply only to DHCPv6, such as the choice between the hardware address and a DUID.
+//
 // A NetworkNamespace may get a KeaSubnet. SubnetPolicy.Decide finds or names it (subnet.go), and its
 // settings come from the template of the provider configuration (subnet_template.go).
 package compose

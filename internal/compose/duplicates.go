@@ -8,7 +8,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -24,7 +24,7 @@ type Rival struct {
 // verified to exist in the same namespace, because anyone who can create KeaReservations can forge
 // ownerReferences.
 type OtherChild struct {
-	*v1alpha1.KeaReservation
+	Child
 
 	Owner *vitistack.NetworkConfiguration
 }
@@ -37,14 +37,17 @@ type OtherChild struct {
 // Precedence goes first to the NetworkConfiguration that holds the address, then to one that has a
 // KeaReservation, then to the oldest. A running machine therefore never loses its address, and the
 // outcome is predictable.
-func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper *v1alpha1.KeaReservation) (text string, yield bool) {
+func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper Child) (text string, yield bool) {
 	if keeper != nil && Holds(keeper) {
 		return "", false
 	}
 	first := s.FirstOther(at, mac)
-	if first != nil && (keeper == nil || Holds(first.KeaReservation)) {
+	if first != nil && (keeper == nil || Holds(first.Child)) {
 		wanted := s.wants(first.Owner, at, mac)
 		return first.text(mac, wanted), wanted && keeper != nil
+	}
+	if text, decided := s.ipv4Precedence(mac); keeper == nil && decided {
+		return text, false
 	}
 	if oldest := s.oldestRival(at, mac); keeper == nil && oldest != nil && lifecycle.Older(oldest, s.Machine) {
 		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which is older: give each machine a unique MAC address", mac, oldest.Namespace, oldest.Name), false
@@ -57,7 +60,7 @@ func OtherUser(s *Situation, mac kea.Identifier, at *Target, keeper *v1alpha1.Ke
 func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 	var first *OtherChild
 	for i, r := range s.Others {
-		if HWAddressOf(r.KeaReservation) == mac && InTarget(r.KeaReservation, at) && (first == nil || Holds(r.KeaReservation) && !Holds(first.KeaReservation)) {
+		if HWAddressOf(r.Child) == mac && InTarget(r.Child, at) && (first == nil || Holds(r.Child) && !Holds(first.Child)) {
 			first = &s.Others[i]
 		}
 	}
@@ -67,13 +70,14 @@ func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 // text returns the message for a device that c blocks. wanted reports whether c's owner still needs
 // the reservation.
 func (c *OtherChild) text(mac kea.Identifier, wanted bool) string {
+	kind := KindOf(convert.FamilyOf(c.Child))
 	switch {
 	case !wanted:
-		return fmt.Sprintf("%s is still used by KeaReservation %s/%s of NetworkConfiguration %s: waiting for that KeaReservation to be deleted", mac, c.Namespace, c.Name, c.Owner.Name)
-	case Holds(c.KeaReservation):
-		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.Namespace, c.Owner.Name)
+		return fmt.Sprintf("%s is still used by %s %s of NetworkConfiguration %s: waiting for that %s to be deleted", mac, kind, lifecycle.Name(c), c.Owner.Name, kind)
+	case Holds(c.Child):
+		return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has it reserved: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name)
 	}
-	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a KeaReservation for it: give each machine a unique MAC address", mac, c.Namespace, c.Owner.Name)
+	return fmt.Sprintf("%s belongs to NetworkConfiguration %s/%s, which has a %s for it: give each machine a unique MAC address", mac, c.GetNamespace(), c.Owner.Name, kind)
 }
 
 // wants reports whether a NetworkConfiguration is a rival for a device in a target.
@@ -102,9 +106,9 @@ func (r Rival) wants(at *Target, mac kea.Identifier) bool {
 // IsContested reports whether another NetworkConfiguration wants the same device in a
 // KeaReservation's subnet. It ignores provider configurations, because two of them may point to the
 // same Kea server.
-func (s *Situation) IsContested(r *v1alpha1.KeaReservation, mac kea.Identifier) bool {
+func (s *Situation) IsContested(r Child, mac kea.Identifier) bool {
 	return slices.ContainsFunc(s.Rivals, func(other Rival) bool {
 		at := other.Assignment.Target
-		return at != nil && at.Subnet == r.Spec.ForProvider.Subnet && other.wants(at, mac)
+		return at != nil && at.Subnet == AddressesOf(r).Subnet && other.wants(at, mac)
 	})
 }

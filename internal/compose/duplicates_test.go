@@ -48,7 +48,7 @@ func TestOtherUser(t *testing.T) {
 		at     *compose.Target
 		rivals []compose.Rival
 		others []compose.OtherChild
-		keeper *v1alpha1.KeaReservation
+		keeper compose.Child
 		want   string
 		yield  bool
 	}{

@@ -27,34 +27,36 @@ func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string 
 	}
 }
 
-// ApplyConfiguration returns a KeaReservation for server-side apply. It contains only the fields
-// that the NetworkConfiguration controller owns. In particular it omits ipAddress, so that an address that is pinned
-// later is preserved.
-func ApplyConfiguration(nc *vitistack.NetworkConfiguration, at *Target, mac kea.Identifier, name string) *unstructured.Unstructured {
+// Manifest returns the object to create, or to send with server-side apply. It contains only the
+// fields that the NetworkConfiguration controller owns. In particular it omits the address, so that
+// an address that is pinned later is preserved. Only a new object contains allocate, which changes
+// through an AllocationChange, and the immutable identifier.
+func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *unstructured.Unstructured {
+	// Setting the external name here saves crossplane-runtime a separate write.
+	annotations := map[string]string{meta.AnnotationKeyExternalName: a.Identifier.ExternalName()}
+	forProvider := map[string]any{"subnet": at.Subnet}
+	if a.Identifier.Type == kea.TypeHWAddress {
+		forProvider["hwAddress"] = a.MAC.String()
+	} else if a.IsNew {
+		forProvider["identifier"] = map[string]any{"type": a.Identifier.Type.String(), "value": a.Identifier.Bytes()}
+		annotations[AnnotationMACAddress] = a.MAC.String()
+	}
+	if a.Allocate {
+		forProvider["allocate"] = map[string]any{}
+		annotations[annotationAllocateFromNetwork] = "true"
+	}
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{
 			"providerConfigRef": map[string]any{"kind": at.Config.Kind, "name": at.Config.Name},
-			"forProvider":       map[string]any{"subnet": at.Subnet, "hwAddress": mac.String()},
+			"forProvider":       forProvider,
 		},
 	}}
-	u.SetGroupVersionKind(v1alpha1.KeaReservationGroupVersionKind)
+	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(KindOf(at.Family)))
 	u.SetNamespace(nc.Namespace)
-	u.SetName(name)
+	u.SetName(a.Name)
 	u.SetLabels(LabelsOf(nc, at))
-	// Setting the external name here saves crossplane-runtime a separate write.
-	u.SetAnnotations(map[string]string{meta.AnnotationKeyExternalName: mac.String()})
+	u.SetAnnotations(annotations)
 	u.SetOwnerReferences([]metav1.OwnerReference{ControllerRef(nc)})
-	return u
-}
-
-// Manifest returns the object to create or apply. Only a new KeaReservation contains allocate;
-// later changes of that field are AllocationChanges.
-func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *unstructured.Unstructured {
-	u := ApplyConfiguration(nc, at, a.MAC, a.Name)
-	if a.Allocate {
-		_ = unstructured.SetNestedMap(u.Object, map[string]any{}, "spec", "forProvider", "allocate") // forProvider is a map.
-		meta.AddAnnotations(u, map[string]string{annotationAllocateFromNetwork: "true"})
-	}
 	return u
 }
 

@@ -51,11 +51,11 @@ func NewName(s *Situation, mac kea.Identifier) string {
 	taken := map[string]types.UID{}
 	for _, r := range s.Owned {
 		if HWAddressOf(r) == mac {
-			taken[r.Name] = r.UID
+			taken[r.GetName()] = r.GetUID()
 		}
 	}
 	if observed := s.Named[first]; observed != nil && (meta.WasDeleted(observed) || IsNamesake(s.Machine, observed)) {
-		taken[first] = observed.UID
+		taken[first] = observed.GetUID()
 	}
 	if taken[first] == "" {
 		return first

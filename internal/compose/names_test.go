@@ -93,7 +93,8 @@ func TestApplyConfiguration(t *testing.T) {
 			"forProvider":       map[string]any{"subnet": "10.0.0.0/24", "hwAddress": MAC1},
 		},
 	}
-	got := compose.ApplyConfiguration(Machine("vm", []string{MAC1}), At("10.0.0.0/24"), kea.HWAddress(MAC1), "vm-020000000001")
+	mac := kea.HWAddress(MAC1)
+	got := compose.Application{MAC: mac, Identifier: mac, Name: "vm-020000000001"}.Manifest(Machine("vm", []string{MAC1}), At("10.0.0.0/24"))
 	if diff := cmp.Diff(want, got.Object); diff != "" {
 		t.Errorf("An apply names what is ours and nothing else\napplyConfiguration(...): -want, +got:\n%s", diff)
 	}

@@ -41,6 +41,8 @@ type Plan struct {
 type Application struct {
 	MAC  kea.Identifier
 	Name string
+	// Identifier is the identifier of the reservation: MAC, or a DUID in DHCPv6.
+	Identifier kea.Identifier
 	// IsNew means that the KeaReservation does not exist yet.
 	IsNew bool
 	// Allocate means that the new KeaReservation asks for a free address.
@@ -49,7 +51,7 @@ type Application struct {
 
 // A Removal is a KeaReservation to delete.
 type Removal struct {
-	*v1alpha1.KeaReservation
+	Child
 
 	// Indirect means that the removal is a side effect of a change that the provider observed, not a
 	// direct request by a user. The guard limits only these removals.
@@ -67,7 +69,7 @@ type Blocker struct {
 // Decide returns the plan for a situation. It is pure.
 func (p Policy) Decide(s *Situation) Plan {
 	out := Plan{
-		Assignment: p.AssignmentOf(s.Machine, s.Networks),
+		Assignment: p.assignmentIn(s.Family(), s.Machine, s.Networks),
 		Blocked:    map[kea.Identifier]Blocker{},
 	}
 	if !out.Assignment.Ours {
@@ -82,6 +84,9 @@ func (p Policy) Decide(s *Situation) Plan {
 		for _, mac := range macs {
 			out.decideFor(mac, s)
 		}
+	}
+	if s.IPv6 != nil {
+		out.dropWithoutSuccessor(s)
 	}
 	// While the target is unknown, devices that are still listed keep their reservations, because
 	// the network will most likely return unchanged.
@@ -105,8 +110,8 @@ func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
 	switch {
 	case c.Current == nil:
 		out.create(mac, s)
-	case !upToDate(c.Current, s.Machine, at, mac):
-		out.Apply = append(out.Apply, Application{MAC: mac, Name: c.Current.Name})
+	case !upToDate(c.Current, s.Machine, at):
+		out.Apply = append(out.Apply, Application{MAC: mac, Name: c.Current.GetName(), Identifier: IdentifierOf(c.Current)})
 	default:
 		// The watch event of an applied KeaReservation causes another reconcile, which gets here.
 		out.followAllocation(c.Current, s.mayAllocate(mac, at))
@@ -117,13 +122,17 @@ func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
 // create plans a new KeaReservation for a device that has none in its target. If a predecessor is
 // being deleted, it waits for the new KeaReservation and hands over its address.
 func (out *Plan) create(mac kea.Identifier, s *Situation) {
+	at := out.Assignment.Target
+	if !s.mayCreate(mac, at) {
+		return
+	}
 	name := NewName(s, mac)
 	if observed := s.Named[name]; observed != nil {
 		out.Blocked[mac] = Blocker{Message: fmt.Sprintf(
-			"KeaReservation %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", observed.Name)}
+			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", KindOf(at.Family), observed.GetName())}
 		return
 	}
-	out.Apply = append(out.Apply, Application{MAC: mac, Name: name, IsNew: true, Allocate: s.mayAllocate(mac, out.Assignment.Target)})
+	out.Apply = append(out.Apply, Application{MAC: mac, Name: name, Identifier: s.identifierFor(mac, at), IsNew: true, Allocate: s.mayAllocate(mac, at)})
 }
 
 // leave plans the removal of a device's KeaReservations in other targets. One that has an address
@@ -140,7 +149,7 @@ func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
 		// waiting for it would never end.
 		isGone := r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound
-		isSame := owner == r.Namespace+"/"+r.Name && (fits(r, at) || isGone)
+		isSame := owner == r.GetNamespace()+"/"+r.GetName() && (fits(r, at) || isGone)
 		if isSame || !MayHaveAddress(r) || c.Current != nil && IsReady(c.Current) {
 			out.drop(r, !chosenByUser(s.Machine, r, at))
 		}
@@ -158,9 +167,9 @@ func (out *Plan) prune(s *Situation, macs []kea.Identifier) {
 
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
 // no address, because nothing is lost with it.
-func (out *Plan) drop(r *v1alpha1.KeaReservation, read bool) {
+func (out *Plan) drop(r Child, read bool) {
 	read = read && Holds(r)
-	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.KeaReservation == r }) {
+	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
 		out.Remove = append(out.Remove, Removal{r, read})
 	}
 }

@@ -55,7 +55,7 @@ func TestDecide(t *testing.T) {
 	refused := Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as another's")
 	aliased := Reservation(one, alias, MAC1, Holding)
 	alone := func(rs ...*v1alpha1.KeaReservation) compose.Situation {
-		return compose.Situation{Machine: one, Networks: networks, Named: Named(rs...), Owned: rs}
+		return compose.Situation{Machine: one, Networks: networks, Named: Named(rs...), Owned: compose.Children(rs)}
 	}
 
 	cases := map[string]struct {
@@ -71,12 +71,12 @@ func TestDecide(t *testing.T) {
 		},
 		"Done": {
 			reason: "What is as wanted is left alone",
-			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []*v1alpha1.KeaReservation{first, second}},
+			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []compose.Child{first, second}},
 			want:   want{ours: true},
 		},
 		"Outdated": {
 			reason: "Only what differs is applied",
-			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(outdated, second), Owned: []*v1alpha1.KeaReservation{outdated, second}},
+			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(outdated, second), Owned: []compose.Child{outdated, second}},
 			want:   want{ours: true, apply: []string{first.Name}},
 		},
 		"OutdatedMoved": {
@@ -85,7 +85,7 @@ func TestDecide(t *testing.T) {
 		},
 		"Leftover": {
 			reason: "A device that is gone from the spec loses its reservation",
-			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []*v1alpha1.KeaReservation{first, second, leftover}},
+			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []compose.Child{first, second, leftover}},
 			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
 		},
 		"LostByCRD": {
@@ -94,7 +94,7 @@ func TestDecide(t *testing.T) {
 				Machine: Machine("vm", nil, WithStatus(Reported(Addressed("10.0.0.5"))), func(nc *vitistack.NetworkConfiguration) {
 					nc.Status.Conditions = []metav1.Condition{{Type: "Ready"}}
 				}),
-				Networks: networks, Owned: []*v1alpha1.KeaReservation{Reservation(one, here, MAC1, Holding)},
+				Networks: networks, Owned: []compose.Child{Reservation(one, here, MAC1, Holding)},
 			},
 			want: want{ours: true, remove: []gone{{first.Name, true}}},
 		},
@@ -102,13 +102,13 @@ func TestDecide(t *testing.T) {
 			reason: "A network that has become wider keeps its reservations",
 			s: compose.Situation{
 				Machine: one, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.9/23", 0)}, Named: Named(Reservation(one, here, MAC1, Holding)),
-				Owned: []*v1alpha1.KeaReservation{Reservation(one, here, MAC1, Holding)},
+				Owned: []compose.Child{Reservation(one, here, MAC1, Holding)},
 			},
 			want: want{ours: true, apply: []string{first.Name}},
 		},
 		"Move": {
 			reason: "For another network a second one is made", s: alone(old),
-			want: want{ours: true, apply: []string{compose.NewName(&compose.Situation{Machine: one, Owned: []*v1alpha1.KeaReservation{old}}, kea.HWAddress(MAC1))}},
+			want: want{ours: true, apply: []string{compose.NewName(&compose.Situation{Machine: one, Owned: []compose.Child{old}}, kea.HWAddress(MAC1))}},
 		},
 		"MoveAwaits":   {reason: "A machine that is off keeps its address until it has another one", s: alone(old, next(Waiting)), want: want{ours: true}},
 		"MoveReserved": {reason: "Then the first one goes", s: alone(old, next(Holding)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
@@ -123,7 +123,7 @@ func TestDecide(t *testing.T) {
 		},
 		"MoveByEdit": {
 			reason: "A user who names another network means it", want: want{ours: true, remove: []gone{{old.Name, false}}},
-			s: compose.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []*v1alpha1.KeaReservation{Reservation(one, there, MAC1, Holding, Unlabelled), next(Holding)}},
+			s: compose.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []compose.Child{Reservation(one, there, MAC1, Holding, Unlabelled), next(Holding)}},
 		},
 		"Alias": {
 			reason: "Where both places are one, the new one gets what the old one leaves", s: alone(aliased, next(refused)), owner: "ns/" + aliased.Name,
@@ -144,29 +144,29 @@ func TestDecide(t *testing.T) {
 		},
 		"Leaving": {
 			reason: "What is being deleted is neither deleted again nor applied",
-			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(leaving, second), Owned: []*v1alpha1.KeaReservation{leaving, second}},
+			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(leaving, second), Owned: []compose.Child{leaving, second}},
 			want:   want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
 		"Foreign": {
 			reason: "A reservation with another controller is not touched",
-			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(foreign, second), Owned: []*v1alpha1.KeaReservation{second}},
+			s:      compose.Situation{Machine: both, Networks: networks, Named: Named(foreign, second), Owned: []compose.Child{second}},
 			want: want{ours: true, blocked: map[kea.Identifier]compose.Blocker{kea.HWAddress(MAC1): {
 				Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
 			}}},
 		},
 		"ForgedInOtherNamespace": {
 			reason: "An owner is in the same namespace",
-			s:      compose.Situation{Machine: one, Networks: networks, Orphans: []*v1alpha1.KeaReservation{forged}},
+			s:      compose.Situation{Machine: one, Networks: networks, Orphans: []compose.Child{forged}},
 			want:   want{ours: true, apply: []string{first.Name}},
 		},
 		"Orphan": {
 			reason: "What was made for it is taken over",
-			s:      compose.Situation{Machine: one, Networks: networks, Orphans: []*v1alpha1.KeaReservation{next(Orphaned)}},
+			s:      compose.Situation{Machine: one, Networks: networks, Orphans: []compose.Child{next(Orphaned)}},
 			want:   want{ours: true, apply: []string{next().Name}},
 		},
 		"OrphanElsewhere": {
 			reason: "An orphan in another place is not ours to delete",
-			s:      compose.Situation{Machine: one, Networks: networks, Named: Named(Reservation(one, there, MAC1, Orphaned)), Orphans: []*v1alpha1.KeaReservation{Reservation(one, there, MAC1, Orphaned)}},
+			s:      compose.Situation{Machine: one, Networks: networks, Named: Named(Reservation(one, there, MAC1, Orphaned)), Orphans: []compose.Child{Reservation(one, there, MAC1, Orphaned)}},
 			want: want{ours: true, blocked: map[kea.Identifier]compose.Blocker{kea.HWAddress(MAC1): {
 				Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
 			}}},
@@ -174,15 +174,15 @@ func TestDecide(t *testing.T) {
 		"OlderWants": {
 			reason: "An older NetworkConfiguration that names a running machine's address takes nothing",
 			s: compose.Situation{
-				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHolds[0].KeaReservation),
-				Owned:  []*v1alpha1.KeaReservation{youngerHolds[0].KeaReservation},
+				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHolds[0].Child),
+				Owned:  []compose.Child{youngerHolds[0].Child},
 				Rivals: []compose.Rival{{Machine: one, Assignment: compose.Assignment{Ours: true, Target: here}}},
 			},
 			want: want{ours: true},
 		},
 		"Duplicate": {
 			reason: "A reservation that waits goes in favour of one that Kea has; the others do not",
-			s:      compose.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(first), Owned: []*v1alpha1.KeaReservation{first}},
+			s:      compose.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(first), Owned: []compose.Child{first}},
 			want: want{
 				ours: true, apply: []string{second.Name}, remove: []gone{{first.Name, false}},
 				blocked: map[kea.Identifier]compose.Blocker{kea.HWAddress(MAC1): duplicate},
@@ -190,25 +190,25 @@ func TestDecide(t *testing.T) {
 		},
 		"DuplicateInNewPlace": {
 			reason: "A move to a place where another one has the address changes nothing",
-			s:      compose.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(old), Owned: []*v1alpha1.KeaReservation{old}},
+			s:      compose.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(old), Owned: []compose.Child{old}},
 			want:   want{ours: true, blocked: map[kea.Identifier]compose.Blocker{kea.HWAddress(MAC1): duplicate}},
 		},
 		"Homeless": {
 			reason: "While the network is not known, reservations of devices that are still there stay",
-			s:      compose.Situation{Machine: both, Named: Named(first, second), Owned: []*v1alpha1.KeaReservation{first, leftover}},
+			s:      compose.Situation{Machine: both, Named: Named(first, second), Owned: []compose.Child{first, leftover}},
 			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
 		},
 		"NotOurs": {
 			reason: "What a user gives to another provider keeps no reservation",
 			s: compose.Situation{
 				Machine: Machine("vm", []string{MAC1}, Provider("other")), Networks: networks,
-				Named: Named(first), Owned: []*v1alpha1.KeaReservation{first, leaving},
+				Named: Named(first), Owned: []compose.Child{first, leaving},
 			},
 			want: want{remove: []gone{{first.Name, false}}},
 		},
 		"NotOursByNetwork": {
 			reason: "Nor does what another object gives away, but that was read: what Kea has counts",
-			s:      compose.Situation{Machine: one, Networks: static, Owned: []*v1alpha1.KeaReservation{Reservation(one, here, MAC1, Holding), Reservation(one, here, MAC2)}},
+			s:      compose.Situation{Machine: one, Networks: static, Owned: []compose.Child{Reservation(one, here, MAC1, Holding), Reservation(one, here, MAC2)}},
 			want:   want{remove: []gone{{first.Name, true}, {second.Name, false}}},
 		},
 	}
@@ -221,7 +221,7 @@ func TestDecide(t *testing.T) {
 				got.apply = append(got.apply, a.Name)
 			}
 			for _, r := range p.Remove {
-				got.remove = append(got.remove, gone{r.Name, r.Indirect})
+				got.remove = append(got.remove, gone{r.GetName(), r.Indirect})
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}, compose.Blocker{}, gone{}), cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("\n%s\ndecide(...): -want, +got:\n%s", tc.reason, diff)
@@ -238,7 +238,7 @@ func TestArrivesWhileRead(t *testing.T) {
 	observed, adopted := Reservation(vm, here, MAC1), Reservation(vm, here, MAC1, Orphaned)
 	cases := map[string]struct {
 		reason   string
-		named    map[string]*v1alpha1.KeaReservation
+		named    map[string]compose.Child
 		observed *v1alpha1.KeaReservation
 		apply    int
 	}{

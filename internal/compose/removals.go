@@ -5,7 +5,7 @@ package compose
 import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -17,8 +17,14 @@ const ConditionRemovalsHeld = "RemovalsHeld"
 // chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
 // network by changing spec.networkNamespaceName. All other moves are side effects of changes to
 // other objects.
-func chosenByUser(nc *vitistack.NetworkConfiguration, r *v1alpha1.KeaReservation, at *Target) bool {
-	return NetworkNameOf(nc) != "" && r.Labels[LabelNetworkNamespace] != LabelValue(at.Network)
+func chosenByUser(nc *vitistack.NetworkConfiguration, r Child, at *Target) bool {
+	return NetworkNameOf(nc) != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(at.Network)
+}
+
+// isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and
+// provider configuration, possibly under another prefix.
+func isFromNetwork(r Child, at *Target) bool {
+	return r.GetLabels()[LabelNetworkNamespace] == LabelValue(at.Network) && connection.RefOf(r) == at.Config
 }
 
 // lostByReading reports whether a hardware address disappeared from a NetworkConfiguration without
@@ -33,11 +39,15 @@ func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool 
 }
 
 // Recreates reports whether a device needs a new KeaReservation in the target of gone.
-func (p Policy) Recreates(s *Situation, mac kea.Identifier, gone *v1alpha1.KeaReservation) bool {
-	c := p.AssignmentOf(s.Machine, s.Networks)
+func (p Policy) Recreates(s *Situation, mac kea.Identifier, gone Child) bool {
+	c := p.assignmentIn(s.Family(), s.Machine, s.Networks)
 	if !c.Ours || c.Target == nil {
-		// If the target is unknown, wait: the network will most likely return unchanged.
-		return c.Ours
+		// If the target is unknown, wait: the network will most likely return unchanged. A network
+		// that is ready without an IPv6 prefix is a single-stack network.
+		return c.Ours && (s.IPv6 == nil || s.IPv6.ipv4Target == nil || c.Wrong != "")
+	}
+	if s.IPv6 != nil && (s.IPv6.Subnet == NoDHCPv6 || s.identifierFor(mac, c.Target) != IdentifierOf(gone)) {
+		return false
 	}
 	other, _ := OtherUser(s, mac, c.Target, nil)
 	return InTarget(gone, c.Target) && other == "" && copiesOf(s, mac, c.Target).Current == nil

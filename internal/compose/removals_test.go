@@ -34,7 +34,7 @@ func TestRecreates(t *testing.T) {
 		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []compose.Rival{{other, compose.Assignment{Ours: true, Target: here}}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &compose.Situation{Machine: vm, Networks: tc.networks, Owned: append(tc.owned, gone), Rivals: tc.rivals}
+			s := &compose.Situation{Machine: vm, Networks: tc.networks, Owned: compose.Children(append(tc.owned, gone)), Rivals: tc.rivals}
 			if got := (compose.Policy{Config: ClusterConfig("default")}).Recreates(s, kea.HWAddress(MAC1), gone); got != tc.want {
 				t.Errorf("%s\nrecreates(...): %t, want %t", tc.reason, got, tc.want)
 			}

@@ -5,15 +5,12 @@ package compose
 import (
 	"slices"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
-	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A Situation contains all the input for the decision about one NetworkConfiguration.
+// A Situation contains all the input for the decision about one NetworkConfiguration in one address
+// family.
 type Situation struct {
 	// Machine is the NetworkConfiguration.
 	Machine *vitistack.NetworkConfiguration
@@ -25,17 +22,17 @@ type Situation struct {
 	Rivals []Rival
 
 	// Named contains the existing KeaReservations whose names Machine needs.
-	Named map[string]*v1alpha1.KeaReservation
+	Named map[string]Child
 
 	// Owned are the KeaReservations that Machine controls.
-	Owned []*v1alpha1.KeaReservation
+	Owned []Child
 
 	// Orphans are the KeaReservations that Machine may adopt (see OrphanOf).
-	Orphans []*v1alpha1.KeaReservation
+	Orphans []Child
 
 	// Namesakes are the KeaReservations of an earlier NetworkConfiguration with Machine's name (see
 	// IsNamesake).
-	Namesakes []*v1alpha1.KeaReservation
+	Namesakes []Child
 
 	// Others are the KeaReservations for the same hardware addresses, in all
 	// namespaces, that another NetworkConfiguration controls.
@@ -45,52 +42,73 @@ type Situation struct {
 	// reservation in Machine's target, if known. It is filled only if Machine has KeaReservations in other
 	// targets.
 	MarkedBy map[kea.Identifier]string
+
+	// IPv6 is set if the situation concerns KeaReservation6s, and is nil otherwise.
+	IPv6 *IPv6Situation
 }
 
-// A Source looks up the objects of a cluster. The results must not be modified.
+// Family returns the address family that the situation concerns.
+func (s *Situation) Family() kea.Family {
+	if s.IPv6 != nil {
+		return kea.DHCPv6
+	}
+	return kea.DHCPv4
+}
+
+// A Source looks up the objects of a cluster, with the children of one family. The results must not
+// be modified.
 type Source interface {
 	// Networks returns the NetworkNamespaces in a namespace.
 	Networks(namespace string) ([]vitistack.NetworkNamespace, error)
 	// Machine and Reservation return an object, or nil if it does not exist.
 	Machine(namespace, name string) (*vitistack.NetworkConfiguration, error)
-	Reservation(namespace, name string) (*v1alpha1.KeaReservation, error)
+	Reservation(namespace, name string) (Child, error)
 	// MachinesWith and ReservationsWith return the objects of all namespaces that name a device.
 	MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfiguration
-	ReservationsWith(mac kea.Identifier) []*v1alpha1.KeaReservation
+	ReservationsWith(mac kea.Identifier) []Child
 	// ControlledBy returns the KeaReservations that a NetworkConfiguration controls.
-	ControlledBy(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation
+	ControlledBy(nc *vitistack.NetworkConfiguration) []Child
 	// MarkedBy returns the owner (namespace/name) in the ownership marker of a device's reservation
 	// in a target, or "" if the owner is unknown.
-	MarkedBy(at *Target, mac kea.Identifier) string
+	MarkedBy(at *Target, device kea.Identifier) string
 }
 
-// SituationOf collects the situation of a NetworkConfiguration.
+// SituationOf collects the situation of a NetworkConfiguration's KeaReservations. See also
+// IPv6SituationOf.
 func (p Policy) SituationOf(from Source, nc *vitistack.NetworkConfiguration) (*Situation, error) {
-	s := &Situation{Machine: nc, Named: map[string]*v1alpha1.KeaReservation{}, MarkedBy: map[kea.Identifier]string{}}
-
-	var err error
-	if s.Networks, err = from.Networks(nc.Namespace); err != nil {
+	networks, err := from.Networks(nc.Namespace)
+	if err != nil {
 		return nil, err
 	}
-	// A KeaReservation without a hardware address was written by a user, whatever its owner is.
-	s.Owned = slices.DeleteFunc(slices.Clone(from.ControlledBy(nc)), func(r *v1alpha1.KeaReservation) bool { return HWAddressOf(r).IsZero() })
-	at := p.AssignmentOf(nc, s.Networks).Target
-	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed *v1alpha1.KeaReservation) bool { return !InTarget(observed, at) })
-	for _, mac := range MACsOf(nc) {
-		if moves {
-			s.MarkedBy[mac] = from.MarkedBy(at, mac)
-		}
-		if err := s.addNamed(from, ReservationName(nc.Name, mac)); err != nil {
-			return nil, err
+	s := newSituation(from, nc, networks)
+	return s, s.collect(from, p, p.AssignmentOf(nc, networks).Target)
+}
+
+func newSituation(from Source, nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) *Situation {
+	// A KeaReservation that names no interface was written by a user, whatever its owner is.
+	owned := slices.DeleteFunc(slices.Clone(from.ControlledBy(nc)), func(r Child) bool { return HWAddressOf(r).IsZero() })
+	return &Situation{Machine: nc, Networks: networks, Owned: owned}
+}
+
+// collect adds the objects that concern the machine's devices. at is the machine's target, or nil.
+func (s *Situation) collect(from Source, p Policy, at *Target) error {
+	s.Named, s.MarkedBy = map[string]Child{}, map[kea.Identifier]string{}
+	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed Child) bool { return !InTarget(observed, at) })
+	for _, mac := range MACsOf(s.Machine) {
+		if err := s.addNamed(from, ReservationName(s.Machine.Name, mac)); err != nil {
+			return err
 		}
 		if err := s.addSameMAC(from, mac); err != nil {
-			return nil, err
+			return err
 		}
 		if err := s.addRivals(from, p, mac); err != nil {
-			return nil, err
+			return err
+		}
+		if moves {
+			s.MarkedBy[mac] = from.MarkedBy(at, s.identifierFor(mac, at))
 		}
 	}
-	return s, nil
+	return nil
 }
 
 // addNamed adds the KeaReservation with the given name, if it exists.
@@ -114,7 +132,7 @@ func (s *Situation) addSameMAC(from Source, mac kea.Identifier) error {
 			s.Namesakes = append(s.Namesakes, observed)
 			continue
 		}
-		owner, err := from.Machine(observed.Namespace, name)
+		owner, err := from.Machine(observed.GetNamespace(), name)
 		if err != nil {
 			return err
 		}
@@ -128,13 +146,13 @@ func (s *Situation) addSameMAC(from Source, mac kea.Identifier) error {
 // AddOwn adds a KeaReservation to s if s.Machine controls it or may adopt it, and reports whether that
 // is the case. The cache may have changed since s.Owned was read, and a KeaReservation missing from
 // s.Owned would be created twice.
-func (s *Situation) AddOwn(observed *v1alpha1.KeaReservation) bool {
+func (s *Situation) AddOwn(observed Child) bool {
 	switch {
 	case OrphanOf(s.Machine, observed):
 		s.Orphans = append(s.Orphans, observed)
 	case !Controls(s.Machine, observed):
 		return false
-	case !slices.ContainsFunc(s.Owned, func(r *v1alpha1.KeaReservation) bool { return r.UID == observed.UID }):
+	case !slices.ContainsFunc(s.Owned, func(r Child) bool { return r.GetUID() == observed.GetUID() }):
 		s.Owned = append(s.Owned, observed)
 	}
 	return true
@@ -149,20 +167,7 @@ func (s *Situation) addRivals(from Source, p Policy, mac kea.Identifier) error {
 		if err != nil {
 			return err
 		}
-		s.Rivals = append(s.Rivals, Rival{Machine: other, Assignment: p.AssignmentOf(other, networks)})
+		s.Rivals = append(s.Rivals, Rival{Machine: other, Assignment: p.assignmentIn(s.Family(), other, networks)})
 	}
 	return nil
-}
-
-// MarkedBy implements Source.MarkedBy with the mirror of a target's servers, which may be nil. It
-// returns "" if the servers disagree, and does not contact Kea.
-func MarkedBy(set *servers.Set, at *Target, mac kea.Identifier) string {
-	if set == nil {
-		return ""
-	}
-	owners := apply.Owners(set, reservation.Desired{Subnet: kea.SubnetRef{Prefix: PrefixOf(at.Subnet)}, Device: mac})
-	if len(owners) != 1 {
-		return ""
-	}
-	return owners[0]
 }

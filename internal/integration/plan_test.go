@@ -180,7 +180,8 @@ func TestPlanCluster(t *testing.T) {
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Namespace: fx.namespace, Name: "vm4"}, &vm4); err != nil {
 		t.Fatal(err)
 	}
-	child := compose.ApplyConfiguration(&vm4, &compose.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef}, kea.HWAddress(macOf(4)), "vm4-000212345704")
+	mac4 := kea.HWAddress(macOf(4))
+	child := compose.Application{MAC: mac4, Identifier: mac4, Name: "vm4-000212345704"}.Manifest(&vm4, &compose.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef})
 	testenv.Eventually(t, "the CRD to be served", func(ctx context.Context) error { return fx.client.Create(ctx, child) })
 	checkAllocation("the plan for a stored KeaReservation")
 	if err := fx.client.Delete(t.Context(), child); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -52,10 +53,23 @@ type Target struct {
 	Prefix netip.Prefix // without host bits
 }
 
-// TargetOf returns the target of a NetworkNamespace that Kea serves. If the target cannot be
+// TargetOf returns the IPv4 target of a NetworkNamespace that Kea serves. If the target cannot be
 // determined, one of two messages is set: waiting for a temporary state, or wrong for a mistake
 // that a user must correct.
 func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at Target, waiting, wrong string) {
+	return p.TargetIn(kea.DHCPv4, nn)
+}
+
+// PrefixOf returns a NetworkNamespace's prefix in a family, as written in its status.
+func PrefixOf(family kea.Family, nn *vitistack.NetworkNamespace) string {
+	if family == kea.DHCPv6 {
+		return strings.TrimSpace(nn.Status.IPv6Prefix)
+	}
+	return strings.TrimSpace(nn.Status.IPv4Prefix)
+}
+
+// TargetIn is TargetOf for either family.
+func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at Target, waiting, wrong string) {
 	if p.Strict && nn.Spec.IPAllocation == nil {
 		return Target{}, "", fmt.Sprintf("NetworkNamespace %s has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: "+
 			"set its spec.ipAllocation.type to dhcp", nn.Name)
@@ -67,13 +81,17 @@ func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at Target, waiting, wr
 	if phase := nn.Status.ProvisioningPhase; phase != "" && phase != vitistack.ProvisioningPhaseReady {
 		return Target{}, fmt.Sprintf("waiting for NetworkNamespace %s to be provisioned: its status.provisioningPhase is %s", nn.Name, phase), ""
 	}
-	prefix := strings.TrimSpace(nn.Status.IPv4Prefix)
+	prefix, field := PrefixOf(family, nn), family.Name("status.ipv4Prefix")
 	if prefix == "" {
-		return Target{}, fmt.Sprintf("waiting for NetworkNamespace %s to get its status.ipv4Prefix", nn.Name), ""
+		return Target{}, fmt.Sprintf("waiting for NetworkNamespace %s to get its %s", nn.Name, field), ""
 	}
 	parsed, err := netip.ParsePrefix(prefix)
-	if err != nil || !parsed.Addr().Is4() {
-		return Target{}, "", fmt.Sprintf("status.ipv4Prefix of NetworkNamespace %s is %q: it must be an IPv4 prefix, for example 10.123.0.0/24", nn.Name, prefix)
+	if err != nil || !family.Has(parsed.Addr()) || parsed.Addr().Is4In6() {
+		example := "IPv4 prefix, for example 10.123.0.0/24"
+		if family == kea.DHCPv6 {
+			example = "IPv6 prefix, for example 2001:db8:123::/64"
+		}
+		return Target{}, "", fmt.Sprintf("%s of NetworkNamespace %s is %q: it must be an %s", field, nn.Name, prefix, example)
 	}
 	return Target{Config: config, Prefix: parsed.Masked()}, "", ""
 }

@@ -182,7 +182,7 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.
 		e.put(updated)
 	}
 	for _, removal := range p.Remove {
-		r := removal.DeepCopy()
+		r := removal.DeepCopyObject().(*v1alpha1.KeaReservation)
 		r.DeletionTimestamp = &metav1.Time{Time: e.now}
 		entry := e.put(r).entry
 		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this KeaReservation"

@@ -75,15 +75,15 @@ type source struct {
 	networks            map[string][]vitistack.NetworkNamespace
 	machines            map[client.ObjectKey]*vitistack.NetworkConfiguration
 	machinesByMAC       map[kea.Identifier][]*vitistack.NetworkConfiguration
-	reservationsByMAC   map[kea.Identifier][]*v1alpha1.KeaReservation
-	reservationsByOwner map[types.UID][]*v1alpha1.KeaReservation
+	reservationsByMAC   map[kea.Identifier][]compose.Child
+	reservationsByOwner map[types.UID][]compose.Child
 }
 
 func newSource(o Options, v *VitiStack) *source {
 	s := &source{
 		Options: o, networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
 		machinesByMAC:     map[kea.Identifier][]*vitistack.NetworkConfiguration{},
-		reservationsByMAC: map[kea.Identifier][]*v1alpha1.KeaReservation{}, reservationsByOwner: map[types.UID][]*v1alpha1.KeaReservation{},
+		reservationsByMAC: map[kea.Identifier][]compose.Child{}, reservationsByOwner: map[types.UID][]compose.Child{},
 	}
 	for _, nn := range v.networks {
 		s.networks[nn.Namespace] = append(s.networks[nn.Namespace], *nn)
@@ -116,8 +116,8 @@ func (s *source) Machine(namespace, name string) (*vitistack.NetworkConfiguratio
 	return s.machines[client.ObjectKey{Namespace: namespace, Name: name}], nil
 }
 
-func (s *source) Reservation(namespace, name string) (*v1alpha1.KeaReservation, error) {
-	r, _ := s.Cluster.Stored[manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}].(*v1alpha1.KeaReservation)
+func (s *source) Reservation(namespace, name string) (compose.Child, error) {
+	r, _ := s.Cluster.Stored[manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}].(compose.Child)
 	return r, nil
 }
 
@@ -125,12 +125,12 @@ func (s *source) MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfigurat
 	return s.machinesByMAC[mac]
 }
 
-func (s *source) ReservationsWith(mac kea.Identifier) []*v1alpha1.KeaReservation {
+func (s *source) ReservationsWith(mac kea.Identifier) []compose.Child {
 	return s.reservationsByMAC[mac]
 }
 
-func (s *source) ControlledBy(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
-	return slices.DeleteFunc(slices.Clone(s.reservationsByOwner[nc.UID]), func(r *v1alpha1.KeaReservation) bool { return !compose.Controls(nc, r) })
+func (s *source) ControlledBy(nc *vitistack.NetworkConfiguration) []compose.Child {
+	return slices.DeleteFunc(slices.Clone(s.reservationsByOwner[nc.UID]), func(r compose.Child) bool { return !compose.Controls(nc, r) })
 }
 
 func (s *source) MarkedBy(at *compose.Target, mac kea.Identifier) string {

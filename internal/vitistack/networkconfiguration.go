@@ -53,6 +53,29 @@ const (
 	ReasonError = "Error"
 )
 
+// ConditionIPv6Reserved is the condition type that reports whether every interface of a
+// NetworkConfiguration in a dual-stack network has an IPv6 address reserved.
+const ConditionIPv6Reserved = "IPv6Reserved"
+
+// Reasons of a NetworkConfiguration's IPv6Reserved condition.
+const (
+	// ReasonIPv6Reserved means that every interface has an IPv6 address reserved in Kea.
+	ReasonIPv6Reserved = "Reserved"
+	// ReasonIPv6AwaitingLease means that no DHCPv6 lease can be matched to an interface. Boot the
+	// machine. If it is running, give it a link-layer DUID, enable option 79 on the relay, or name
+	// its DUID in a KeaReservation6.
+	ReasonIPv6AwaitingLease = "AwaitingLease"
+	// ReasonIPv6SubnetNotFound means that kea-dhcp6 does not have the network's subnet. Add the
+	// subnet to kea-dhcp6, or correct status.ipv6Prefix of the NetworkNamespace.
+	ReasonIPv6SubnetNotFound = "SubnetNotFound"
+	// ReasonIPv6AwaitingServer means that no kea-dhcp6 server has answered yet. Check the status
+	// of the provider configuration.
+	ReasonIPv6AwaitingServer = "AwaitingServer"
+	// ReasonIPv6NotReserved means that an interface has no IPv6 reservation for another reason.
+	// Check the resource that the message names.
+	ReasonIPv6NotReserved = "NotReserved"
+)
+
 // AllocationMethod is where an interface's address comes from.
 type AllocationMethod string
 

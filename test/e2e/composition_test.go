@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -73,6 +74,14 @@ func networkComposition(t *testing.T, w *world) {
 	network := host
 	network.Kind = "Network"
 	w.awaitCondition(t, network, client.ObjectKey{Namespace: "default", Name: "shop"}, "Ready", corev1.ConditionTrue)
+	testenv.Eventually(t, "the ConfigMap to contain the database's allocated address", func(context.Context) error {
+		allocated := kubectl(t, "get", "networks."+host.Group, "shop", "-n", "default", "-o", "jsonpath={.status.databaseAddress}")
+		copied := kubectl(t, "get", "configmaps", "-n", "default", "-l", "crossplane.io/composite=shop", "-o", "jsonpath={.items[*].data.DATABASE_HOST}")
+		if !strings.HasPrefix(allocated, "10.64.4.") || copied != allocated {
+			return fmt.Errorf("the Network reports %q, and the ConfigMap contains %q", allocated, copied)
+		}
+		return nil
+	})
 	t.Log("\n" + kubectl(t, "get", "networks,keasubnets,keareservations", "-n", "default"))
 	kubectl(t, "delete", "-f", file("network.yaml"), "--cascade=foreground", "--timeout=120s")
 	kubectl(t, "delete", "-f", file("network-composition.yaml"), "-f", file("network-xrd.yaml"), "--timeout=60s")

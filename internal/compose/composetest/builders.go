@@ -182,10 +182,10 @@ func Orphaned(r *v1alpha1.KeaReservation) { r.OwnerReferences = nil }
 func Unlabelled(r *v1alpha1.KeaReservation) { r.Labels = nil }
 
 // Named indexes KeaReservations by name.
-func Named(rs ...*v1alpha1.KeaReservation) map[string]*v1alpha1.KeaReservation {
-	out := map[string]*v1alpha1.KeaReservation{}
+func Named[T compose.Child](rs ...T) map[string]compose.Child {
+	out := map[string]compose.Child{}
 	for _, r := range rs {
-		out[r.Name] = r
+		out[r.GetName()] = r
 	}
 	return out
 }
@@ -236,4 +236,32 @@ func WithStatus(in ...vitistack.NetworkConfigurationInterface) MachineOption {
 // Confirmed marks the address of an interface as reserved.
 func Confirmed(in *vitistack.NetworkConfigurationInterface) {
 	in.DHCPReserved, in.IPAllocated, in.AllocationMethod = true, true, vitistack.AllocationMethodDHCP
+}
+
+// DualStack sets status.ipv6Prefix.
+func DualStack(prefix string) NetworkOption {
+	return func(nn *vitistack.NetworkNamespace) { nn.Status.IPv6Prefix = prefix }
+}
+
+// Reservation6 returns the KeaReservation6 that the controller would apply for a device in a
+// target. duid is "" for a reservation by hardware address. The options may change the metadata and
+// the conditions, and Holding gives it the fifth address of the subnet.
+func Reservation6(nc *vitistack.NetworkConfiguration, p *compose.Target, mac, duid string, o ...ReservationOption) *v1alpha1.KeaReservation6 {
+	r := Reservation(nc, p, mac, o...)
+	out := &v1alpha1.KeaReservation6{ObjectMeta: r.ObjectMeta}
+	out.Spec.ManagedResourceSpec, out.Status.ManagedResourceStatus = r.Spec.ManagedResourceSpec, r.Status.ManagedResourceStatus
+	spec, status := &out.Spec.ForProvider, &out.Status.AtProvider
+	spec.Subnet, spec.HWAddress = p.Subnet, mac
+	if duid != "" {
+		spec.HWAddress, spec.Identifier = "", &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: duid}
+		out.Annotations = map[string]string{"crossplane.io/external-name": "duid=" + duid, compose.AnnotationMACAddress: mac}
+	}
+	if r.Spec.ForProvider.IPAddress != "" {
+		spec.IPAddresses = []string{strings.TrimSuffix(p.Subnet, "/64") + "5"}
+		status.IPAddresses = spec.IPAddresses
+	}
+	if lease := r.Status.AtProvider.Lease; lease != nil {
+		status.Lease = &v1alpha1.Lease6{IPAddress: lease.IPAddress}
+	}
+	return out
 }

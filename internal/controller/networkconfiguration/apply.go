@@ -17,7 +17,9 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -30,7 +32,7 @@ func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfigu
 	failed := failures{}
 	var errs []error
 	for _, observed := range p.Remove {
-		errs = append(errs, r.remove(ctx, observed.KeaReservation))
+		errs = append(errs, r.remove(ctx, observed.Child))
 	}
 	for _, a := range p.Apply {
 		if err := r.apply(ctx, nc, p.Assignment.Target, a); err != nil {
@@ -55,7 +57,7 @@ func (r *reconciler) changeAllocation(ctx context.Context, c compose.AllocationC
 }
 
 func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfiguration, at *compose.Target, a compose.Application) error {
-	err := r.send(ctx, a.Manifest(nc, at), a.IsNew)
+	err := r.send(ctx, at.Family, a.Manifest(nc, at), a.IsNew)
 	switch {
 	case kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil // The NetworkConfiguration is about to be deleted too.
@@ -64,9 +66,9 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 		// existing KeaReservation may belong to another client, so it must not be modified.
 		return nil
 	case err != nil:
-		return fmt.Errorf("cannot apply KeaReservation %s: %w", a.Name, err)
+		return fmt.Errorf("cannot apply %s %s: %w", compose.KindOf(at.Family), a.Name, err)
 	}
-	r.log.Debug("Applied KeaReservation", "namespace", nc.Namespace, "name", a.Name, "networkConfiguration", nc.Name)
+	r.log.Debug("Applied "+compose.KindOf(at.Family), "namespace", nc.Namespace, "name", a.Name, "networkConfiguration", nc.Name)
 	return nil
 }
 
@@ -74,10 +76,10 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 // cheaper for the API server, and already carries crossplane-runtime's finalizer, which saves a
 // write. Later applies use the same field manager and fields but omit the finalizer, because they
 // could otherwise put it back on an object that is being deleted.
-func (r *reconciler) send(ctx context.Context, u *unstructured.Unstructured, isNew bool) error {
+func (r *reconciler) send(ctx context.Context, family kea.Family, u *unstructured.Unstructured, isNew bool) error {
 	if isNew {
 		u.SetFinalizers([]string{managed.FinalizerName})
-		if err := r.addExpectedAddress(ctx, u); err != nil {
+		if err := r.addExpectedAddress(ctx, family, u); err != nil {
 			return err
 		}
 		return r.kube.Create(ctx, u, client.FieldOwner(fieldOwner))
@@ -88,33 +90,37 @@ func (r *reconciler) send(ctx context.Context, u *unstructured.Unstructured, isN
 // addExpectedAddress pins a new KeaReservation to the device's leased address, if that is known,
 // and sets the external-create-pending annotation. Otherwise each would need a separate write
 // before the address could be reserved.
-func (r *reconciler) addExpectedAddress(ctx context.Context, u *unstructured.Unstructured) error {
-	mg := &v1alpha1.KeaReservation{}
+func (r *reconciler) addExpectedAddress(ctx context.Context, family kea.Family, u *unstructured.Unstructured) error {
+	mg := compose.NewChild(family)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, mg); err != nil {
-		return fmt.Errorf("cannot convert a KeaReservation: %w", err)
+		return fmt.Errorf("cannot convert a %s: %w", compose.KindOf(family), err)
 	}
-	address := r.expected(ctx, mg)
+	address := r.children[family].expected(ctx, mg)
 	if !address.IsValid() {
 		return nil
 	}
 	meta.SetExternalCreatePending(u, r.now())
 	meta.AddAnnotations(u, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: address.String()})
+	if family == kea.DHCPv6 {
+		return unstructured.SetNestedStringSlice(u.Object, []string{address.String()}, "spec", "forProvider", "ipAddresses")
+	}
 	return unstructured.SetNestedField(u.Object, address.String(), "spec", "forProvider", "ipAddress")
 }
 
-func (r *reconciler) remove(ctx context.Context, observed *v1alpha1.KeaReservation) error {
+func (r *reconciler) remove(ctx context.Context, observed compose.Child) error {
+	kind := compose.KindOf(convert.FamilyOf(observed))
 	// The preconditions make the delete fail if the name now belongs to another object, or if this
 	// duplicate has acquired the address since it was read.
-	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.UID), ResourceVersion: new(observed.ResourceVersion)})
+	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.GetUID()), ResourceVersion: new(observed.GetResourceVersion())})
 	switch {
 	case kerrors.IsNotFound(err):
 		return nil
 	case kerrors.IsForbidden(err):
 		// The roles that Crossplane generates do not let a provider delete its own resources.
-		return fmt.Errorf("cannot delete KeaReservation %s: %s: %w", observed.Name, gate.ApplyClusterRole, err)
+		return fmt.Errorf("cannot delete %s %s: %s: %w", kind, observed.GetName(), gate.ApplyClusterRole, err)
 	case err != nil:
-		return fmt.Errorf("cannot delete KeaReservation %s: %w", observed.Name, err)
+		return fmt.Errorf("cannot delete %s %s: %w", kind, observed.GetName(), err)
 	}
-	r.log.Debug("Deleted KeaReservation", "namespace", observed.Namespace, "name", observed.Name)
+	r.log.Debug("Deleted "+kind, "namespace", observed.GetNamespace(), "name", observed.GetName())
 	return nil
 }

@@ -35,7 +35,7 @@ func testReconcileBehind(t *testing.T) {
 	// Assign it to another shard, so that the reconcile stops early.
 	r := &reconciler{
 		vitistack: kube, kube: kube, shard: shardOf(t, "shard=other"), written: cached.NewWrites(),
-		guard: newGuard(100), events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
+		events: network.NewRecorder(vitistack.NetworkConfigurationKind, nil, logging.NewNopLogger()), log: logging.NewNopLogger(),
 	}
 	request := reconcile.Request{NamespacedName: client.ObjectKeyFromObject(vm)}
 	old, later := vm.DeepCopy(), vm.DeepCopy()

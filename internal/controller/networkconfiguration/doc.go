@@ -17,6 +17,10 @@
 // second has an address. A KeaReservation that someone else deletes is recreated with the
 // same address (remake.go).
 //
+// In a dual-stack network, the same code manages a KeaReservation6 for each hardware address
+// (children.go). ipv6.go enables this while that kind is available, and status_ipv6.go reports the
+// result in the condition IPv6Reserved, which never affects the phase.
+//
 // Each NetworkConfiguration is handled by the shard that serves its target's provider configuration
 // (shard.go).
 //
@@ -31,11 +35,11 @@
 // # Concurrency
 //
 //   - Workers never reconcile the same object concurrently.
-//   - A reconciler's only state is its network.Recorder and guard, which survive a restart of the
+//   - A reconciler's only state is its network.Recorder and guards, which survive a restart of the
 //     controller, its last writes (cached.Writes) and its skipLog. Each has its own mutex. The
 //     KeaReservation controller calls remakes from its own workers.
 //   - An enqueuer is stateless and is called by informers.
-//   - run starts goroutines for the VitiStack cache, the controller and reportUnread. They exit
-//     when its context is cancelled. The manager's cache outlives them (cached.SharedCache).
+//   - run starts goroutines for the VitiStack cache, the controller, reportUnread and
+//     awaitIPv6Change. They exit when its context is cancelled. The manager's cache outlives them (cached.SharedCache).
 //   - Objects read from a cache are shared and must be copied before they are modified.
 package networkconfiguration

@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -79,7 +78,7 @@ func (w *enqueuer) onNetworkNamespace() handler.Funcs {
 // NetworkConfiguration with the same hardware address.
 func (w *enqueuer) onKeaReservation() handler.Funcs {
 	rivals := func(c requestSet, o client.Object) {
-		if r, ok := o.(*v1alpha1.KeaReservation); ok {
+		if r, ok := o.(compose.Child); ok {
 			c.add(w.machines.withMAC(compose.HWAddressOf(r))...)
 		}
 	}
@@ -110,22 +109,22 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 // sameAssignment reports whether two versions of a KeaReservation have the same precedence over
 // rivals for its hardware address.
 func sameAssignment(a, b client.Object) bool {
-	x, okX := a.(*v1alpha1.KeaReservation)
-	y, okY := b.(*v1alpha1.KeaReservation)
-	return okX && okY && compose.Holds(x) == compose.Holds(y) && equality.Semantic.DeepEqual(x.OwnerReferences, y.OwnerReferences)
+	x, okX := a.(compose.Child)
+	y, okY := b.(compose.Child)
+	return okX && okY && compose.Holds(x) == compose.Holds(y) && equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
 }
 
 // usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
 // name.
 func (w *enqueuer) usersOf(c requestSet, o client.Object) {
-	r, ok := o.(*v1alpha1.KeaReservation)
+	r, ok := o.(compose.Child)
 	if !ok {
 		return
 	}
 	if name, ok := compose.ControllerOf(r); ok {
-		c[types.NamespacedName{Namespace: r.Namespace, Name: name}] = true
+		c[types.NamespacedName{Namespace: r.GetNamespace(), Name: name}] = true
 	}
-	c.add(w.machines.wanting(r.Namespace, r.Name)...)
+	c.add(w.machines.wanting(r.GetNamespace(), r.GetName())...)
 	for _, nc := range w.machines.withMAC(compose.HWAddressOf(r)) {
 		if compose.OrphanOf(nc, r) {
 			c.add(nc)
@@ -195,19 +194,20 @@ func sameNetworkConfiguration(a, b *vitistack.NetworkConfiguration) bool {
 // sameNetworkNamespace ignores the status fields that the provider does not read, because each
 // change enqueues every machine in the namespace.
 func sameNetworkNamespace(a, b *vitistack.NetworkNamespace) bool {
-	return sameMeta(a, b) && a.Generation == b.Generation && a.Status.IPv4Prefix == b.Status.IPv4Prefix &&
+	return sameMeta(a, b) && a.Generation == b.Generation && a.Status.IPv4Prefix == b.Status.IPv4Prefix && a.Status.IPv6Prefix == b.Status.IPv6Prefix &&
 		a.Status.VlanID == b.Status.VlanID && a.Status.ProvisioningPhase == b.Status.ProvisioningPhase
 }
 
 // sameKeaReservation compares only the fields that affect a NetworkConfiguration's status, so that
 // lease renewals do not cause reconciles.
-func sameKeaReservation(a, b *v1alpha1.KeaReservation) bool {
-	return sameMeta(a, b) && a.Generation == b.Generation &&
-		equality.Semantic.DeepEqual(a.OwnerReferences, b.OwnerReferences) &&
-		a.Status.AtProvider.IPAddress == b.Status.AtProvider.IPAddress &&
-		a.Status.AtProvider.Gateway == b.Status.AtProvider.Gateway &&
-		slices.Equal(a.Status.AtProvider.DNSServers, b.Status.AtProvider.DNSServers) &&
-		leaseAddress(a) == leaseAddress(b) &&
+func sameKeaReservation(a, b compose.Child) bool {
+	x, y := compose.AddressesOf(a), compose.AddressesOf(b)
+	gatewayA, dnsA := subnetOptionsOf(a)
+	gatewayB, dnsB := subnetOptionsOf(b)
+	return sameMeta(a, b) && a.GetGeneration() == b.GetGeneration() &&
+		equality.Semantic.DeepEqual(a.GetOwnerReferences(), b.GetOwnerReferences()) &&
+		slices.Equal(x.Reserved, y.Reserved) && x.Lease == y.Lease &&
+		gatewayA == gatewayB && slices.Equal(dnsA, dnsB) &&
 		a.GetCondition(xpv2.TypeReady).Equal(b.GetCondition(xpv2.TypeReady)) &&
 		a.GetCondition(xpv2.TypeSynced).Status == b.GetCondition(xpv2.TypeSynced).Status
 }
@@ -215,13 +215,4 @@ func sameKeaReservation(a, b *v1alpha1.KeaReservation) bool {
 func sameMeta(a, b client.Object) bool {
 	return a.GetUID() == b.GetUID() && meta.WasDeleted(a) == meta.WasDeleted(b) &&
 		maps.Equal(a.GetLabels(), b.GetLabels()) && maps.Equal(a.GetAnnotations(), b.GetAnnotations())
-}
-
-// leaseAddress returns the leased address in a KeaReservation's status, even if the lease has
-// expired, or "".
-func leaseAddress(r *v1alpha1.KeaReservation) string {
-	if l := r.Status.AtProvider.Lease; l != nil {
-		return l.IPAddress
-	}
-	return ""
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
 	. "github.com/vitistack/provider-kea/internal/compose/composetest"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -112,6 +113,12 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	})
 	o.ExpectedAddress = func(context.Context, *v1alpha1.KeaReservation) netip.Addr { return netip.Addr{} }
 	o.KeepIf = func(func(*v1alpha1.KeaReservation) bool) {}
+	o.Sets = connection.NewFamilies().DHCP4
+	o.IPv6 = IPv6Options{
+		Sets:         connection.NewFamilies().DHCP6,
+		Reservations: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, func(*v1alpha1.KeaReservation6) []mirror.Topic { return nil }),
+		KeepIf:       func(func(*v1alpha1.KeaReservation6) bool) {},
+	}
 	if err := Setup(mgr, g, o); err != nil {
 		tb.Fatal(err)
 	}

@@ -117,7 +117,7 @@ func TestUntilWorthReporting(t *testing.T) {
 				s.Networks = nil
 			}
 			if tc.has != nil {
-				s.Owned = tc.has(vm)
+				s.Owned = compose.Children(tc.has(vm))
 			}
 			got := untilWorthReporting(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), Epoch.Add(now*time.Second))
 			if got != tc.want {
@@ -135,7 +135,7 @@ func BenchmarkExpand(b *testing.B) {
 	for b.Loop() {
 		out := p.Decide(s)
 		for _, a := range out.Apply {
-			_ = compose.ApplyConfiguration(s.Machine, out.Assignment.Target, a.MAC, a.Name)
+			_ = a.Manifest(s.Machine, out.Assignment.Target)
 		}
 	}
 }

@@ -46,8 +46,8 @@ func confirmsRemovals(o metav1.Object) bool {
 
 // configConfirms reports whether the user has confirmed removals on a provider configuration.
 func configConfirms(ctx context.Context, cache client.Reader, ref connection.Ref) bool {
-	pc := ref.Empty()
-	return pc != nil && cache.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy) == nil && confirmsRemovals(pc)
+	pc := cachedConfig(ctx, cache, ref)
+	return pc != nil && confirmsRemovals(pc)
 }
 
 // A budget counts one provider configuration's removals within removalWindow. Only removals that a
@@ -82,8 +82,8 @@ func (b *budget) admit(r types.UID, now time.Time) bool {
 // minute.
 func (b *budget) close(now time.Time) { b.ends, b.limit = now.Add(removalWindow), 0 }
 
-// A guard limits mass removals with one budget per provider configuration. It is safe for
-// concurrent use.
+// A guard limits mass removals of one kind, with one budget per provider configuration. It is safe
+// for concurrent use.
 type guard struct {
 	percent int
 
@@ -102,7 +102,7 @@ func (g *guard) split(all []compose.Removal, before bool, now time.Time, confirm
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range all {
-		ref := connection.RefOf(r.KeaReservation)
+		ref := connection.RefOf(r.Child)
 		if !r.Indirect || confirmed(ref) {
 			admitted = append(admitted, r)
 			continue
@@ -115,7 +115,7 @@ func (g *guard) split(all []compose.Removal, before bool, now time.Time, confirm
 		if before {
 			b.close(now)
 		}
-		if b.admit(r.UID, now) {
+		if b.admit(r.GetUID(), now) {
 			admitted = append(admitted, r)
 		} else {
 			held = append(held, r)
@@ -136,14 +136,14 @@ func (g *guard) heldText(s *compose.Situation, p compose.Plan) string {
 	if len(p.Held) == 0 {
 		return ""
 	}
-	ref := connection.RefOf(p.Held[0].KeaReservation)
+	ref := connection.RefOf(p.Held[0].Child)
 	where := ref.Kind + " " + ref.Name
 	if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil {
 		where = "NetworkNamespace " + nn.Name
 	}
-	return fmt.Sprintf("KeaReservations are due for removal because %s. They are kept because %s %s would lose more than %d%% of its KeaReservations (and more than %d) within a minute. "+
+	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+
 		"Revert the change, or confirm the removals by annotating %s with %s: \"true\"",
-		causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
+		compose.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
 }
 
 // causeOf describes the change that caused the held removals.
@@ -151,7 +151,9 @@ func causeOf(s *compose.Situation, p compose.Plan) string {
 	switch {
 	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"
-	case p.Assignment.Target == nil || !slices.Contains(compose.MACsOf(s.Machine), compose.HWAddressOf(p.Held[0].KeaReservation)):
+	case s.IPv6 != nil && p.Assignment.Target == nil && slices.Contains(compose.MACsOf(s.Machine), compose.HWAddressOf(p.Held[0].Child)):
+		return "the NetworkNamespace has no status.ipv6Prefix"
+	case p.Assignment.Target == nil || !slices.Contains(compose.MACsOf(s.Machine), compose.HWAddressOf(p.Held[0].Child)):
 		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
 	}
 	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()

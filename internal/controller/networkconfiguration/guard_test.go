@@ -98,7 +98,7 @@ func TestGuard(t *testing.T) {
 				var got []string
 				for i := max(1, s.from); i <= s.machines; i++ {
 					vm := Machine(fmt.Sprintf("m%d", i), []string{MAC1})
-					all := []compose.Removal{{KeaReservation: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: !s.byUser}}
+					all := []compose.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: !s.byUser}}
 					admitted, held := g.split(all, s.before, now, func(connection.Ref) bool { return s.confirmed }, count)
 					if len(admitted)+len(held) != len(all) {
 						t.Fatalf("split(...): %d admitted, %d held", len(admitted), len(held))
@@ -121,7 +121,7 @@ func TestGuardCounts(t *testing.T) {
 	vm := Machine("vm", []string{MAC1})
 	other := At("10.0.0.0/24")
 	other.Config = connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "own"}
-	all := []compose.Removal{{KeaReservation: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true}, {KeaReservation: Reservation(vm, other, MAC2), Indirect: true}, {KeaReservation: Reservation(vm, other, MAC1), Indirect: false}}
+	all := []compose.Removal{{Child: Reservation(vm, At("10.0.0.0/24"), MAC1), Indirect: true}, {Child: Reservation(vm, other, MAC2), Indirect: true}, {Child: Reservation(vm, other, MAC1), Indirect: false}}
 	var counted []string
 	count := func(ref connection.Ref) int {
 		counted = append(counted, ref.Key())

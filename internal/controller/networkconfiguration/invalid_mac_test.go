@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
 	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/vitistack"
@@ -100,7 +99,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 			s := &compose.Situation{Machine: vm, Networks: tc.networks}
 			if tc.reserved {
 				child := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
-				s.Named, s.Owned = Named(child), []*v1alpha1.KeaReservation{child}
+				s.Named, s.Owned = Named(child), []compose.Child{child}
 			}
 			st := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", Epoch)
 			got := want{phase: st.Phase, message: st.Message}

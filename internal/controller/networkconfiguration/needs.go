@@ -13,5 +13,6 @@ func Needs() []gate.Need {
 	return []gate.Need{
 		{CRDs: vitistackCRDs(), Permissions: slices.Concat(toServe, toRelease)},
 		{Permissions: toDelete},
+		toDelete6,
 	}
 }

@@ -3,28 +3,29 @@
 package networkconfiguration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
+	"slices"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -43,11 +44,10 @@ type reconciler struct {
 	// KeaReservations, both from caches; kube also writes.
 	vitistack client.Reader
 	kube      client.Client
-	// machines and reservations provide indexed lookups in the same caches.
-	machines     machines
-	reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
-	// expected is Options.ExpectedAddress.
-	expected func(context.Context, *v1alpha1.KeaReservation) netip.Addr
+	// machines and children provide indexed lookups in the same caches. children has no entry for
+	// DHCPv6 while the KeaReservation6 kind is unavailable.
+	machines machines
+	children map[kea.Family]*childKind
 
 	// written records the controller's last write to each NetworkConfiguration, which may not have
 	// reached the cache yet.
@@ -56,8 +56,7 @@ type reconciler struct {
 	policy compose.Policy
 	shard  connection.Shard
 	// markedBy calls compose.MarkedBy, or a fake in tests.
-	markedBy func(at *compose.Target, mac kea.Identifier) string
-	guard    *guard
+	markedBy func(at *compose.Target, device kea.Identifier) string
 	events   *network.Recorder
 	log      logging.Logger
 	skipped  skipLog
@@ -105,13 +104,16 @@ func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, nil
 	}
 	// Do not act on an incomplete situation, in which a reservation could appear to have no owner.
-	s, err := r.situationOf(ctx, nc, networks)
+	situations, err := r.situationsOf(ctx, nc, networks)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	p := r.plan(ctx, s)
-	after, err := r.execute(ctx, s, p)
-	if p.Unsure && after == 0 && err == nil {
+	plans := make([]*familyPlan, len(situations))
+	for i, s := range situations {
+		plans[i] = r.plan(ctx, s)
+	}
+	after, err := r.execute(ctx, plans)
+	if slices.ContainsFunc(plans, func(p *familyPlan) bool { return p.Unsure }) && after == 0 && err == nil {
 		after = unsureRetry
 	}
 	if kerrors.IsConflict(err) {
@@ -127,9 +129,21 @@ func (r *reconciler) forget(nc types.NamespacedName) {
 	r.written.Forget(nc)
 }
 
+// A familyPlan is the plan for one address family of a NetworkConfiguration, and its outcome.
+type familyPlan struct {
+	compose.Plan
+
+	situation *compose.Situation
+	// held is the message about held removals, or "".
+	held string
+	// failed and err are the results of applyPlan.
+	failed failures
+	err    error
+}
+
 // plan returns the plan for a situation after the guard has checked its removals.
-func (r *reconciler) plan(ctx context.Context, s *compose.Situation) compose.Plan {
-	out := r.policy.Decide(s)
+func (r *reconciler) plan(ctx context.Context, s *compose.Situation) *familyPlan {
+	out := &familyPlan{Plan: r.policy.Decide(s), situation: s}
 	if meta.WasDeleted(s.Machine) {
 		return out
 	}
@@ -139,59 +153,67 @@ func (r *reconciler) plan(ctx context.Context, s *compose.Situation) compose.Pla
 		}
 		return configConfirms(ctx, r.kube, ref)
 	}
-	count := func(ref connection.Ref) int { return len(r.reservations.Of(ref)) }
-	out.Remove, out.Held = r.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, count)
+	kind := r.children[s.Family()]
+	out.Remove, out.Held = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
+	out.held = kind.guard.heldText(s, out.Plan)
 	return out
 }
 
-// execute carries out a plan and writes the status. If it postpones the status write (see
-// untilWorthReporting), it returns the delay.
-func (r *reconciler) execute(ctx context.Context, s *compose.Situation, p compose.Plan) (time.Duration, error) {
-	switch {
-	case meta.WasDeleted(s.Machine):
+// execute carries out the IPv4 plan and the IPv6 plan, if there is one, and writes the status. If
+// it postpones a status write, it returns the delay.
+func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Duration, error) {
+	ipv4 := plans[0]
+	nc := ipv4.situation.Machine
+	if meta.WasDeleted(nc) {
 		// The garbage collector deletes the KeaReservations after their owner, and their own
 		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
 		// now serves the machine, because no other component would remove them.
-		return 0, r.removeFinalizers(ctx, s.Machine)
-	case !p.Assignment.Ours:
-		r.skipped.record(r.log, s)
-		return 0, r.release(ctx, s, p)
+		return 0, r.removeFinalizers(ctx, nc)
 	}
 
-	held := r.guard.heldText(s, p)
-	failed, err := r.applyPlan(ctx, s.Machine, p)
-	status := statusOf(s, p, failed, held, r.now())
+	var held string
+	var err error
+	var events []event.Event
+	for _, p := range plans {
+		p.failed, p.err = r.applyPlan(ctx, nc, p.Plan)
+		held, err = cmp.Or(held, p.held), errors.Join(err, p.err)
+		// Conflicts are retried shortly and need no event.
+		events = append(events, eventsOf(p.situation, p.Plan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
+	}
+	r.events.Record(nc, events)
+	if !ipv4.Assignment.Ours {
+		r.skipped.record(r.log, ipv4.situation)
+		return 0, errors.Join(err, r.reportHeld(ctx, nc, held))
+	}
+
+	if after := untilWorthReporting(ipv4.situation, ipv4.Plan, r.now()); after > 0 && err == nil && held == "" {
+		return after, nil
+	}
+	status := statusOf(ipv4.situation, ipv4.Plan, ipv4.failed, held, r.now())
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
-	// Conflicts are retried shortly and need no event.
-	r.events.Record(s.Machine, eventsOf(s, p, held, resource.Ignore(kerrors.IsConflict, err)))
-	if after := untilWorthReporting(s, p, r.now()); after > 0 && err == nil && held == "" {
-		return after, nil
+	var after time.Duration
+	if len(plans) > 1 {
+		after = addIPv6(&status, plans[1], r.now())
+	} else {
+		apimeta.RemoveStatusCondition(&status.Conditions, vitistack.ConditionIPv6Reserved)
 	}
 	// Write the status even after an error, because the status reports that error.
-	statusErr := r.writeStatus(ctx, s.Machine, status)
-	if err == nil {
-		return 0, statusErr // unwrapped, so that a conflict is seen
+	if err := errors.Join(err, r.writeStatus(ctx, nc, status)); err != nil {
+		return 0, err
 	}
-	return 0, errors.Join(err, statusErr)
+	return after, nil
 }
 
-// release deletes the KeaReservations of a NetworkConfiguration that the provider does not serve.
-// It changes nothing in the NetworkConfiguration except the RemovalsHeld condition.
-func (r *reconciler) release(ctx context.Context, s *compose.Situation, p compose.Plan) error {
-	held := r.guard.heldText(s, p)
-	r.events.Record(s.Machine, eventsOf(s, p, held, nil))
+// reportHeld updates the RemovalsHeld condition of a NetworkConfiguration that the provider does not
+// serve. It changes nothing else in the NetworkConfiguration.
+func (r *reconciler) reportHeld(ctx context.Context, nc *vitistack.NetworkConfiguration, held string) error {
 	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
-	mayHold := removalsHeld(s.Machine) || r.written.IsUnknown(client.ObjectKeyFromObject(s.Machine))
-	if len(s.Owned) == 0 && !mayHold {
+	if held == "" && !removalsHeld(nc) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
 		return nil
 	}
-	_, err := r.applyPlan(ctx, s.Machine, p)
-	if held != "" || mayHold {
-		err = errors.Join(err, r.writeStatus(ctx, s.Machine, withRemovalsHeld(*s.Machine.Status.DeepCopy(), s.Machine.Generation, held, r.now())))
-	}
-	return err
+	return r.writeStatus(ctx, nc, withRemovalsHeld(*nc.Status.DeepCopy(), nc.Generation, held, r.now()))
 }
 
 // removeFinalizers removes any finalizers that kea-operator left on a NetworkConfiguration.

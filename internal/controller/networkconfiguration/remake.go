@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -31,7 +33,7 @@ const (
 // collector did because a restored owner reference has an outdated UID. It does not apply to
 // removals that the controller planned. When in doubt, remakes returns true, which postpones the
 // deletion. It reads only caches.
-func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
+func (r *reconciler) remakes(ctx context.Context, gone compose.Child) bool {
 	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
 	defer cancel()
 	mac := compose.HWAddressOf(gone)
@@ -42,8 +44,11 @@ func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation)
 		if !compose.Controls(nc, gone) && !compose.IsNamesake(nc, gone) && !compose.OrphanOf(nc, gone) {
 			continue
 		}
-		s, err := r.situationOf(ctx, nc, newNetworksOf(r.vitistack))
-		return !meta.WasDeleted(nc) && (err != nil || r.policy.Recreates(s, mac, gone))
+		situations, err := r.situationsOf(ctx, nc, newNetworksOf(r.vitistack))
+		recreates := func(s *compose.Situation) bool {
+			return s.Family() == convert.FamilyOf(gone) && r.policy.Recreates(s, mac, gone)
+		}
+		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, recreates))
 	}
 	return r.awaitsOwner(ctx, gone)
 }
@@ -54,11 +59,11 @@ func (r *reconciler) remakes(ctx context.Context, gone *v1alpha1.KeaReservation)
 // A restored KeaReservation has an address from the moment of its creation, so its generation is at
 // most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
 // also sets the expected-address annotation.
-func (r *reconciler) awaitsOwner(ctx context.Context, gone *v1alpha1.KeaReservation) bool {
+func (r *reconciler) awaitsOwner(ctx context.Context, gone compose.Child) bool {
 	name, ok := compose.ControllerOf(gone)
-	if !ok || gone.Spec.ForProvider.IPAddress == "" || gone.Generation > 2 || gone.Annotations[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.CreationTimestamp.Time) > restoreTime {
+	if !ok || len(compose.AddressesOf(gone).Pinned) == 0 || gone.GetGeneration() > 2 || gone.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
 		return false
 	}
-	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.Namespace, Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)
+	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.GetNamespace(), Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)
 	return kerrors.IsNotFound(err)
 }

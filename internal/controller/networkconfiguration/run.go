@@ -19,6 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -27,15 +28,21 @@ import (
 // the controller is restarted.
 const indexLimit = 2 * time.Minute
 
-// run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change.
+// run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change. run
+// also returns when the KeaReservation6 kind becomes available or unavailable, and the gate then
+// calls it again.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	// The KeaReservation CRD exists now but can be deleted at any time, so the wait for its cache
 	// needs a timeout.
 	indexing, done := context.WithTimeout(ctx, indexLimit)
 	defer done()
-	if err := s.options.Reservations.Fill(indexing); err != nil {
+	children, err := s.childKinds(indexing)
+	if err != nil {
 		return err
 	}
+	hasIPv6 := children[kea.DHCPv6] != nil
 
 	kinds := kindsOf(crds)
 	vitistackCache, err := network.NewCache(s.mgr, kinds.networkNamespaces, s.options.SyncInterval)
@@ -54,8 +61,11 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
 	}
-	r := s.newReconciler(vitistackCache, machines{byIndex}, kinds)
+	r := s.newReconciler(vitistackCache, machines{byIndex}, children, kinds)
 	c, err := s.newController(vitistackCache, r)
+	if err == nil && hasIPv6 {
+		err = s.watchKea(ctx, c, vitistackCache, r)
+	}
 	if err != nil {
 		return err
 	}
@@ -64,14 +74,24 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	g.Go(func() error { return vitistackCache.Start(ctx) })
 	g.Go(func() error { return c.Start(ctx) })
 	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
-	s.options.KeepIf(func(gone *v1alpha1.KeaReservation) bool {
+	g.Go(func() error {
+		s.awaitIPv6Change(ctx, hasIPv6)
+		stop()
+		return nil
+	})
+	remakes := func(gone compose.Child) bool {
 		if !machinesKnown.HasSynced() {
 			_, ofMachine := compose.ControllerOf(gone)
 			return ofMachine
 		}
 		return r.remakes(ctx, gone)
-	})
+	}
+	s.options.KeepIf(func(gone *v1alpha1.KeaReservation) bool { return remakes(gone) })
 	defer s.options.KeepIf(nil)
+	if hasIPv6 {
+		s.options.IPv6.KeepIf(func(gone *v1alpha1.KeaReservation6) bool { return remakes(gone) })
+		defer s.options.IPv6.KeepIf(nil)
+	}
 	if err := g.Wait(); err != nil {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
@@ -120,14 +140,13 @@ func kindsOf(crds gate.CRDs) kinds {
 	}
 }
 
-func (s *starter) newReconciler(vitistackCache cache.Cache, ncs machines, kinds kinds) *reconciler {
+func (s *starter) newReconciler(vitistackCache cache.Cache, ncs machines, children map[kea.Family]*childKind, kinds kinds) *reconciler {
 	return &reconciler{
-		vitistack:    vitistackCache,
-		kube:         s.mgr.GetClient(),
-		machines:     ncs,
-		reservations: s.options.Reservations,
-		expected:     s.options.ExpectedAddress,
-		written:      cached.NewWrites(),
+		vitistack: vitistackCache,
+		kube:      s.mgr.GetClient(),
+		machines:  ncs,
+		children:  children,
+		written:   cached.NewWrites(),
 		policy: compose.Policy{
 			Strict:         s.options.StrictProvider,
 			StrictNetworks: s.options.StrictProvider && kinds.ipAllocation,
@@ -135,7 +154,6 @@ func (s *starter) newReconciler(vitistackCache cache.Cache, ncs machines, kinds 
 		},
 		shard:      s.options.Shard,
 		markedBy:   s.options.markedBy,
-		guard:      s.guard,
 		events:     s.events,
 		log:        s.log,
 		allocation: kinds.allocation,
@@ -161,13 +179,17 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 
 	w := &enqueuer{vitistack: vitistackCache, machines: r.machines, policy: r.policy, shard: s.options.Shard}
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
-	for _, src := range []source.Source{
+	sources := []source.Source{
 		source.Kind[client.Object](vitistackCache, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
 		source.Kind[client.Object](vitistackCache, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),
 		source.Kind[client.Object](shared, &v1alpha1.KeaReservation{}, w.onKeaReservation(), changed(sameKeaReservation)),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
-	} {
+	}
+	if r.children[kea.DHCPv6] != nil {
+		sources = append(sources, source.Kind[client.Object](shared, &v1alpha1.KeaReservation6{}, w.onKeaReservation(), changed(sameKeaReservation)))
+	}
+	for _, src := range sources {
 		if err := c.Watch(src); err != nil {
 			return nil, fmt.Errorf("cannot add a watch to the NetworkConfiguration controller: %w", err)
 		}

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -21,6 +23,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -55,6 +58,9 @@ type Options struct {
 	// be recreated. The controller calls KeepIf when it starts, and again with nil when it stops.
 	KeepIf func(remade func(*v1alpha1.KeaReservation) bool)
 
+	// IPv6 provides the KeaReservation6s.
+	IPv6 IPv6Options
+
 	// Shard limits the controller to NetworkConfigurations whose provider configuration is in the
 	// shard.
 	Shard connection.Shard
@@ -75,7 +81,7 @@ type Options struct {
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 
 	// markedBy replaces the lookup in Sets for tests that run without Kea.
-	markedBy func(at *compose.Target, mac kea.Identifier) string
+	markedBy func(at *compose.Target, device kea.Identifier) string
 }
 
 // Setup registers the controller with the gate, which runs it while VitiStack's CRDs and the
@@ -92,15 +98,20 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		o.DefaultProviderConfig = connection.DefaultRef
 	}
 	if o.markedBy == nil {
-		o.markedBy = func(at *compose.Target, mac kea.Identifier) string {
-			set, _ := o.Sets.Running(at.Config)
-			return compose.MarkedBy(set, at, mac)
+		o.markedBy = func(at *compose.Target, device kea.Identifier) string {
+			sets := o.Sets
+			if at.Family == kea.DHCPv6 {
+				sets = o.IPv6.Sets
+			}
+			set, _ := sets.Running(at.Config)
+			return compose.MarkedBy(set, at, device)
 		}
 	}
 	s := &starter{
 		mgr:     mgr,
 		options: o,
-		guard:   newGuard(o.MaxRemovalPercent),
+		gate:    g,
+		guards:  map[kea.Family]*guard{kea.DHCPv4: newGuard(o.MaxRemovalPercent), kea.DHCPv6: newGuard(o.MaxRemovalPercent)},
 		log:     o.Logger.WithValues("controller", controllerName),
 		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // Crossplane's generated roles lack events.k8s.io.
 	}
@@ -116,6 +127,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	// KeaReservation CRD is missing.
 	g.AlsoReport(gate.Need{CRDs: vitistackCRDs(), Permissions: slices.Concat(toServe, toRelease)})
 	g.AlsoReport(gate.Need{Permissions: toDelete})
+	s.setupIPv6()
 	return nil
 }
 
@@ -148,5 +160,15 @@ type starter struct {
 	options Options
 	log     logging.Logger
 	events  *network.Recorder
-	guard   *guard
+	gate    *gate.Gate
+	// guards has a guard per family, so that IPv6 removals do not use up the budget of IPv4.
+	guards map[kea.Family]*guard
+
+	// ipv6Changed receives a value when the KeaReservation6 kind may have become available or
+	// unavailable.
+	ipv6Changed chan struct{}
+	// ipv6ByMAC is the store of KeaReservation6s once it has the index ipv6ByMAC. Only run uses it.
+	ipv6ByMAC toolscache.Indexer
+	// onKeaChange is the running controller's handler for changes in Kea, or nil.
+	onKeaChange atomic.Pointer[func(connection.Ref, mirror.Changes)]
 }

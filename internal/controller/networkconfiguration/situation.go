@@ -11,22 +11,31 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// situationOf reads the situation of a NetworkConfiguration from the caches. The objects in the
-// result must not be modified.
-func (r *reconciler) situationOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (*compose.Situation, error) {
-	return r.policy.SituationOf(caches{r, ctx, networks}, nc)
+// situationsOf reads the situations of a NetworkConfiguration from the caches: first the IPv4
+// situation, then the IPv6 situation if there is one. The objects in the result must not be modified.
+func (r *reconciler) situationsOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) ([]*compose.Situation, error) {
+	ipv4, err := r.policy.SituationOf(caches{r, ctx, networks, kea.DHCPv4}, nc)
+	if err != nil || r.children[kea.DHCPv6] == nil {
+		return []*compose.Situation{ipv4}, err
+	}
+	ipv6, err := r.policy.IPv6SituationOf(caches{r, ctx, networks, kea.DHCPv6}, ipv4)
+	if ipv6 == nil {
+		return []*compose.Situation{ipv4}, err
+	}
+	return []*compose.Situation{ipv4, ipv6}, err
 }
 
-// caches is the compose.Source of one reconcile.
+// caches is the compose.Source of one reconcile and family.
 type caches struct {
 	r        *reconciler
 	ctx      context.Context
 	networks networksOf
+	family   kea.Family
 }
 
 func (c caches) Networks(namespace string) ([]vitistack.NetworkNamespace, error) {
@@ -44,13 +53,13 @@ func (c caches) Machine(namespace, name string) (*vitistack.NetworkConfiguration
 	return nc, nil
 }
 
-func (c caches) Reservation(namespace, name string) (*v1alpha1.KeaReservation, error) {
-	observed := &v1alpha1.KeaReservation{}
+func (c caches) Reservation(namespace, name string) (compose.Child, error) {
+	observed := compose.NewChild(c.family)
 	switch err := c.r.kube.Get(c.ctx, client.ObjectKey{Namespace: namespace, Name: name}, observed, client.UnsafeDisableDeepCopy); {
 	case kerrors.IsNotFound(err):
 		return nil, nil
 	case err != nil:
-		return nil, fmt.Errorf("cannot get KeaReservation %s: %w", name, err)
+		return nil, fmt.Errorf("cannot get %s %s: %w", compose.KindOf(c.family), name, err)
 	}
 	return observed, nil
 }
@@ -59,15 +68,43 @@ func (c caches) MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfigurati
 	return c.r.machines.withMAC(mac)
 }
 
-func (c caches) ReservationsWith(mac kea.Identifier) []*v1alpha1.KeaReservation {
-	return c.r.reservations.With(mirror.DeviceTopic(mac))
+func (c caches) ReservationsWith(mac kea.Identifier) []compose.Child {
+	return c.r.children[c.family].withMAC(mac)
 }
 
-func (c caches) ControlledBy(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
-	return c.r.reservations.ControlledBy(nc.Namespace, nc.UID)
+func (c caches) ControlledBy(nc *vitistack.NetworkConfiguration) []compose.Child {
+	return c.r.children[c.family].controlledBy(nc)
 }
 
-func (c caches) MarkedBy(at *compose.Target, mac kea.Identifier) string { return c.r.markedBy(at, mac) }
+func (c caches) MarkedBy(at *compose.Target, device kea.Identifier) string {
+	return c.r.markedBy(at, device)
+}
+
+// SubnetState reads spec.dhcp6 from the provider configuration. The servers cannot show it, because
+// they are also absent while the provider starts.
+func (c caches) SubnetState(at *compose.Target) compose.SubnetState {
+	pc, ok := cachedConfig(c.ctx, c.r.kube, at.Config).(interface {
+		GetSpec() *v1alpha1.ProviderConfigSpec
+	})
+	if !ok || pc.GetSpec().DHCP6 == nil {
+		return compose.NoDHCPv6
+	}
+	return compose.SubnetStateOf(c.r.children[kea.DHCPv6].servers(at.Config), at)
+}
+
+func (c caches) LeasedAs(ipv4, ipv6 *compose.Target, mac kea.Identifier) kea.Identifier {
+	set4, set6 := c.r.children[kea.DHCPv4].servers(ipv6.Config), c.r.children[kea.DHCPv6].servers(ipv6.Config)
+	return compose.LeasedAs(set4, set6, ipv4, ipv6, mac, c.r.now())
+}
+
+// cachedConfig returns a provider configuration, or nil if it does not exist.
+func cachedConfig(ctx context.Context, cache client.Reader, ref connection.Ref) client.Object {
+	pc := ref.Empty()
+	if pc == nil || cache.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy) != nil {
+		return nil
+	}
+	return pc
+}
 
 // networksOf memoizes the NetworkNamespaces of each namespace for one reconcile.
 type networksOf struct {

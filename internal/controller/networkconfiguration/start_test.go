@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
@@ -78,8 +80,43 @@ func TestStarting(t *testing.T) {
 	// first machine's KeaReservation may still exist.
 	another := fx.machine("another", []string{"02:00:00:00:50:02"})
 	fx.serve(another, map[string]string{"02:00:00:00:50:02": "10.50.0.6"})
+	followIPv6Kind(fx, plane, log, another)
 	fx.says(log, "failed, trying again", 0)
 	w.stop()
+}
+
+// followIPv6Kind checks that a machine has the condition IPv6Reserved only while the KeaReservation6
+// kind is installed and permitted.
+func followIPv6Kind(fx *fixture, plane *testenv.ControlPlane, log *logstest.Recorder, nc *vitistack.NetworkConfiguration) {
+	hasCondition := func(nc *vitistack.NetworkConfiguration) bool {
+		return apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) != nil
+	}
+	config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: "http://kea.example.com:8000"}}
+	config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: "http://kea.example.com:8006"}}}
+	config.Spec.Credentials.Source = xpv2.CredentialsSourceNone
+	fx.create(config)
+	crd := envtest.CRDInstallOptions{Paths: []string{filepath.Join(testenv.Root(), "package", "crds", "kea.crossplane.io_keareservation6s.yaml")}}
+	if _, err := envtest.InstallCRDs(plane.Config, crd); err != nil {
+		fx.Fatal(err)
+	}
+	// The invalid annotation appears in the status, which shows that the prefix has been seen.
+	nn := &vitistack.NetworkNamespace{ObjectMeta: fx.meta("net")}
+	fx.change(nn, func() { nn.Status.IPv6Prefix = "2001:db8:50::/64" })
+	fx.change(nn, func() { nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "seen"} })
+	fx.phase(nc, vitistack.PhaseReady, `"seen"`)
+	fx.same("IPv6Reserved without permission", false, hasCondition(nc))
+	fx.says(log, "keareservation6s", 0)
+
+	allow(fx.T, fx.kube, "ipv6", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keareservation6s"}, Verbs: []string{"*"}})
+	// The gate reviews an unused permission only every few minutes, or when a CRD changes.
+	installed := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.KeaReservation6GroupResource.String()}}
+	fx.change(installed, func() { installed.Labels = map[string]string{"touched": "true"} })
+	until(fx, nc, "the condition IPv6Reserved", hasCondition)
+	fx.phase(nc, vitistack.PhaseReady)
+
+	fx.delete(installed)
+	until(fx, nc, "the removal of IPv6Reserved", func(nc *vitistack.NetworkConfiguration) bool { return !hasCondition(nc) })
 }
 
 // strict checks that --strict-provider reports what it rejects and keeps existing reservations.

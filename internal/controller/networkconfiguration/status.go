@@ -18,6 +18,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -36,7 +37,7 @@ func statusOf(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]er
 	reports := deviceReports(s, p, failed)
 	out.NetworkInterfaces = interfaceStatuses(s, p.Assignment, reports)
 
-	total := summarize(s.Machine, p.Assignment, reports)
+	total := summarize(kea.DHCPv4, s.Machine, p.Assignment, reports)
 	condition := metav1.Condition{
 		Type:               vitistack.ConditionReady,
 		Status:             metav1.ConditionFalse,
@@ -95,7 +96,7 @@ type summary struct {
 }
 
 // summarize combines the reports, which must be in the order of the interfaces.
-func summarize(nc *vitistack.NetworkConfiguration, c compose.Assignment, reports []deviceReport) summary {
+func summarize(family kea.Family, nc *vitistack.NetworkConfiguration, c compose.Assignment, reports []deviceReport) summary {
 	out := summary{}
 	if c.Wrong != "" {
 		out.wrong = append(out.wrong, c.Wrong)
@@ -110,14 +111,12 @@ func summarize(nc *vitistack.NetworkConfiguration, c compose.Assignment, reports
 		out.notes = append(out.notes, c.Ignored)
 	}
 	for i, r := range reports {
-		name := nc.Spec.NetworkInterfaces[i].Name
-		if name == "" {
-			name = fmt.Sprintf("networkInterfaces[%d]", i)
-		}
+		name := interfaceName(nc, i)
 		if r.reserved != "" {
 			out.reserved++
-			if r.lease != "" && r.lease != r.reserved {
-				out.notes = append(out.notes, fmt.Sprintf("%s: the leased address %s differs from the reserved address %s: see the KeaReservation's LeaseConfirmed condition", name, r.lease, r.reserved))
+			if r.hasOtherLease() {
+				out.notes = append(out.notes, fmt.Sprintf("%s: the leased address %s differs from the reserved address %s: see the %s's LeaseConfirmed condition",
+					name, r.lease, r.reserved, compose.KindOf(family)))
 			}
 		}
 		switch {
@@ -131,6 +130,14 @@ func summarize(nc *vitistack.NetworkConfiguration, c compose.Assignment, reports
 		}
 	}
 	return out
+}
+
+// interfaceName returns the name of an interface for messages.
+func interfaceName(nc *vitistack.NetworkConfiguration, i int) string {
+	if name := nc.Spec.NetworkInterfaces[i].Name; name != "" {
+		return name
+	}
+	return fmt.Sprintf("networkInterfaces[%d]", i)
 }
 
 func messageOf(problems []string, reserved, all int) string {
@@ -180,7 +187,7 @@ func prefixOf(s *compose.Situation, c compose.Assignment, d compose.Device, befo
 		return ""
 	}
 	if r, _ := ownReservations(s, nil, d.MAC); r != nil {
-		return r.Spec.ForProvider.Subnet
+		return compose.AddressesOf(r).Subnet
 	}
 	return ""
 }
@@ -202,6 +209,12 @@ type deviceReport struct {
 	// absent or uncertain.
 	lease, reserved string
 
+	// allReserved lists reserved and the further addresses that a KeaReservation6 may have.
+	allReserved []string
+
+	// reason is the reason of the KeaReservation's Ready condition.
+	reason xpv2.ConditionReason
+
 	// keep means that the problem does not invalidate the last reported address.
 	keep bool
 
@@ -219,6 +232,11 @@ type deviceReport struct {
 
 	// waiting explains why the device has no reservation yet. It is empty once it has one.
 	waiting string
+}
+
+// hasOtherLease reports whether the device has leased an address that is not reserved for it.
+func (r *deviceReport) hasOtherLease() bool {
+	return r.lease != "" && !slices.Contains(r.allReserved, r.lease)
 }
 
 // deviceReports returns one report per interface, in spec order. failed contains the error for each
@@ -246,17 +264,17 @@ func macReport(s *compose.Situation, p compose.Plan, mac kea.Identifier, failed 
 		return r
 	}
 	before := reservationReport(s, old, mac)
-	if r.lease != "" && r.lease != before.reserved {
+	if r.lease != "" && !slices.Contains(before.allReserved, r.lease) {
 		return r
 	}
 	// Report the address in the old target until the device has one in the new target.
-	before.waiting, before.subnet = r.waiting, old.Spec.ForProvider.Subnet
+	before.waiting, before.reason, before.subnet = r.waiting, r.reason, compose.AddressesOf(old).Subnet
 	return before
 }
 
 // targetReport returns the report for a device in its target. here is the device's KeaReservation
 // in that target, or nil.
-func targetReport(s *compose.Situation, p compose.Plan, here *v1alpha1.KeaReservation, mac kea.Identifier, failed error) deviceReport {
+func targetReport(s *compose.Situation, p compose.Plan, here compose.Child, mac kea.Identifier, failed error) deviceReport {
 	if h, ok := p.Blocked[mac]; ok {
 		return deviceReport{keep: !showsAddressOfOther(s, p.Assignment.Target, mac), waiting: h.Message}
 	}
@@ -274,18 +292,20 @@ func targetReport(s *compose.Situation, p compose.Plan, here *v1alpha1.KeaReserv
 // another machine with the same hardware address.
 func showsAddressOfOther(s *compose.Situation, at *compose.Target, mac kea.Identifier) bool {
 	other, shown := s.FirstOther(at, mac), compose.LastReported(s.Machine)[mac]
-	return other != nil && shown != nil && slices.Contains(shown.IPv4Addresses, other.Status.AtProvider.IPAddress)
+	return other != nil && shown != nil && slices.ContainsFunc(compose.AddressesOf(other.Child).Reserved, func(address string) bool {
+		return slices.Contains(shown.IPv4Addresses, address) || slices.Contains(shown.IPv6Addresses, address)
+	})
 }
 
 // ownReservations returns two of a NetworkConfiguration's KeaReservations for a device: here is in
 // the target, and old is in another target and may have an address. Either can be nil. If at is
 // nil, every KeaReservation counts as being in the target.
-func ownReservations(s *compose.Situation, at *compose.Target, mac kea.Identifier) (here, old *v1alpha1.KeaReservation) {
-	own := slices.DeleteFunc(slices.Clone(s.Owned), func(r *v1alpha1.KeaReservation) bool { return compose.HWAddressOf(r) != mac })
+func ownReservations(s *compose.Situation, at *compose.Target, mac kea.Identifier) (here, old compose.Child) {
+	own := slices.DeleteFunc(slices.Clone(s.Owned), func(r compose.Child) bool { return compose.HWAddressOf(r) != mac })
 	compose.ByPrecedence(own)
 	for _, r := range own {
 		switch {
-		case at == nil || compose.InTarget(r, at):
+		case at == nil || s.IsWanted(r, at):
 			if here == nil {
 				here = r
 			}
@@ -311,35 +331,42 @@ var reservedNotReady = []xpv2.ConditionReason{
 
 // reservationReport returns the report for a device that has a KeaReservation. Other components
 // copy the addresses into the Machine's status, so an address that may be in use is never dropped.
-func reservationReport(s *compose.Situation, r *v1alpha1.KeaReservation, mac kea.Identifier) deviceReport {
-	in, ready := r.Status.AtProvider, r.GetCondition(xpv2.TypeReady)
+func reservationReport(s *compose.Situation, r compose.Child, mac kea.Identifier) deviceReport {
+	in, ready := compose.AddressesOf(r), r.GetCondition(xpv2.TypeReady)
 	unsynced := r.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse
-	out := deviceReport{gateway: in.Gateway, nameservers: in.DNSServers, waiting: conditionText(r, mac, ready)}
-	if in.Lease != nil {
-		// The expiry is ignored because it can be stale: renewals are not written to the status.
-		out.lease = in.Lease.IPAddress
-	}
+	// The lease's expiry is ignored because it can be stale: renewals are not written to the status.
+	out := deviceReport{lease: in.Lease, reason: ready.Reason, waiting: conditionText(r, mac, ready)}
+	out.gateway, out.nameservers = subnetOptionsOf(r)
 	switch {
-	case compose.IsReady(r) && in.IPAddress != "":
-		out.reserved, out.waiting = in.IPAddress, ""
+	case compose.IsReady(r) && len(in.Reserved) > 0:
+		out.allReserved, out.waiting = in.Reserved, ""
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
-		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
+		// The message of a KeaReservation6 is kept, because it names the remedies.
+		if s.IPv6 == nil {
+			out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
+		}
+	case ready.Reason == v1alpha1.ReasonOwnedByAnother && compose.IdentifierOf(r) != mac:
+		// Cloned machines can share a DUID, so the lease may belong to the other machine.
+		out.lease = ""
 	case !unsynced && (ready.Reason == v1alpha1.ReasonNoFreeAddress || ready.Reason == v1alpha1.ReasonAwaitingServer):
 		// The message refers to fields of the KeaReservation, so name that resource.
 		out.keep = ready.Reason == v1alpha1.ReasonAwaitingServer
-		out.waiting = fmt.Sprintf("%s is waiting for KeaReservation %s to allocate an address: %s", mac, r.Name, ready.Message)
+		out.waiting = fmt.Sprintf("%s is waiting for KeaReservation %s to allocate an address: %s", mac, r.GetName(), ready.Message)
 	case slices.Contains(notReserved, ready.Reason):
-		out.keep = in.Lease != nil
+		out.keep = in.Lease != ""
 	case slices.Contains(reservedNotReady, ready.Reason) && !unsynced:
 		// If Kea has no address, this clears the previously reported one.
-		out.reserved = in.IPAddress
+		out.allReserved = in.Reserved
 	case unsynced:
 		// Refer to the Synced condition instead of quoting it. Its message usually describes an
 		// unreachable server and changes with every attempt, and each change would cost a status
 		// write.
-		out.keep, out.waiting = true, fmt.Sprintf("%s: KeaReservation %s is not synced: see its Synced condition", mac, r.Name)
+		out.keep, out.waiting = true, fmt.Sprintf("%s: %s %s is not synced: see its Synced condition", mac, compose.KindOf(s.Family()), r.GetName())
 	default:
 		out.keep = true
+	}
+	if len(out.allReserved) > 0 {
+		out.reserved = out.allReserved[0]
 	}
 	if out.reserved == "" && s.IsContested(r, mac) {
 		// The lease may belong to the other machine.
@@ -348,13 +375,22 @@ func reservationReport(s *compose.Situation, r *v1alpha1.KeaReservation, mac kea
 	return out
 }
 
+// subnetOptionsOf returns the gateway and the DNS servers that a KeaReservation reports. A
+// KeaReservation6 reports neither.
+func subnetOptionsOf(child compose.Child) (gateway string, nameservers []string) {
+	if r, ok := child.(*v1alpha1.KeaReservation); ok {
+		return r.Status.AtProvider.Gateway, r.Status.AtProvider.DNSServers
+	}
+	return "", nil
+}
+
 // conditionText returns the message of a KeaReservation's condition.
-func conditionText(r *v1alpha1.KeaReservation, mac kea.Identifier, c xpv2.Condition) string {
+func conditionText(r compose.Child, mac kea.Identifier, c xpv2.Condition) string {
 	switch {
 	case c.Message != "":
 		return fmt.Sprintf("%s: %s", mac, c.Message)
 	case c.Reason != "" && c.Reason != xpv2.ReasonCreating:
-		return fmt.Sprintf("%s: KeaReservation %s is not ready: %s", mac, r.Name, c.Reason)
+		return fmt.Sprintf("%s: %s %s is not ready: %s", mac, compose.KindOf(convert.FamilyOf(r)), r.GetName(), c.Reason)
 	}
 	return beingMade(mac)
 }
@@ -378,7 +414,16 @@ const (
 // write it now. The status is postponed only if the sole problem is reservations that are still
 // being created, which usually takes a second.
 func untilWorthReporting(s *compose.Situation, p compose.Plan, now time.Time) time.Duration {
-	if s.Machine.Status.Phase != "" || p.Assignment.Target == nil {
+	if s.Machine.Status.Phase != "" {
+		return 0
+	}
+	return untilCreated(s, p, now)
+}
+
+// untilCreated returns how much longer the reservations that are being created may take, or 0 if
+// there are none or there is another problem.
+func untilCreated(s *compose.Situation, p compose.Plan, now time.Time) time.Duration {
+	if p.Assignment.Target == nil {
 		return 0
 	}
 	rest := time.Duration(0)
@@ -397,15 +442,15 @@ func untilWorthReporting(s *compose.Situation, p compose.Plan, now time.Time) ti
 
 // untilOverdue returns how much longer a KeaReservation may stay in creation before the status
 // reports it. r is nil if the KeaReservation has not reached the cache.
-func untilOverdue(r *v1alpha1.KeaReservation, now time.Time) time.Duration {
+func untilOverdue(r compose.Child, now time.Time) time.Duration {
 	if r == nil {
 		return quietWhileMade
 	}
 	quiet := quietWhileMade
-	if len(r.Status.Conditions) == 0 {
+	if r.GetCondition(xpv2.TypeReady).Reason == "" && r.GetCondition(xpv2.TypeSynced).Reason == "" {
 		quiet = quietWhileQueued
 	}
-	return min(quiet, quiet-now.Sub(r.CreationTimestamp.Time))
+	return min(quiet, quiet-now.Sub(r.GetCreationTimestamp().Time))
 }
 
 // interfaceStatus returns the status of an interface. before is the last reported status of the same device.

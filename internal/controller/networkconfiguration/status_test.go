@@ -267,7 +267,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			s := &compose.Situation{Machine: vm, Networks: tc.networks}
 			if !tc.none {
 				child := Reservation(vm, here, MAC1, tc.child...)
-				s.Named, s.Owned = Named(child), []*v1alpha1.KeaReservation{child}
+				s.Named, s.Owned = Named(child), []compose.Child{child}
 			}
 			p := compose.Policy{Config: ClusterConfig("default")}
 			got := statusOf(s, p.Decide(s), failures{kea.HWAddress(MAC1): tc.failed}, "", Epoch)
@@ -359,7 +359,7 @@ func TestStatusOf(t *testing.T) {
 func TestStatusOfDuplicates(t *testing.T) {
 	here := At("10.0.0.0/24")
 	other := Machine("other", []string{MAC1}, Created("ns", -5))
-	otherHolds := []compose.OtherChild{{KeaReservation: Reservation(other, here, MAC1, Holding), Owner: other}}
+	otherHolds := []compose.OtherChild{{Child: Reservation(other, here, MAC1, Holding), Owner: other}}
 	refused := []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/other"), Leased("10.0.0.5")}
 	for name, tc := range map[string]struct {
 		reason string
@@ -382,7 +382,7 @@ func TestStatusOfDuplicates(t *testing.T) {
 				s.Rivals[0].Assignment.Target.Config = ClusterConfig("alias")
 			}
 			if tc.child != nil {
-				s.Owned = []*v1alpha1.KeaReservation{Reservation(vm, here, MAC1, tc.child...)}
+				s.Owned = []compose.Child{Reservation(vm, here, MAC1, tc.child...)}
 			}
 			got := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", Epoch).NetworkInterfaces[0].IPv4Addresses
 			if diff := cmp.Diff(tc.want, got); diff != "" {

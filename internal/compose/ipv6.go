@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compose
+
+import (
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A SubnetState records whether kea-dhcp6 serves a target.
+type SubnetState int
+
+// Values of SubnetState.
+const (
+	// NoDHCPv6 means that the provider configuration does not exist or has no spec.dhcp6.
+	NoDHCPv6 SubnetState = iota
+	// SubnetUnknown means that no kea-dhcp6 server has been read yet.
+	SubnetUnknown
+	// SubnetMissing means that no kea-dhcp6 server that has been read has the subnet.
+	SubnetMissing
+	// SubnetFound means that a kea-dhcp6 server had the subnet when it was last read.
+	SubnetFound
+)
+
+// An IPv6Source is a Source of KeaReservation6s that also reports the state of kea-dhcp6.
+type IPv6Source interface {
+	Source
+
+	// SubnetState reports whether kea-dhcp6 serves a target.
+	SubnetState(at *Target) SubnetState
+	// LeasedAs returns the identifier of a device's DHCPv6 lease (see the function LeasedAs). ipv4
+	// may be nil.
+	LeasedAs(ipv4, ipv6 *Target, mac kea.Identifier) kea.Identifier
+}
+
+// IPv6Situation contains the input that only the decision about KeaReservation6s needs.
+type IPv6Situation struct {
+	// IPv4 is the situation of the same machine's KeaReservations.
+	IPv4 *Situation
+
+	// Subnet is the state of the network's IPv6 subnet. If the network's prefix is invalid, it shows
+	// only whether the provider configuration has spec.dhcp6.
+	Subnet SubnetState
+
+	// LeasedAs maps each device to the identifier of its DHCPv6 lease, if there is such a lease.
+	LeasedAs map[kea.Identifier]kea.Identifier
+
+	// ipv4Target is the target of IPv4, or nil.
+	ipv4Target *Target
+}
+
+// IPv6SituationOf collects the situation of a NetworkConfiguration's KeaReservation6s. ipv4 is the
+// result of SituationOf. It returns nil if the machine neither has nor can get a KeaReservation6.
+func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, error) {
+	s := newSituation(from, ipv4.Machine, ipv4.Networks)
+	s.IPv6 = &IPv6Situation{IPv4: ipv4}
+	a := p.assignmentIn(kea.DHCPv6, s.Machine, s.Networks)
+	if a.Target != nil {
+		s.IPv6.Subnet = from.SubnetState(a.Target)
+	} else if a.Wrong != "" {
+		s.IPv6.Subnet = from.SubnetState(&Target{Family: kea.DHCPv6, Config: p.ConfigFor(s.Machine, s.Networks)})
+	}
+	if s.IPv6.Subnet == NoDHCPv6 && len(s.Owned) == 0 {
+		return nil, nil
+	}
+	s.IPv6.ipv4Target = p.AssignmentOf(s.Machine, s.Networks).Target
+	if a.Target != nil && s.IPv6.Subnet == SubnetFound {
+		s.IPv6.LeasedAs = map[kea.Identifier]kea.Identifier{}
+		for _, mac := range MACsOf(s.Machine) {
+			s.IPv6.LeasedAs[mac] = from.LeasedAs(s.IPv6.ipv4Target, a.Target, mac)
+		}
+	}
+	return s, s.collect(from, p, a.Target)
+}
+
+// mayCreate reports whether a device may get a new KeaReservation in a target. The successor of a
+// deleted KeaReservation6 is created even while kea-dhcp6 is down, because the deletion waits only
+// ten minutes for it.
+func (s *Situation) mayCreate(mac kea.Identifier, at *Target) bool {
+	return s.IPv6 == nil || s.IPv6.Subnet == SubnetFound || s.IPv6.Subnet != NoDHCPv6 && len(s.predecessors(mac, at)) > 0
+}
+
+// identifierFor returns the identifier under which a device is to be reserved in a target. In
+// DHCPv4, that is always the hardware address. In DHCPv6, an identifier that has an address is
+// kept, so that firmware with a DUID of its own cannot displace the machine's reservation.
+// Otherwise the device's lease decides.
+func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier {
+	if s.IPv6 == nil {
+		return mac
+	}
+	leasedAs := s.IPv6.LeasedAs[mac]
+	// The subnet suffices, because another provider configuration may point to the same servers.
+	candidates := slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
+		return HWAddressOf(r) != mac || !InTarget(r, at) && !fits(r, at)
+	})
+	ByPrecedence(candidates)
+	isLeaving := func(r Child) bool { return meta.WasDeleted(r) || IsNamesake(s.Machine, r) }
+	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && ownsAddress(r) }); i >= 0 {
+		return IdentifierOf(candidates[i])
+	}
+	if i := slices.IndexFunc(candidates, ownsAddress); i >= 0 {
+		// Deleting the KeaReservation6 is how a user follows a machine whose DUID has changed.
+		r := candidates[i]
+		if isObsolete := Controls(s.Machine, r) && AddressesOf(r).Lease == "" && !leasedAs.IsZero(); !isObsolete {
+			return IdentifierOf(r)
+		}
+	}
+	if !leasedAs.IsZero() {
+		return leasedAs
+	}
+	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && IdentifierOf(r) != mac }); i >= 0 {
+		return IdentifierOf(candidates[i])
+	}
+	return mac
+}
+
+// ownsAddress reports whether a KeaReservation has an address that no other resource has reserved.
+func ownsAddress(r Child) bool {
+	return Holds(r) || len(AddressesOf(r).Pinned) > 0 && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+}
+
+// dropWithoutSuccessor plans the removal of the KeaReservation6s of a machine that is now in a
+// network without DHCPv6. No new KeaReservation6 will become ready there, so a KeaReservation6 with
+// an address is kept until the device has its IPv4 address in that network.
+func (out *Plan) dropWithoutSuccessor(s *Situation) {
+	at, ipv4 := out.Assignment.Target, s.IPv6.ipv4Target
+	if ipv4 == nil || out.Assignment.Wrong != "" || s.IPv6.Subnet == SubnetUnknown || s.IPv6.Subnet == SubnetFound {
+		return
+	}
+	for _, r := range s.Owned {
+		// A subnet that is missing in the same network may be a typing error or a restart of Kea.
+		if at != nil && (InTarget(r, at) || isFromNetwork(r, at)) {
+			continue
+		}
+		current := copiesOf(s.IPv6.IPv4, HWAddressOf(r), ipv4).Current
+		if !MayHaveAddress(r) || current != nil && IsReady(current) {
+			out.drop(r, !chosenByUser(s.Machine, r, ipv4))
+		}
+	}
+}
+
+// ipv4Precedence returns the outcome of OtherUser for a device's IPv4 address, and whether there is
+// one. Both addresses of a duplicated hardware address go to the same machine.
+func (s *Situation) ipv4Precedence(mac kea.Identifier) (text string, decided bool) {
+	if s.IPv6 == nil || s.IPv6.ipv4Target == nil {
+		return "", false
+	}
+	current := copiesOf(s.IPv6.IPv4, mac, s.IPv6.ipv4Target).Current
+	text, _ = OtherUser(s.IPv6.IPv4, mac, s.IPv6.ipv4Target, current)
+	return text, text != "" || current != nil
+}

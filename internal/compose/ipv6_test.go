@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compose_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	. "github.com/vitistack/provider-kea/internal/compose/composetest"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/vitistack"
+)
+
+const (
+	prefix6, otherPrefix6 = "2001:db8:1::/64", "2001:db8:2::/64"
+	duid1, duid2          = "00:02:00:00:ab:11:00:01", "00:02:00:00:ab:11:00:02"
+)
+
+// cluster6 is a compose.IPv6Source.
+type cluster6 struct {
+	cluster
+
+	subnet compose.SubnetState
+	// leasedAs is MAC1, a DUID or "".
+	leasedAs string
+}
+
+func (c cluster6) SubnetState(*compose.Target) compose.SubnetState { return c.subnet }
+
+func (c cluster6) LeasedAs(_, _ *compose.Target, _ kea.Identifier) kea.Identifier {
+	if c.leasedAs == "" || c.leasedAs == MAC1 {
+		return kea.HWAddress(c.leasedAs)
+	}
+	return kea.Identifier{Type: kea.TypeDUID, Value: c.leasedAs}
+}
+
+// situation6 returns the IPv6 situation of a machine that has the given KeaReservations.
+func situation6(t *testing.T, from cluster6, ipv4 ...compose.Child) (compose.Policy, *compose.Situation) {
+	t.Helper()
+	policy := compose.Policy{Config: ClusterConfig("default")}
+	s, err := policy.SituationOf(cluster{from.machine, from.network, ipv4}, from.machine)
+	if err == nil {
+		s, err = policy.IPv6SituationOf(from, s)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return policy, s
+}
+
+func TestDecideIPv6(t *testing.T) {
+	vm := Machine("vm", []string{MAC1})
+	child := func(duid string, o ...ReservationOption) reservations {
+		return reservations{Reservation6(vm, At(prefix6), MAC1, duid, o...)}
+	}
+	otherConfig, otherNetwork := At(prefix6), At(otherPrefix6)
+	otherConfig.Config, otherNetwork.Network = ClusterConfig("alias"), "other"
+	const (
+		none, unknown, missing, found = compose.NoDHCPv6, compose.SubnetUnknown, compose.SubnetMissing, compose.SubnetFound
+		byMAC, byDUID1, byDUID2       = "create " + MAC1, "create duid=" + duid1, "create duid=" + duid2
+	)
+	singleStack, noIPv4 := DualStack(""), func(nn *vitistack.NetworkNamespace) { nn.Status.IPv4Prefix = "" }
+
+	for name, tc := range map[string]struct {
+		network     NetworkOption
+		subnet      compose.SubnetState
+		leasedAs    string
+		children    reservations
+		ipv4Waiting bool
+		want        []string
+	}{
+		"NoDHCP6":       {subnet: none, want: []string{"no situation"}},
+		"SingleStack":   {network: singleStack, subnet: found, want: []string{"no situation"}},
+		"ServerNotRead": {subnet: unknown},
+		"SubnetMissing": {subnet: missing},
+		"IPv6Only":      {network: noIPv4, subnet: found, want: []string{byMAC}},
+
+		"NoLease":               {subnet: found, want: []string{byMAC}},
+		"LeaseShowsMAC":         {subnet: found, leasedAs: MAC1, want: []string{byMAC}},
+		"ClientIDShowsDUID":     {subnet: found, leasedAs: duid1, want: []string{byDUID1}},
+		"DUIDAppearsLater":      {subnet: found, leasedAs: duid1, children: child("", Waiting), want: []string{byDUID1, "remove"}},
+		"WaitingDUIDIsKept":     {subnet: found, children: child(duid1, Waiting)},
+		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", Holding)},
+		"ReservedDUIDIsKept":    {subnet: found, leasedAs: MAC1, children: child(duid1, Holding)},
+		"CloneGetsItsOwnDUID":   {subnet: found, leasedAs: duid2, children: child(duid1, Unready(v1alpha1.ReasonOwnedByAnother, "")), want: []string{byDUID2, "remove"}},
+		"UserNamesDUID":         {subnet: found, children: append(child("", Waiting), child(duid1, Orphaned, Moved)...), want: []string{"update duid=" + duid1, "remove"}},
+		"DeletedWhileOff":       {subnet: found, children: child(duid1, Holding, Terminating), want: []string{byDUID1}},
+		"DeletedAfterReinstall": {subnet: found, leasedAs: duid2, children: child(duid1, Holding, Terminating), want: []string{byDUID2}},
+		"DeletedDuringOutage":   {subnet: unknown, children: child(duid1, Holding, Terminating), want: []string{byDUID1}},
+		"RestoredFromBackup":    {subnet: found, leasedAs: MAC1, children: child(duid1, Holding, namesake), want: []string{byDUID1}},
+
+		"OutageRemovesNothing":   {subnet: unknown, children: child(duid1, Holding)},
+		"EmptyKeaRemovesNothing": {subnet: missing, children: child(duid1, Holding)},
+		"DHCP6Removed":           {subnet: none, children: child("", Holding)},
+		"NetworkNotReady":        {network: Provisioning("Pending"), children: child("", Holding)},
+		"InvalidPrefix":          {network: DualStack("10.0.0.0/24"), subnet: found, children: child("", Holding)},
+		"PrefixThatKeaLacks":     {network: DualStack(otherPrefix6), subnet: missing, children: child("", Holding)},
+		"PrefixRemoved":          {network: singleStack, children: child("", Holding), want: []string{"remove under guard"}},
+		"NetworkBecomesStatic":   {network: Allocation("static", ""), children: child(duid1, Holding), want: []string{"remove under guard"}},
+		"MACRemoved":             {subnet: found, children: append(child("", Holding), Reservation6(vm, At(prefix6), MAC2, duid2, Holding)), want: []string{"remove"}},
+		"OtherSpelling":          {network: DualStack("2001:DB8:1:0::1/64"), subnet: found, children: child("", Holding)},
+		"WiderPrefix":            {network: DualStack("2001:db8:1::/56"), subnet: found, children: child(duid1, Holding), want: []string{"update duid=" + duid1}},
+		"MoveKeepsOldAddress":    {network: DualStack(otherPrefix6), subnet: found, children: child("", Holding), want: []string{byMAC}},
+		"MoveIsDone": {
+			network: DualStack(otherPrefix6), subnet: found, want: []string{"remove under guard"},
+			children: append(child("", Holding), Reservation6(vm, At(otherPrefix6), MAC1, "", Holding, Moved)),
+		},
+		"MoveToAliasKeepsDUID":     {subnet: found, children: reservations{Reservation6(vm, otherConfig, MAC1, duid1, Holding)}, want: []string{byDUID1}},
+		"MoveAwayFromDHCP6Waits":   {subnet: none, ipv4Waiting: true, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}},
+		"MoveAwayFromDHCP6IsDone":  {subnet: none, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}, want: []string{"remove under guard"}},
+		"MoveDuringOutageIsNotRun": {subnet: unknown, children: reservations{Reservation6(vm, otherNetwork, MAC1, "", Holding)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
+			if tc.network != nil {
+				tc.network(&nn)
+			}
+			ipv4 := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
+			if tc.ipv4Waiting {
+				ipv4 = Reservation(vm, At("10.0.0.0/24"), MAC1, Waiting)
+			}
+			got := []string{"no situation"}
+			if policy, s := situation6(t, cluster6{cluster{vm, nn, tc.children}, tc.subnet, tc.leasedAs}, ipv4); s != nil {
+				p := policy.Decide(s)
+				got = stepsOf(p)
+				for i, a := range p.Apply {
+					got[i] += " " + a.Identifier.ExternalName()
+				}
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("steps: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestRecreatesIPv6 checks when the deletion of a KeaReservation6 waits for a successor.
+func TestRecreatesIPv6(t *testing.T) {
+	vm := Machine("vm", []string{MAC1})
+	reserved, waiting := Reservation6(vm, At(prefix6), MAC1, duid1, Holding, Terminating), Reservation6(vm, At(prefix6), MAC1, "", Waiting, Terminating)
+	for name, tc := range map[string]struct {
+		gone             compose.Child
+		prefix, leasedAs string
+		subnet           compose.SubnetState
+		want             bool
+	}{
+		"DeletedByUser":  {reserved, prefix6, "", compose.SubnetFound, true},
+		"DuringOutage":   {reserved, prefix6, "", compose.SubnetUnknown, true},
+		"InvalidPrefix":  {reserved, "nonsense", "", compose.SubnetMissing, true},
+		"ReplacedByDUID": {waiting, prefix6, duid1, compose.SubnetFound, false},
+		"PrefixRemoved":  {reserved, "", "", compose.SubnetFound, false},
+		"DHCP6Removed":   {reserved, prefix6, "", compose.NoDHCPv6, false},
+	} {
+		nn := Network("net", "10.0.0.0/24", 0, DualStack(tc.prefix))
+		policy, s := situation6(t, cluster6{cluster{vm, nn, reservations{tc.gone}}, tc.subnet, tc.leasedAs})
+		if got := policy.Recreates(s, kea.HWAddress(MAC1), tc.gone); got != tc.want {
+			t.Errorf("%s: Recreates(...) = %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
+// TestDuplicateIPv6 checks that the machine that has a duplicated MAC address's IPv4 reservation also
+// gets the IPv6 reservation, even if the other machine is older.
+func TestDuplicateIPv6(t *testing.T) {
+	older, younger := Machine("older", []string{MAC1}), Machine("younger", []string{MAC1}, Created("ns", 5))
+	nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
+	held := Reservation(younger, At("10.0.0.0/24"), MAC1, Holding)
+	decide := func(nc, rival *vitistack.NetworkConfiguration) compose.Plan {
+		policy, s := situation6(t, cluster6{cluster{nc, nn, nil}, compose.SubnetFound, ""}, held)
+		s.Rivals = []compose.Rival{{Machine: rival, Assignment: compose.Assignment{Ours: true, Target: At(prefix6)}}}
+		if rival == younger {
+			s.IPv6.IPv4.Others = []compose.OtherChild{{Child: held, Owner: younger}}
+		}
+		return policy.Decide(s)
+	}
+	if p := decide(younger, older); len(p.Apply) != 1 {
+		t.Errorf("the machine with the IPv4 address is blocked: %+v", p.Blocked)
+	}
+	if p := decide(older, younger); len(p.Apply) != 0 || !strings.Contains(p.Blocked[kea.HWAddress(MAC1)].Message, "younger") {
+		t.Errorf("the other machine: apply %+v, blocked %+v", p.Apply, p.Blocked)
+	}
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package compose
+
+import (
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// The functions in this file implement the methods of Source and IPv6Source that concern Kea. They
+// read the mirror of a set of servers, which may be nil, and do not contact Kea.
+
+// MarkedBy implements Source.MarkedBy. It returns "" if the servers disagree.
+func MarkedBy(set *servers.Set, at *Target, device kea.Identifier) string {
+	if set == nil {
+		return ""
+	}
+	owners := apply.Owners(set, reservation.Desired{Subnet: at.subnetRef(), Device: device})
+	if len(owners) != 1 {
+		return ""
+	}
+	return owners[0]
+}
+
+// SubnetStateOf implements IPv6Source.SubnetState for a provider configuration that has spec.dhcp6.
+func SubnetStateOf(set *servers.Set, at *Target) SubnetState {
+	out := SubnetUnknown
+	for _, name := range serverNames(set) {
+		if _, found := set.Mirror.Resolve(name, at.subnetRef()); found {
+			return SubnetFound
+		}
+		if !set.Mirror.LastSnapshot(name).IsZero() {
+			out = SubnetMissing
+		}
+	}
+	return out
+}
+
+// LeasedAs returns the identifier by which kea-dhcp6 would honor a reservation for a device, or the
+// zero value if the leases do not reveal one. That is the hardware address if a DHCPv6 lease shows
+// it. Otherwise it is the DUID in the client-id of the device's DHCPv4 lease (RFC 4361), provided
+// that this DUID has a DHCPv6 lease.
+func LeasedAs(set4, set6 *servers.Set, ipv4, ipv6 *Target, mac kea.Identifier, now time.Time) kea.Identifier {
+	if len(leasesOf(set6, ipv6, mac, now)) > 0 {
+		return mac
+	}
+	for _, lease := range leasesOf(set4, ipv4, mac, now) {
+		if duid := lease.Identifier(kea.TypeDUID); !duid.IsZero() && len(leasesOf(set6, ipv6, duid, now)) > 0 {
+			return duid
+		}
+	}
+	return kea.Identifier{}
+}
+
+// leasesOf returns a device's active leases in a target, which may be nil. The leases of each
+// server are sorted from newest to oldest.
+func leasesOf(set *servers.Set, at *Target, device kea.Identifier, now time.Time) (out []kea.Lease) {
+	if set == nil || at == nil {
+		return nil
+	}
+	query := mirror.Query{Device: device, Subnet: func(string) kea.SubnetRef { return at.subnetRef() }}
+	views, _ := set.Mirror.Views(serverNames(set), query, now) // A server that was not read shows no leases.
+	for i := range views {
+		if views[i].Primary {
+			out = append(out, views[i].Leases...)
+		}
+	}
+	return out
+}
+
+func serverNames(set *servers.Set) (out []string) {
+	if set != nil {
+		for _, s := range set.All() {
+			out = append(out, s.Name)
+		}
+	}
+	return out
+}
+
+func (p *Target) subnetRef() kea.SubnetRef { return kea.SubnetRef{Prefix: PrefixOf(p.Subnet)} }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/plan"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // importCommand prints manifests for the subnets and reservations in Kea.
@@ -40,19 +42,30 @@ func (c *importCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
+		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
+	}
 	if target.Kube != nil {
 		if options.Existing, err = existingResources(ctx, target, options); err != nil {
 			return err
 		}
 	}
-	set, err := readTarget(ctx, target)
-	if err != nil {
-		return err
+	var sets []*servers.Set
+	serverCount := 0
+	for _, t := range []*connection.Target{target, target.DHCP6} {
+		if t == nil || !options.Covers(t.Family) {
+			continue
+		}
+		set, err := readTarget(ctx, t)
+		if err != nil {
+			return err
+		}
+		defer set.Close()
+		sets, serverCount = append(sets, set), serverCount+len(set.All())
 	}
-	defer set.Close()
 	progress := newProgressLine()
 	progress.show("Checking the subnets and reservations")
-	result, err := importer.Import(ctx, set, options)
+	result, err := importer.Import(ctx, sets, options)
 	progress.clear()
 
 	for _, unread := range result.Unread {
@@ -61,7 +74,7 @@ func (c *importCommand) Run(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
-	case len(result.Unread) == len(set.All()):
+	case len(result.Unread) == serverCount:
 		return errors.New("nothing was imported, because no server could be read: run provider doctor with the same servers")
 	case c.Output == "json":
 		err = result.WriteJSON(os.Stdout)
@@ -72,14 +85,14 @@ func (c *importCommand) Run(ctx context.Context) error {
 		return err
 	}
 	return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run provider doctor with the same servers",
-		len(result.Unread), len(set.All()))
+		len(result.Unread), serverCount)
 }
 
 // existingResources returns the cluster's resources that use the provider configuration that is read,
 // or the one that the manifests refer to.
 func existingResources(ctx context.Context, t *connection.Target, o importer.Options) (out []lifecycle.Resource, _ error) {
 	limitGarbage()
-	stored, err := plan.ReadResources(ctx, t.Kube)
+	stored, err := plan.ReadResources(ctx, t)
 	if kerrors.IsForbidden(err) {
 		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s", kea.Printable(err.Error(), kea.MaxMessage))
 		return nil, nil

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/environment"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/manifest"
@@ -63,6 +65,9 @@ func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o pla
 	if err != nil {
 		return nil, err
 	}
+	if !slices.ContainsFunc(manifests.Objects, func(o manifest.Object) bool { return convert.FamilyOf(o.Resource) == kea.DHCPv6 }) {
+		t.DHCP6 = nil // The plan must not depend on servers that it does not need.
+	}
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
 }
 
@@ -90,6 +95,12 @@ func withServers(ctx context.Context, t *connection.Target, o plan.Options, make
 		return nil, err
 	}
 	defer o.Servers.Close()
+	if t.DHCP6 != nil {
+		if o.Servers6, err = readTarget(ctx, t.DHCP6); err != nil {
+			return nil, err
+		}
+		defer o.Servers6.Close()
+	}
 	line := newProgressLine()
 	defer line.clear()
 	line.show("Planning")

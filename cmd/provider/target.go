@@ -85,6 +85,9 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 		return nil, err
 	}
 	nameFlagsInHints(t)
+	if t.DHCP6 != nil {
+		nameFlagsInHints(t.DHCP6)
+	}
 	return t, nil
 }
 

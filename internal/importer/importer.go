@@ -32,22 +32,32 @@ type Options struct {
 	Existing []lifecycle.Resource
 }
 
+// Covers reports whether the selected subnets may belong to a family. An ID selects a subnet in both.
+func (o Options) Covers(family kea.Family) bool {
+	return o.Subnets == nil || slices.ContainsFunc(o.Subnets, func(ref kea.SubnetRef) bool {
+		return !ref.Prefix.IsValid() || family.Has(ref.Prefix.Addr())
+	})
+}
+
 // ParseSubnet parses a prefix, whose host bits it ignores, or a subnet ID.
 func ParseSubnet(text string) (kea.SubnetRef, error) {
-	if prefix, err := netip.ParsePrefix(text); err == nil && prefix.Addr().Is4() {
+	if prefix, err := netip.ParsePrefix(text); err == nil {
 		return kea.SubnetRef{Prefix: prefix.Masked()}, nil
 	}
 	if id, err := strconv.ParseUint(text, 10, 32); err == nil && id > 0 {
 		return kea.SubnetRef{ID: uint32(id)}, nil
 	}
-	return kea.SubnetRef{}, fmt.Errorf("%q is not a subnet: write an IPv4 prefix such as 10.20.0.0/24, or a subnet ID such as 1", text)
+	return kea.SubnetRef{}, fmt.Errorf("%q is not a subnet: write a prefix such as 10.20.0.0/24 or 2001:db8::/64, or a subnet ID such as 1", text)
 }
 
 // A Result contains the manifests, sorted by subnet and address.
 type Result struct {
-	Subnets      []*Manifest[v1alpha1.KeaSubnetParameters]
-	Reservations []*Manifest[v1alpha1.KeaReservationParameters]
-	Notes        []Note
+	Subnets       []*Manifest[v1alpha1.KeaSubnetParameters]
+	Reservations  []*Manifest[v1alpha1.KeaReservationParameters]
+	Reservations6 []*Manifest[v1alpha1.KeaReservation6Parameters]
+	Notes         []Note
+	// Families contains the families of which at least one server was read.
+	Families []kea.Family
 	// Unread contains an error for each server that could not be read. The manifests then describe
 	// only the other servers.
 	Unread []error
@@ -78,7 +88,7 @@ func (n Note) String() string {
 	return kea.Printable(fmt.Sprintf("%s: %s: %s", n.Kind, n.Subject, n.Reason), kea.MaxMessage)
 }
 
-// importer is the state of one import.
+// importer is the state of the import of one family's servers.
 type importer struct {
 	Options
 
@@ -86,47 +96,70 @@ type importer struct {
 	// servers are the servers that were read.
 	servers  []*server
 	managers managers
-	result   Result
+	result   *Result
 }
 
-// Import returns the manifests for a set that servers.ReadOnce has read. It sends only the commands
-// that read subnets and shared networks.
-func Import(ctx context.Context, set *servers.Set, o Options) (Result, error) {
-	im := &importer{Options: o, set: set, managers: managersOf(o.Existing)}
-	for _, status := range set.Servers() {
+// Import returns the manifests for the sets that servers.ReadOnce has read, of which there is at most
+// one for each family. It sends only the commands that read subnets and shared networks.
+func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error) {
+	var result Result
+	var all []*importer
+	for _, set := range sets {
+		im := &importer{Options: o, set: set, managers: managersOf(set.Family(), o.Existing), result: &result}
+		if im.addServers(); len(im.servers) > 0 {
+			all, result.Families = append(all, im), append(result.Families, set.Family())
+		}
+	}
+	if len(all) == 0 {
+		return result, nil
+	}
+	for _, ref := range o.Subnets {
+		if !slices.ContainsFunc(all, func(im *importer) bool { return im.mayHave(ref) }) {
+			return Result{Unread: result.Unread}, fmt.Errorf("no server that was read has %s: correct --subnet, or omit it to import all subnets", ref)
+		}
+	}
+	for _, im := range all {
+		if err := im.run(ctx); err != nil {
+			return Result{Unread: result.Unread}, err
+		}
+	}
+	return result, nil
+}
+
+// addServers adds the servers that were read, and reports the others.
+func (im *importer) addServers() {
+	for _, status := range im.set.Servers() {
 		if status.Err != nil {
-			im.result.Unread = append(im.result.Unread, fmt.Errorf("cannot read server %s: %w", status.Name, status.Err))
+			im.result.Unread = append(im.result.Unread, fmt.Errorf("cannot read server %s: %w", im.inFamily(status.Name), status.Err))
 		}
 	}
-	for _, s := range set.All() {
+	for _, s := range im.set.All() {
 		if s.CheckUsable() == nil {
-			im.servers = append(im.servers, newServer(set, s))
+			im.servers = append(im.servers, newServer(im.set, s))
 		}
 	}
-	if len(im.servers) == 0 {
-		return im.result, nil
-	}
-	if err := im.checkSelection(); err != nil {
-		return Result{Unread: im.result.Unread}, err
-	}
-	im.noteServers()
-	if err := im.importSubnets(ctx); err != nil {
-		return Result{Unread: im.result.Unread}, err
-	}
-	if err := im.importReservations(ctx); err != nil {
-		return Result{Unread: im.result.Unread}, err
-	}
-	return im.result, nil
 }
 
-// checkSelection returns an error if no server has one of the selected subnets.
-func (im *importer) checkSelection() error {
-	for _, ref := range im.Subnets {
-		if !slices.ContainsFunc(im.servers, func(s *server) bool { return s.mayHave(ref) }) {
-			return fmt.Errorf("no server that was read has %s: correct --subnet, or omit it to import all subnets", ref)
+func (im *importer) run(ctx context.Context) error {
+	im.selectPrefixes()
+	im.noteServers()
+	if im.set.Family() == kea.DHCPv4 { // No kind describes an IPv6 subnet.
+		im.noteSubnetCommands()
+		if err := im.importSubnets(ctx); err != nil {
+			return err
 		}
 	}
-	// An ID selects a network, which may have another ID on another server.
+	return im.importReservations(ctx)
+}
+
+// mayHave reports whether any server may have a subnet.
+func (im *importer) mayHave(ref kea.SubnetRef) bool {
+	return slices.ContainsFunc(im.servers, func(s *server) bool { return s.mayHave(ref) })
+}
+
+// selectPrefixes also selects the prefix of each selected ID, because the network may have another
+// ID on another server.
+func (im *importer) selectPrefixes() {
 	selected := slices.Clone(im.Subnets)
 	for _, ref := range im.Subnets {
 		for _, s := range im.servers {
@@ -136,7 +169,15 @@ func (im *importer) checkSelection() error {
 		}
 	}
 	im.Subnets = selected
-	return nil
+}
+
+// inFamily marks a subject that belongs to kea-dhcp6, whose server names and subnet IDs may equal
+// those of kea-dhcp4.
+func (im *importer) inFamily(subject string) string {
+	if family := im.set.Family(); family != kea.DHCPv4 {
+		return subject + " of " + family.Daemon()
+	}
+	return subject
 }
 
 // selects reports whether the options select a subnet. The zero prefix is an unknown prefix.
@@ -147,7 +188,7 @@ func (im *importer) selects(id uint32, prefix netip.Prefix) bool {
 }
 
 func (im *importer) note(kind NoteKind, subject, reason string) {
-	im.result.Notes = append(im.result.Notes, Note{Kind: kind, Subject: subject, Reason: reason})
+	im.result.Notes = append(im.result.Notes, Note{Kind: kind, Subject: im.inFamily(subject), Reason: reason})
 }
 
 func (im *importer) noteOmissions(subject string, omitted []convert.Omission) {
@@ -172,17 +213,23 @@ func (im *importer) noteServers() {
 			im.note(Skipped, "host_id "+row.Rows()+" of the hosts-database"+on, "Kea cannot read the row: "+row.Remedy)
 		}
 		if read.Unparsable > 0 {
-			im.note(Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on), "they cannot be parsed: check that the server is a supported version of kea-dhcp4")
-		}
-		switch {
-		case !s.listsSubnets:
-			im.note(Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries", s.Name, kea.HookSubnetCmds))
-		case read.Configuration == nil:
-			im.note(Omitted, "lifetimes and timers of the subnets outside shared networks"+on,
-				fmt.Sprintf("the global values are unknown, so inherited values cannot be recognized: %v", read.ConfigurationErr))
+			im.note(Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on), "they cannot be parsed: check that the server is a supported version of "+im.set.Family().Daemon())
 		}
 		if read.DatabaseUnknown {
 			im.note(Caution, "server "+s.Name, "it may have an empty hosts-database, to which the provider would move the managed reservations")
+		}
+	}
+}
+
+// noteSubnetCommands reports the servers that did not return everything about their subnets.
+func (im *importer) noteSubnetCommands() {
+	for _, s := range im.servers {
+		switch read := s.Result(); {
+		case !s.listsSubnets:
+			im.note(Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries", s.Name, kea.HookSubnetCmds))
+		case read.Configuration == nil:
+			im.note(Omitted, "lifetimes and timers of the subnets outside shared networks on server "+s.Name,
+				fmt.Sprintf("the global values are unknown, so inherited values cannot be recognized: %v", read.ConfigurationErr))
 		}
 	}
 }

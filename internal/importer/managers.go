@@ -21,10 +21,11 @@ type object struct {
 // because an object gets no marker if the write would erase some of its content.
 type managers map[object]lifecycle.Resource
 
-func managersOf(resources []lifecycle.Resource) managers {
+// managersOf returns the managers of one family's objects. The families have separate subnet IDs.
+func managersOf(family kea.Family, resources []lifecycle.Resource) managers {
 	m := managers{}
 	for _, r := range resources {
-		if lifecycle.ObserveOnly(r) {
+		if lifecycle.ObserveOnly(r) || convert.FamilyOf(r) != family {
 			continue
 		}
 		for _, o := range objectsOf(r) {
@@ -44,15 +45,15 @@ func objectsOf(r lifecycle.Resource) (out []object) {
 		if prefix, err := convert.SubnetPrefix(r.Spec.ForProvider.Subnet); err == nil {
 			out = append(out, object{subnet: kea.SubnetRef{Prefix: prefix}})
 		}
-	case *v1alpha1.KeaReservation:
-		device, err := convert.ReservationDevice(r.Spec.ForProvider)
+	default:
+		device, err := convert.DeviceOf(r)
 		if err != nil {
 			return nil
 		}
-		if ref, err := convert.ReservationSubnet(r.Spec.ForProvider); err == nil {
+		if ref, err := convert.SubnetOf(r); err == nil {
 			out = append(out, object{ref, device})
 		}
-		if id := convert.SubnetID(r.Status.AtProvider.SubnetID); id != 0 {
+		if id := convert.SubnetID(convert.StatusOf(r).SubnetID); id != 0 {
 			out = append(out, object{kea.SubnetRef{ID: id}, device})
 		}
 	}

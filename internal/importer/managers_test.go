@@ -30,7 +30,7 @@ func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 		t.Fatal(err)
 	}
 	defer set.Close()
-	result, err := Import(t.Context(), set, o)
+	result, err := Import(t.Context(), []*servers.Set{set}, o)
 	var notes strings.Builder
 	if err != nil || result.WriteNotes(&notes) != nil {
 		t.Fatal(err)

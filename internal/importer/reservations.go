@@ -14,10 +14,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/manifest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
@@ -66,7 +65,7 @@ func (im *importer) importReservations(ctx context.Context) error {
 	var parts []*importer
 	var wg sync.WaitGroup
 	for chunk := range slices.Chunk(hosts, len(hosts)/runtime.GOMAXPROCS(0)+1) {
-		part := &importer{Options: im.Options, set: im.set, servers: im.servers, managers: im.managers}
+		part := &importer{Options: im.Options, set: im.set, servers: im.servers, managers: im.managers, result: &Result{}}
 		parts = append(parts, part)
 		wg.Go(func() {
 			for _, h := range chunk {
@@ -82,6 +81,7 @@ func (im *importer) importReservations(ctx context.Context) error {
 	wg.Wait()
 	for _, part := range parts {
 		im.result.Reservations = append(im.result.Reservations, part.result.Reservations...)
+		im.result.Reservations6 = append(im.result.Reservations6, part.result.Reservations6...)
 		im.result.Notes = append(im.result.Notes, part.result.Notes...)
 	}
 	return ctx.Err()
@@ -123,30 +123,30 @@ func (im *importer) keyOf(c hostCopy) hostKey {
 
 // importReservation adds the manifest of a reservation, or returns the reason to skip it.
 func (im *importer) importReservation(h *host) error {
-	first := h.copies[0]
-	r, err := h.agreed()
+	first, kind := h.copies[0], im.kind()
+	r, err := h.agreed(kind.name)
 	if err != nil {
 		return err
 	}
 	for _, c := range h.copies {
 		byPrefix, byID := kea.SubnetRef{Prefix: c.server.prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
-		if err := im.managers.checkUnmanaged(v1alpha1.KeaReservationKind, object{byPrefix, h.device}, object{byID, h.device}); err != nil {
+		if err := im.managers.checkUnmanaged(kind.name, object{byPrefix, h.device}, object{byID, h.device}); err != nil {
 			return err
 		}
 	}
 	if r.SubnetID != 0 && !first.server.mayHave(kea.SubnetRef{ID: r.SubnetID}) {
 		return fmt.Errorf("server %s has no subnet with this ID", first.server.Name)
 	}
-	spec, omitted, err := convert.ImportReservation(r, h.prefix, first.server.definitions(), manifest.ValidateParameters)
+	spec, omitted, err := convert.ImportReservation(im.set.Family(), r, h.prefix, first.server.definitions(), kind.validate)
 	if err != nil {
 		return err
 	}
-	moves, err := im.checkReserved(spec)
+	moves, err := im.checkReserved(kind.resource(spec))
 	switch {
 	case err != nil:
 		return err
 	case moves && im.Manage:
-		return errors.New(wouldMove + ": import it without --manage, or set hosts.storage (KEA_HOSTS_STORAGE) to Memory")
+		return fmt.Errorf("%s: import it without --manage, or set %s to Memory", wouldMove, storageSetting[im.set.Family()])
 	case moves:
 		im.note(Caution, h.String(), wouldMove+" once managementPolicies allows changes")
 	}
@@ -154,17 +154,19 @@ func (im *importer) importReservation(h *host) error {
 		im.noteOmissions(h.String(), omitted)
 		im.noteUnmarkable(h.String(), r.OptionData)
 	}
-	im.result.Reservations = append(im.result.Reservations, newManifest(im.Options, v1alpha1.KeaReservationKind, reservationName(h.hostKey, r.Hostname), spec))
+	kind.add(im, reservationName(h.hostKey, r.Hostname), spec)
 	return nil
 }
 
 const wouldMove = "the provider would move it from Kea's memory to the hosts-database"
 
+var storageSetting = [...]string{kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)", kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)"}
+
 // agreed returns the reservation if its copies are equal and have no owner.
-func (h *host) agreed() (first kea.Reservation, err error) {
+func (h *host) agreed(kind string) (first kea.Reservation, err error) {
 	for i, c := range h.copies {
 		r := c.Reservation()
-		if owned := checkUnowned(v1alpha1.KeaReservationKind, r.UserContext); owned != nil {
+		if owned := checkUnowned(kind, r.UserContext); owned != nil {
 			return r, owned
 		}
 		if i == 0 {
@@ -184,11 +186,11 @@ func fieldNames(differences []reservation.Difference) string {
 	return strings.Join(names, ", ")
 }
 
-// checkReserved returns an error unless the provider would report a spec as Ready without changing
+// checkReserved returns an error unless the provider would report a resource as Ready without changing
 // the reservation's content on any server. moves reports whether the provider would move the
 // reservation to another store.
-func (im *importer) checkReserved(spec v1alpha1.KeaReservationParameters) (moves bool, _ error) {
-	desired, err := convert.DesiredReservation(&v1alpha1.KeaReservation{Spec: v1alpha1.KeaReservationSpec{ForProvider: spec}})
+func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
+	desired, err := convert.DesiredReservation(r)
 	if err != nil {
 		return false, err
 	}

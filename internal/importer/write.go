@@ -9,12 +9,15 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 
 	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // WriteYAML writes one YAML document for each manifest, subnets first.
@@ -58,17 +61,26 @@ func (r Result) WriteNotes(to io.Writer) error {
 		counts[n.Kind]++
 		put(out, n.String(), "\n")
 	}
-	put(out, fmt.Sprintf("KeaSubnets: %d, KeaReservations: %d, skipped: %d, omitted settings: %d\n",
-		len(r.Subnets), len(r.Reservations), counts[Skipped], counts[Omitted]))
+	// A count of zero would be misleading for servers that were not read.
+	if slices.Contains(r.Families, kea.DHCPv4) {
+		put(out, fmt.Sprintf("KeaSubnets: %d, KeaReservations: %d, ", len(r.Subnets), len(r.Reservations)))
+	}
+	if slices.Contains(r.Families, kea.DHCPv6) {
+		put(out, fmt.Sprintf("KeaReservation6s: %d, ", len(r.Reservations6)))
+	}
+	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d\n", counts[Skipped], counts[Omitted]))
 	return flush(out)
 }
 
 func (r Result) manifests() []any {
-	out := make([]any, 0, len(r.Subnets)+len(r.Reservations))
+	out := make([]any, 0, len(r.Subnets)+len(r.Reservations)+len(r.Reservations6))
 	for _, m := range r.Subnets {
 		out = append(out, m)
 	}
 	for _, m := range r.Reservations {
+		out = append(out, m)
+	}
+	for _, m := range r.Reservations6 {
 		out = append(out, m)
 	}
 	return out

@@ -103,7 +103,8 @@ func (d *decoder) decodeValue(source Source, value any) {
 	case d.schemas[kind] != nil:
 		d.decodeResource(source, object, kind)
 	case group == v1alpha1.Group && !strings.Contains(kind, v1alpha1.ProviderConfigKind):
-		d.report(source, fmt.Sprintf("unknown kind %q in %s: use %s or %s", kind, group, v1alpha1.KeaReservationKind, v1alpha1.KeaSubnetKind))
+		d.report(source, fmt.Sprintf("unknown kind %q in %s: use %s, %s or %s",
+			kind, group, v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind))
 	default:
 		d.out.OtherKinds[kind]++
 	}
@@ -138,8 +139,11 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 	v.validate(d.schemas[kind], object, stored)
 
 	var r lifecycle.Resource = &v1alpha1.KeaReservation{ObjectMeta: meta}
-	if kind == v1alpha1.KeaSubnetKind {
+	switch kind {
+	case v1alpha1.KeaSubnetKind:
 		r = &v1alpha1.KeaSubnet{ObjectMeta: meta}
+	case v1alpha1.KeaReservation6Kind:
+		r = &v1alpha1.KeaReservation6{ObjectMeta: meta}
 	}
 	if len(v.problems) == 0 {
 		text, err := json.Marshal(object)

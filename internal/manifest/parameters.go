@@ -15,14 +15,17 @@ import (
 
 // ValidateParameters returns the reasons why the API server would reject a new resource with this
 // spec.forProvider, or nil. Field paths in the error are relative to spec.forProvider.
-func ValidateParameters[P v1alpha1.KeaReservationParameters | v1alpha1.KeaSubnetParameters](parameters P) error {
+func ValidateParameters[P v1alpha1.KeaReservationParameters | v1alpha1.KeaReservation6Parameters | v1alpha1.KeaSubnetParameters](parameters P) error {
 	all, err := schemas()
 	if err != nil {
 		return err
 	}
 	kind := v1alpha1.KeaReservationKind
-	if _, isSubnet := any(&parameters).(*v1alpha1.KeaSubnetParameters); isSubnet {
+	switch any(&parameters).(type) {
+	case *v1alpha1.KeaSubnetParameters:
 		kind = v1alpha1.KeaSubnetKind
+	case *v1alpha1.KeaReservation6Parameters:
+		kind = v1alpha1.KeaReservation6Kind
 	}
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&parameters)
 	if err != nil {

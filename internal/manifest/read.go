@@ -33,11 +33,14 @@ type Options struct {
 // A Key identifies a managed resource.
 type Key struct{ Kind, Namespace, Name string }
 
-// KeyOf returns the key of a KeaSubnet or a KeaReservation.
+// KeyOf returns the key of a managed resource.
 func KeyOf(r lifecycle.Resource) Key {
 	kind := v1alpha1.KeaReservationKind
-	if _, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
+	switch r.(type) {
+	case *v1alpha1.KeaSubnet:
 		kind = v1alpha1.KeaSubnetKind
+	case *v1alpha1.KeaReservation6:
+		kind = v1alpha1.KeaReservation6Kind
 	}
 	return Key{kind, r.GetNamespace(), r.GetName()}
 }
@@ -45,7 +48,7 @@ func KeyOf(r lifecycle.Resource) Key {
 // String returns for example "KeaSubnet default/office".
 func (k Key) String() string { return k.Kind + " " + k.Namespace + "/" + k.Name }
 
-// An Object is a valid KeaSubnet or KeaReservation with its defaults, and without a status.
+// An Object is a valid managed resource with its defaults, and without a status.
 type Object struct {
 	Resource lifecycle.Resource
 	Source   Source

@@ -39,8 +39,9 @@ type schema struct {
 
 // crdFiles names the embedded CRD of each kind.
 var crdFiles = map[string]string{
-	v1alpha1.KeaReservationKind: "provider-kea/crds/kea.crossplane.io_keareservations.yaml",
-	v1alpha1.KeaSubnetKind:      "provider-kea/crds/kea.crossplane.io_keasubnets.yaml",
+	v1alpha1.KeaReservationKind:  "provider-kea/crds/kea.crossplane.io_keareservations.yaml",
+	v1alpha1.KeaReservation6Kind: "provider-kea/crds/kea.crossplane.io_keareservation6s.yaml",
+	v1alpha1.KeaSubnetKind:       "provider-kea/crds/kea.crossplane.io_keasubnets.yaml",
 }
 
 // schemas returns the schema of each kind.

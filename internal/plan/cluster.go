@@ -21,36 +21,43 @@ import (
 
 // A Cluster contains what a plan needs to know about the cluster.
 type Cluster struct {
-	// Stored contains the KeaSubnets and KeaReservations of all namespaces.
+	// Stored contains the managed resources of all namespaces.
 	Stored map[manifest.Key]lifecycle.Resource
 
 	// config provides access, formerClusterUIDs and subnetTemplate.
 	config v1alpha1.ClusterProviderConfigSpec
+	// isConfigStored is false if the servers come from flags or variables.
+	isConfigStored bool
 	// labels contains the labels of each namespace, if config has spec.access.
 	labels map[string]map[string]string
 }
 
 // ReadCluster reads the cluster of a target. It works before the provider's CRDs are installed.
 func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
-	stored, err := ReadResources(ctx, t.Kube)
+	stored, err := ReadResources(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{Stored: stored, config: t.Spec, labels: map[string]map[string]string{}}
+	c := &Cluster{Stored: stored, config: t.Spec, isConfigStored: t.Stored, labels: map[string]map[string]string{}}
 	if err := c.readAccess(ctx, t); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-// ReadResources returns the KeaSubnets and KeaReservations of all namespaces.
-func ReadResources(ctx context.Context, kube client.Reader) (map[manifest.Key]lifecycle.Resource, error) {
+// ReadResources returns the managed resources of all namespaces in the cluster of a target.
+func ReadResources(ctx context.Context, t *connection.Target) (map[manifest.Key]lifecycle.Resource, error) {
 	stored := map[manifest.Key]lifecycle.Resource{}
 	store := func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r }
-	if err := list(ctx, kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
+	if err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
 		return nil, err
 	}
-	if err := list(ctx, kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
+	if err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
+		return nil, err
+	}
+	// A user without kea-dhcp6 servers needs no permission for their kind.
+	err := list(ctx, t.Kube, "KeaReservation6s", &v1alpha1.KeaReservation6List{}, store)
+	if err != nil && (t.DHCP6 != nil || !kerrors.IsForbidden(err)) {
 		return nil, err
 	}
 	return stored, nil

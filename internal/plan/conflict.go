@@ -17,12 +17,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
 // claims are the values that only one resource can have in Kea.
 type claims struct {
+	family   kea.Family
 	subnetID int64
-	// prefix is set for a KeaSubnet. device and address are set for a KeaReservation.
+	// prefix is set for a KeaSubnet, and device for a reservation. Only byAddress sets address.
 	prefix  netip.Prefix
 	device  kea.Identifier
 	address netip.Addr
@@ -33,13 +35,31 @@ func claimsOf(r lifecycle.Resource) (c claims) {
 	switch r := r.(type) {
 	case *v1alpha1.KeaSubnet:
 		c.prefix, c.subnetID = prefixOf(r), ptr.Deref(cmp.Or(r.Spec.ForProvider.SubnetID, r.Status.AtProvider.SubnetID), 0)
-	case *v1alpha1.KeaReservation:
-		spec, status := r.Spec.ForProvider, r.Status.AtProvider
-		c.subnetID = ptr.Deref(status.SubnetID, 0)
-		c.device, _ = convert.ReservationDevice(spec)
-		c.address, _ = netip.ParseAddr(cmp.Or(spec.IPAddress, status.IPAddress, ptr.Deref(status.Lease, v1alpha1.Lease{}).IPAddress))
+	default:
+		c.family, c.subnetID = convert.FamilyOf(r), ptr.Deref(convert.StatusOf(r).SubnetID, 0)
+		c.device, _ = convert.DeviceOf(r)
 	}
 	return c
+}
+
+// addressesOf returns the addresses that a reconciled resource has or asks for.
+func addressesOf(r lifecycle.Resource) []netip.Addr {
+	if _, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
+		return nil
+	}
+	if wanted := convert.SpecOf(r).Addresses(); len(wanted) > 0 {
+		return wanted
+	}
+	status := convert.StatusOf(r)
+	if leased, err := netip.ParseAddr(ptr.Deref(status.Lease, v1alpha1.Lease{}).IPAddress); err == nil && status.IPAddress == "" {
+		return []netip.Addr{leased}
+	}
+	return status.Addresses()
+}
+
+// byAddress returns the claims that identify an address of a reservation in Kea.
+func byAddress(c claims, address netip.Addr) claims {
+	return claims{subnetID: c.subnetID, address: address}
 }
 
 // byObject returns the claims that identify the object in Kea.
@@ -47,7 +67,7 @@ func byObject(c claims) claims {
 	if c.prefix.IsValid() {
 		return claims{prefix: c.prefix}
 	}
-	return claims{subnetID: c.subnetID, device: c.device}
+	return claims{family: c.family, subnetID: c.subnetID, device: c.device}
 }
 
 // warnOfDuplicates warns each resource whose object an older resource also manages. This happens only
@@ -86,7 +106,6 @@ func linkConflicts(items []*item) {
 	if !slices.ContainsFunc(items, func(it *item) bool { return it.entry.Action == Blocked }) {
 		return
 	}
-	byAddress := func(c claims) claims { return claims{subnetID: c.subnetID, address: c.address} }
 	holders, subnets := map[claims]*item{}, []*item(nil)
 	for _, it := range items {
 		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
@@ -95,8 +114,9 @@ func linkConflicts(items []*item) {
 		holders[byObject(it.claims)] = it
 		if it.claims.prefix.IsValid() {
 			subnets = append(subnets, it)
-		} else {
-			holders[byAddress(it.claims)] = it
+		}
+		for _, a := range it.addresses {
+			holders[byAddress(it.claims, a)] = it
 		}
 	}
 	subnetWith := func(conflicts func(claims) bool) *item {
@@ -108,9 +128,14 @@ func linkConflicts(items []*item) {
 	warned := map[*item]bool{}
 	for _, it := range items {
 		var holder *item
+		var contested netip.Addr
 		switch it.entry.Reason {
 		case string(v1alpha1.ReasonAddressConflict):
-			holder = holders[byAddress(it.claims)]
+			for _, a := range it.addresses {
+				if h := holders[byAddress(it.claims, a)]; h != nil {
+					holder, contested = h, a
+				}
+			}
 		case string(v1alpha1.ReasonOwnedByAnother):
 			holder = holders[byObject(it.claims)]
 		case string(v1alpha1.ReasonSubnetOverlaps):
@@ -124,7 +149,8 @@ func linkConflicts(items []*item) {
 		it.entry.ConflictsWith = &holder.entry.Reference
 		if holder.entry.Action == Create && it.entry.Reason == string(v1alpha1.ReasonAddressConflict) {
 			// The controller's message describes the other reservation as existing.
-			it.entry.Message = "another resource in this plan also asks for " + it.claims.address.String() + ": choose another spec.forProvider.ipAddress"
+			it.entry.Message = "another resource in this plan also asks for " + contested.String() +
+				reservation.InFamily(it.claims.family, ": choose another spec.forProvider.ipAddress")
 		}
 		if holder.entry.Action == Create && !warned[holder] {
 			warned[holder] = true

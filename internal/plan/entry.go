@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/dryrun"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
@@ -141,17 +142,12 @@ func (r reconciled) addWarnings(e *Entry) {
 
 // objectOf describes the object in Kea that a resource names.
 func objectOf(r lifecycle.Resource) string {
-	switch r := r.(type) {
-	case *v1alpha1.KeaSubnet:
-		return "subnet " + prefixOf(r).String()
-	case *v1alpha1.KeaReservation:
-		p := r.Spec.ForProvider
-		device := claimsOf(r).device.ExternalName()
-		if p.SubnetID != nil {
-			return fmt.Sprintf("%s in subnet-id %d", device, *p.SubnetID)
-		}
-		return printable(device + " in " + p.Subnet)
-	default:
-		return ""
+	if s, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
+		return "subnet " + prefixOf(s).String()
 	}
+	p, device := convert.SpecOf(r), claimsOf(r).device.ExternalName()
+	if p.SubnetID != nil {
+		return fmt.Sprintf("%s in subnet-id %d", device, *p.SubnetID)
+	}
+	return printable(device + " in " + p.Subnet)
 }

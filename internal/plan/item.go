@@ -5,6 +5,7 @@ package plan
 import (
 	"encoding/json"
 	"maps"
+	"net/netip"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
 )
@@ -22,6 +24,8 @@ type item struct {
 	entry    *Entry
 	// claims describes the resource's object in Kea after its last reconcile.
 	claims claims
+	// addresses are the addresses that a reservation has or asks for.
+	addresses []netip.Addr
 	// refusal is the message of the stored Refused condition, which a reconcile overwrites.
 	refusal string
 	// reconciles counts how often the resource has been reconciled.
@@ -54,9 +58,13 @@ func asApplied(r, stored lifecycle.Resource) {
 		if r.Spec.ForProvider.IPAddress == "" {
 			r.Spec.ForProvider.IPAddress = s.Spec.ForProvider.IPAddress
 		}
-		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec)
-		// DeepEqual ignores the difference between an empty list, which is managed, and no list.
-		sameSpec = sameSpec && (r.Spec.ForProvider.ClientClasses == nil) == (s.Spec.ForProvider.ClientClasses == nil)
+		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec) && managesSameLists(r, s)
+	case *v1alpha1.KeaReservation6:
+		s := stored.(*v1alpha1.KeaReservation6)
+		if r.Spec.ForProvider.IPAddresses == nil {
+			r.Spec.ForProvider.IPAddresses = s.Spec.ForProvider.IPAddresses
+		}
+		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec) && managesSameLists(r, s)
 	case *v1alpha1.KeaSubnet:
 		s := stored.(*v1alpha1.KeaSubnet)
 		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec)
@@ -69,6 +77,12 @@ func asApplied(r, stored lifecycle.Resource) {
 	r.SetCreationTimestamp(stored.GetCreationTimestamp())
 	r.SetDeletionTimestamp(stored.GetDeletionTimestamp())
 	r.SetAnnotations(mergedAnnotations(r.GetAnnotations(), stored.GetAnnotations()))
+}
+
+// managesSameLists distinguishes an empty list of classes, which is managed, from no list. DeepEqual
+// ignores that difference.
+func managesSameLists(a, b lifecycle.Resource) bool {
+	return (convert.SpecOf(a).ClientClasses == nil) == (convert.SpecOf(b).ClientClasses == nil)
 }
 
 // mergedAnnotations returns the stored annotations with those of a manifest applied. An annotation

@@ -30,6 +30,7 @@ const unknownCluster = "unknown"
 type marker struct {
 	ownership.Owner
 
+	family kea.Family
 	// device is set for a reservation, and subnet for a subnet.
 	device kea.Identifier
 	subnet kea.Subnet
@@ -37,10 +38,14 @@ type marker struct {
 
 func (m marker) key() manifest.Key {
 	namespace, name, _ := strings.Cut(m.Resource, "/")
-	if m.device.IsZero() {
-		return manifest.Key{Kind: v1alpha1.KeaSubnetKind, Namespace: namespace, Name: name}
+	key := manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}
+	switch {
+	case m.device.IsZero():
+		key.Kind = v1alpha1.KeaSubnetKind
+	case m.family == kea.DHCPv6:
+		key.Kind = v1alpha1.KeaReservation6Kind
 	}
-	return manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}
+	return key
 }
 
 // inferCluster replaces the cluster with what the ownership markers in Kea reveal about it. It sets
@@ -48,23 +53,29 @@ func (m marker) key() manifest.Key {
 //
 // Every resource that a marker names is assumed to exist, and is returned in others. Otherwise the
 // plan would let a manifest inherit the object of a resource that it does not know.
-func inferCluster(ctx context.Context, set *servers.Set, items []*item) (others []lifecycle.Resource, note string, _ error) {
-	markers, err := subnetMarkers(ctx, set, items)
+func (o Options) inferCluster(ctx context.Context, items []*item) (others []lifecycle.Resource, note string, _ error) {
+	markers, err := subnetMarkers(ctx, o.Servers, items)
 	if err != nil {
 		return nil, "", err
 	}
-	set.Mirror.EachMarker(func(device kea.Identifier, o ownership.Owner) {
-		markers = append(markers, marker{Owner: o, device: device})
-	})
+	for _, set := range o.sets() {
+		set.Mirror.EachMarker(func(device kea.Identifier, owner ownership.Owner) {
+			markers = append(markers, marker{Owner: owner, family: set.Family(), device: device})
+		})
+	}
 	planned := make(map[manifest.Key]lifecycle.Resource, len(items))
 	for _, it := range items {
 		planned[manifest.KeyOf(it.resource)] = it.resource
 	}
-	if set.Cluster = likeliestCluster(markers, planned); set.Cluster == unknownCluster {
+	cluster := likeliestCluster(markers, planned)
+	for _, set := range o.sets() {
+		set.Cluster = cluster
+	}
+	if cluster == unknownCluster {
 		return nil, "", nil
 	}
 	for _, m := range markers {
-		if m.Cluster != set.Cluster {
+		if m.Cluster != cluster {
 			continue
 		}
 		switch r := planned[m.key()].(type) {
@@ -78,7 +89,7 @@ func inferCluster(ctx context.Context, set *servers.Set, items []*item) (others 
 		}
 	}
 	return others, fmt.Sprintf("No cluster was read. The plan assumes that your cluster has the UID %s, which it found in ownership markers, "+
-		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(set.Cluster)), nil
+		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(cluster)), nil
 }
 
 // likeliestCluster returns the UID whose markers name the most planned resources. The total number
@@ -104,13 +115,16 @@ func likeliestCluster(markers []marker, planned map[manifest.Key]lifecycle.Resou
 // placeholder returns a resource that stands for the owner in a marker.
 func (m marker) placeholder() lifecycle.Resource {
 	var r lifecycle.Resource
-	if m.device.IsZero() {
+	var spec convert.ReservationSpec
+	spec.HWAddress, spec.Identifier = convert.ImportDevice(m.device)
+	switch m.key().Kind {
+	case v1alpha1.KeaSubnetKind:
 		s := &v1alpha1.KeaSubnet{}
 		s.Spec.ForProvider.Subnet, r = m.subnet.Prefix.String(), s
-	} else {
-		h := &v1alpha1.KeaReservation{}
-		h.Spec.ForProvider.HWAddress, h.Spec.ForProvider.Identifier = convert.ImportDevice(m.device)
-		r = h
+	case v1alpha1.KeaReservation6Kind:
+		r = &v1alpha1.KeaReservation6{Spec: v1alpha1.KeaReservation6Spec{ForProvider: spec.Parameters6()}}
+	default:
+		r = &v1alpha1.KeaReservation{Spec: v1alpha1.KeaReservationSpec{ForProvider: spec.KeaReservationParameters}}
 	}
 	r.SetNamespace(m.key().Namespace)
 	r.SetName(m.key().Name)

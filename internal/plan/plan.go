@@ -12,12 +12,15 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/dryrun"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -28,12 +31,30 @@ import (
 type Options struct {
 	// Servers is the result of servers.ReadOnce. A plan modifies its mirror, so it serves one plan.
 	Servers *servers.Set
+	// Servers6 is the same for kea-dhcp6. It is nil if no such server was selected.
+	Servers6 *servers.Set
 	// Config is the provider configuration of the servers. Resources of others are skipped.
 	Config connection.Ref
 	// Cluster is nil if the plan is made without a cluster.
 	Cluster *Cluster
 	// ManagementPolicies is the value of --enable-management-policies.
 	ManagementPolicies bool
+}
+
+// sets returns the servers of each family that was read.
+func (o Options) sets() []*servers.Set {
+	if o.Servers6 == nil {
+		return []*servers.Set{o.Servers}
+	}
+	return []*servers.Set{o.Servers, o.Servers6}
+}
+
+// serversOf returns the servers of a family, or nil if there are none.
+func (o Options) serversOf(family kea.Family) *servers.Set {
+	if family == kea.DHCPv6 {
+		return o.Servers6
+	}
+	return o.Servers
 }
 
 // Files plans the resources in manifests, and modifies them.
@@ -63,7 +84,7 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	if o.Cluster == nil {
 		var note string
 		var err error
-		if others, note, err = inferCluster(ctx, o.Servers, items); err != nil {
+		if others, note, err = o.inferCluster(ctx, items); err != nil {
 			return nil, err
 		}
 		if note != "" {
@@ -114,10 +135,13 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 			it.entry.Action, it.entry.Message = Skipped, printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
 		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
 			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
+		case o.serversOf(convert.FamilyOf(it.resource)) == nil && it.entry.Action == "":
+			o.reportNoDHCP6(it.entry)
 		}
 	}
-	newPlanner(o, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
-	newPlanner(o, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf).run(ctx, items, others)
+	newPlanner(o, o.Servers, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
+	newPlanner(o, o.Servers, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf).run(ctx, items, others)
+	newPlanner(o, o.Servers6, keareservation.Kind[*v1alpha1.KeaReservation6], keareservation.TopicsOf).run(ctx, items, others)
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
 	}
@@ -130,9 +154,22 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	return nil
 }
 
+// reportNoDHCP6 fills in the entry of a KeaReservation6 for which no servers were read.
+func (o Options) reportNoDHCP6(e *Entry) {
+	if o.Cluster != nil && o.Cluster.isConfigStored {
+		e.Action, e.Reason = Blocked, string(xpv2.ReasonReconcileError)
+		e.Message = printable(o.Config.Path() + " has no kea-dhcp6 servers: add them to its spec.dhcp6")
+		return
+	}
+	e.Action, e.Message = Unknown, "no kea-dhcp6 server is selected: add --kea-dhcp6-url URL, or set KEA_DHCP6_URL"
+}
+
 // summarize sorts the entries by kind, keeping their order within a kind, and counts them.
 func (r *Report) summarize() {
-	kinds := []string{vitistack.NetworkNamespaceKind, v1alpha1.KeaSubnetKind, vitistack.NetworkConfigurationKind, v1alpha1.KeaReservationKind}
+	kinds := []string{
+		vitistack.NetworkNamespaceKind, v1alpha1.KeaSubnetKind, vitistack.NetworkConfigurationKind,
+		v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind,
+	}
 	slices.SortStableFunc(r.Entries, func(a, b *Entry) int { return cmp.Compare(slices.Index(kinds, a.Kind), slices.Index(kinds, b.Kind)) })
 	for _, e := range r.Entries {
 		r.Summary[e.Action]++
@@ -142,26 +179,46 @@ func (r *Report) summarize() {
 
 // newReport returns a report without entries, which describes how much of Kea could be read.
 func (o Options) newReport() *Report {
-	r := &Report{Complete: true, Summary: map[Action]int{}, Notes: []string{}, Entries: []*Entry{}, sharedStore: o.Servers.IsShared()}
+	r := &Report{Complete: true, Summary: map[Action]int{}, Notes: []string{}, Entries: []*Entry{}}
 	for _, f := range formats {
 		r.Summary[f.action] = 0
 	}
-	for _, s := range o.Servers.All() {
-		r.Servers = append(r.Servers, Server{Name: s.Name})
-		result := s.Result()
-		if n := result.Unparsable + len(result.UnreadableRows); n > 0 {
-			r.note("The plan ignores %d unreadable reservations or leases on server %s. Run provider doctor for details.", n, s.Name)
-		}
-		if result.DatabaseUnknown {
-			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", s.Name)
-		}
+	for _, set := range o.sets() {
+		r.addServers(set)
 	}
-	for i, status := range o.Servers.Servers() {
-		if status.Err != nil {
-			r.Complete, r.Servers[i].Error = false, printable(status.Err.Error())
-		}
+	r.namesServers = map[string]bool{
+		v1alpha1.KeaSubnetKind:       len(o.Servers.All()) > 1,
+		v1alpha1.KeaReservationKind:  hasSeveralStores(o.Servers),
+		v1alpha1.KeaReservation6Kind: hasSeveralStores(o.Servers6),
 	}
 	return r
+}
+
+// hasSeveralStores reports whether the servers can receive different writes of a reservation.
+func hasSeveralStores(set *servers.Set) bool {
+	return set != nil && len(set.All()) > 1 && !set.IsShared()
+}
+
+// addServers adds the servers of one family.
+func (r *Report) addServers(set *servers.Set) {
+	statuses := set.Servers()
+	for i, s := range set.All() {
+		server := Server{Name: s.Name}
+		if family := set.Family(); family != kea.DHCPv4 {
+			server.Daemon = family.Daemon()
+		}
+		result := s.Result()
+		if n := result.Unparsable + len(result.UnreadableRows); n > 0 {
+			r.note("The plan ignores %d unreadable reservations or leases on server %s. Run provider doctor for details.", n, server)
+		}
+		if result.DatabaseUnknown {
+			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", server)
+		}
+		if err := statuses[i].Err; err != nil {
+			r.Complete, server.Error = false, printable(err.Error())
+		}
+		r.Servers = append(r.Servers, server)
+	}
 }
 
 func (r *Report) note(format string, args ...any) {

@@ -15,6 +15,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // maxReconciles bounds the reconciles of one resource, and so the time for a pathological input.
@@ -24,6 +25,8 @@ const maxReconciles = 16
 type planner[T lifecycle.Resource] struct {
 	Options
 
+	// set contains the servers of the kind. If it is nil, all items of the kind have an action.
+	set  *servers.Set
 	kind lifecycle.Kind[T]
 	// topics returns what a resource depends on in Kea.
 	topics func(T) []mirror.Topic
@@ -39,9 +42,11 @@ type planner[T lifecycle.Resource] struct {
 	queue      []*item
 }
 
-func newPlanner[T lifecycle.Resource](o Options, kind func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic) *planner[T] {
+func newPlanner[T lifecycle.Resource](o Options, set *servers.Set,
+	kind func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
+) *planner[T] {
 	p := &planner[T]{
-		Options: o, topics: topics,
+		Options: o, set: set, topics: topics,
 		rivals: map[mirror.Topic][]T{}, claimants: map[mirror.Topic][]T{},
 		dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
 	}
@@ -146,7 +151,7 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 		// blocked, and keeping it would double the memory of a large plan.
 		mg = mg.DeepCopyObject().(T)
 	}
-	outcome, err := p.kind.ReconcileOnce(ctx, mg, p.Servers, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
+	outcome, err := p.kind.ReconcileOnce(ctx, mg, p.set, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
 	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
 		mg.SetConditions(xpv2.ReconcileError(err))
 	}
@@ -154,7 +159,7 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 	entry := result.entry(it.entry.Reference)
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)
-	it.claims = claimsOf(mg)
+	it.claims, it.addresses = claimsOf(mg), addressesOf(mg)
 	it.reconciles++
 
 	if contested && (len(run.Write.Servers) > 0 || lifecycle.Adopts(mg) && reasonChanged) {

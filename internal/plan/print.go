@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/dryrun"
 )
 
@@ -44,7 +43,7 @@ func (r *Report) Print(to io.Writer) error {
 	}
 	for _, s := range r.Servers {
 		if s.Error != "" {
-			line(fmt.Sprintf("Server %s could not be read: %s", s.Name, s.Error))
+			line(fmt.Sprintf("Server %s could not be read: %s", s, s.Error))
 		}
 	}
 	line(r.summary())
@@ -55,10 +54,9 @@ func (r *Report) Print(to io.Writer) error {
 }
 
 func (r *Report) details(e *Entry) (lines []string) {
-	isShared := r.sharedStore && e.Kind == v1alpha1.KeaReservationKind
 	switch {
 	case e.Object == "":
-	case len(e.Servers) > 0 && len(r.Servers) > 1 && !isShared:
+	case len(e.Servers) > 0 && r.namesServers[e.Kind]:
 		lines = append(lines, e.Object+", on "+strings.Join(e.Servers, ", "))
 	default:
 		lines = append(lines, e.Object)

@@ -10,6 +10,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -32,16 +33,17 @@ func (o Options) warnOfRefusal(it *item) {
 	if it.refusal != "" {
 		e.Warnings = append(e.Warnings, printable("this spec has already been refused: "+it.refusal))
 	}
+	family := convert.FamilyOf(it.resource)
 	for _, option := range optionsOf(it.resource) {
-		if option.Name == "" || cmp.Or(option.Space, kea.DefaultSpace) != kea.DefaultSpace {
+		if option.Name == "" || cmp.Or(option.Space, family.Space()) != family.Space() {
 			continue // Hook libraries and Kea itself define options in other spaces.
 		}
 		lacks := func(server string) bool {
-			c := o.Servers.Mirror.Settings(server).Configuration
+			c := o.serversOf(family).Mirror.Settings(server).Configuration
 			if c == nil {
 				return false
 			}
-			_, defined := kea.OptionData{Name: option.Name}.Definition(c.Globals.OptionDefinitions)
+			_, defined := kea.OptionData{Name: option.Name, Space: family.Space()}.Definition(c.Globals.OptionDefinitions)
 			return !defined
 		}
 		if slices.ContainsFunc(e.Servers, lacks) {
@@ -53,14 +55,13 @@ func (o Options) warnOfRefusal(it *item) {
 
 // optionsOf returns the options in a spec, including those of pools.
 func optionsOf(r lifecycle.Resource) (out []v1alpha1.OptionData) {
-	switch r := r.(type) {
-	case *v1alpha1.KeaReservation:
-		return r.Spec.ForProvider.OptionData
-	case *v1alpha1.KeaSubnet:
-		out = slices.Clone(r.Spec.ForProvider.OptionData)
-		for _, p := range r.Spec.ForProvider.Pools {
-			out = append(out, p.OptionData...)
-		}
+	s, isSubnet := r.(*v1alpha1.KeaSubnet)
+	if !isSubnet {
+		return convert.SpecOf(r).OptionData
+	}
+	out = slices.Clone(s.Spec.ForProvider.OptionData)
+	for _, p := range s.Spec.ForProvider.Pools {
+		out = append(out, p.OptionData...)
 	}
 	return out
 }

@@ -19,7 +19,7 @@ const (
 	Adopt Action = "adopt"
 	// Change updates an object that the resource already owns.
 	Change Action = "change"
-	// Delete deletes a KeaReservation that its NetworkConfiguration no longer needs.
+	// Delete deletes a resource that its NetworkConfiguration no longer needs.
 	Delete Action = "delete"
 	// Blocked means that the spec cannot be applied until someone removes an obstacle.
 	Blocked Action = "blocked"
@@ -79,8 +79,18 @@ type Entry struct {
 // A Server is a Kea server that the plan is for.
 type Server struct {
 	Name string `json:"name"`
+	// Daemon is "kea-dhcp6", or empty for kea-dhcp4. Servers of both daemons may have the same name.
+	Daemon string `json:"daemon,omitempty"`
 	// Error is why the server could not be read.
 	Error string `json:"error,omitempty"`
+}
+
+// String returns for example "kea1" or "kea1 of kea-dhcp6".
+func (s Server) String() string {
+	if s.Daemon == "" {
+		return s.Name
+	}
+	return s.Name + " of " + s.Daemon
 }
 
 // A Report is the result of a plan.
@@ -95,8 +105,8 @@ type Report struct {
 	Notes   []string `json:"notes"`
 	Entries []*Entry `json:"resources"`
 
-	// sharedStore means that a write through one server reaches all servers.
-	sharedStore bool
+	// namesServers contains the kinds for which the text names the servers of each write.
+	namesServers map[string]bool
 }
 
 // HasChanges reports whether the provider would write to Kea, or a resource would be blocked.

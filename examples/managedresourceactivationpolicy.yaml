@@ -12,3 +12,5 @@ spec:
   activate:
   - keareservations.kea.crossplane.io
   - keasubnets.kea.crossplane.io
+  # Only provider configurations with spec.dhcp6 need this kind.
+  - keareservation6s.kea.crossplane.io

@@ -1,4 +1,4 @@
-# A ProviderConfig serves only the KeaReservations and KeaSubnets in its own namespace. It can read
+# A ProviderConfig serves only the reservations and subnets in its own namespace. It can read
 # only Secrets in that namespace, so its Secret references need no namespace.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ProviderConfig

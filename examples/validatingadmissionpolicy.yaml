@@ -1,4 +1,4 @@
-# Makes the API server reject KeaReservations and KeaSubnets that spec.access of the
+# Makes the API server reject reservations and subnets that spec.access of the
 # ClusterProviderConfig "teams" does not allow. Without this policy, they are accepted and report
 # NotAllowed.
 #
@@ -19,7 +19,7 @@ spec:
     - apiGroups: [kea.crossplane.io]
       apiVersions: [v1alpha1]
       operations: [CREATE, UPDATE]
-      resources: [keareservations, keasubnets]
+      resources: [keareservations, keareservation6s, keasubnets]
   matchConditions:
   # Always allow updates to terminating resources, so that their finalizers can be removed.
   - name: not-deleting

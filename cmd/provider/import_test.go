@@ -29,7 +29,7 @@ func TestImportOptions(t *testing.T) {
 		"BadNamespace":   {flags: importCommand{Namespace: "DHCP"}, want: `cannot use --namespace "DHCP"`},
 		"Subnets":        {flags: importCommand{Subnet: []string{"10.0.0.7/24", "7"}}, want: "[10.0.0.0/24 subnet-id 7]"},
 		"Address":        {flags: importCommand{Subnet: []string{"10.0.0.7"}}, want: `"10.0.0.7" is not a subnet`},
-		"IPv6":           {flags: importCommand{Subnet: []string{"2001:db8::/64"}}, want: "is not a subnet"},
+		"IPv6":           {flags: importCommand{Subnet: []string{"2001:DB8:0::1/64"}}, want: "[2001:db8::/64]"},
 		"GlobalID":       {flags: importCommand{Subnet: []string{"0"}}, want: "is not a subnet"},
 	} {
 		o, err := tc.flags.options(tc.read)

@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -38,6 +39,7 @@ func configOf(uid string, keas ...*keatest.Server) servers.Config {
 }
 
 // planOf plans manifests. in is nil for a plan without a cluster.
+// The servers may belong to either family.
 func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server) *plan.Report {
 	t.Helper()
 	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
@@ -48,12 +50,18 @@ func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server
 	if in == nil {
 		uid = ""
 	}
-	set, err := servers.ReadOnce(t.Context(), configOf(uid, keas...), nil)
-	if err != nil {
-		t.Fatal(err)
+	o := plan.Options{Config: connection.DefaultRef, Cluster: in, ManagementPolicies: true}
+	for family, set := range map[kea.Family]**servers.Set{kea.DHCPv4: &o.Servers, kea.DHCPv6: &o.Servers6} {
+		own := slices.DeleteFunc(slices.Clone(keas), func(k *keatest.Server) bool { return k.ClientConfig().Family != family })
+		if len(own) == 0 {
+			continue
+		}
+		if *set, err = servers.ReadOnce(t.Context(), configOf(uid, own...), nil); err != nil {
+			t.Fatal(err)
+		}
+		defer (*set).Close()
 	}
-	defer set.Close()
-	report, err := plan.Files(t.Context(), plan.Options{Servers: set, Config: connection.DefaultRef, Cluster: in, ManagementPolicies: true}, manifests)
+	report, err := plan.Files(t.Context(), o, manifests)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/manifest"
@@ -20,15 +21,19 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// clusterWith returns a cluster that stores one KeaReservation with a Ready condition.
+// clusterWith returns a cluster that stores one reservation with a Ready condition.
 func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster {
 	t.Helper()
 	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := in.Objects[0].Resource.(*v1alpha1.KeaReservation)
-	r.Generation, r.CreationTimestamp, r.Status.AtProvider.SubnetID = 1, metav1.NewTime(time.Now().Add(-time.Hour)), new(int64(1))
+	r := in.Objects[0].Resource
+	r.SetGeneration(1)
+	r.SetCreationTimestamp(metav1.NewTime(time.Now().Add(-time.Hour)))
+	var status convert.ReservationStatus
+	status.SubnetID = new(int64(1))
+	convert.SetStatus(r, status)
 	r.SetConditions(ready.WithObservedGeneration(1))
 	return &plan.Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(r): r}}
 }

@@ -78,18 +78,21 @@ func (p *recordingProxy) take() []string {
 // so that a write command on that list fails the test.
 var readCommand = regexp.MustCompile(`^list-commands$|-list$|-get($|-)`)
 
-// readOnlyManifests would add a subnet and a reservation, and adopt and change a subnet.
+// readOnlyManifests would add a subnet and a reservation of each family, and adopt and change a subnet.
 const readOnlyManifests = `
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: new}, spec: {forProvider: {subnet: 10.9.0.0/24}}}
 ---
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet, metadata: {name: old}, spec: {forProvider: {subnet: 10.123.0.0/24, validLifetime: 2h}}}
 ---
 {apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: vm}, spec: {forProvider: {subnet: 10.123.0.0/24, hwAddress: "02:00:00:00:00:02", ipAddress: 10.123.0.12}}}
+---
+{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation6, metadata: {name: vm}, spec: {forProvider: {subnetId: 1, hwAddress: "02:00:00:00:00:02", ipAddresses: ["2001:db8:123::12"]}}}
 `
 
 // TestCommandsSendNoWrites runs the commands against servers to which the controllers would send a
 // write before any resource exists: network4-del to dissolve a leftover temporary network, and
-// reservation-del to find out whether there is a hosts-database.
+// reservation-del to find out whether there is a hosts-database. Each case has a kea-dhcp4 and a
+// kea-dhcp6.
 func TestCommandsSendNoWrites(t *testing.T) {
 	dir := t.TempDir()
 	program, err := testenv.BuildProvider(dir, false)
@@ -122,13 +125,16 @@ func TestCommandsSendNoWrites(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			proxy := startRecordingProxy(t, testenv.StartKea(t, tc.options), tc.forbidden)
+			proxy6 := startRecordingProxy(t, testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Postgres: tc.options.Postgres}), tc.forbidden)
 			config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
 			config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: proxy.url}}
 			config.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
+			config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: proxy6.url}}}
+			config.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
 			if err := kube.Create(t.Context(), config); err != nil {
 				t.Fatal(err)
 			}
-			direct, stored := " --kea-url "+proxy.url, " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/"+name
+			direct, stored := " --kea-url "+proxy.url+" --kea-dhcp6-url "+proxy6.url, " --kubeconfig kubeconfig --provider-config ClusterProviderConfig/"+name
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
@@ -140,10 +146,10 @@ func TestCommandsSendNoWrites(t *testing.T) {
 				var stdout, stderr strings.Builder
 				cmd.Stdout, cmd.Stderr = &stdout, &stderr
 				err := cmd.Run()
-				sent, out := proxy.take(), stdout.String()+stderr.String()
+				sent, out := append(proxy.take(), proxy6.take()...), stdout.String()+stderr.String()
 				// The exit status depends on the findings, but a command that fails prints no results.
-				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") {
-					t.Errorf("provider %s did not read the server: %v after the commands %v:\n%s", args, err, sent, out)
+				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") || !slices.Contains(sent, "lease6-get-page") {
+					t.Errorf("provider %s did not read both servers: %v after the commands %v:\n%s", args, err, sent, out)
 				}
 				if writes := slices.DeleteFunc(sent, readCommand.MatchString); len(writes) > 0 {
 					t.Errorf("provider %s sent %v", args, writes)

@@ -17,7 +17,8 @@ import (
 
 // targetFlags select the Kea servers that doctor, import and plan read.
 type targetFlags struct {
-	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a Kea server's control socket. Repeat the flag for each server. The default is the servers in the KEA_* variables."`
+	KeaURL         []string `name:"kea-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp4 server's control socket. Repeat the flag for each server. The default is the servers in the KEA_* variables."`
+	KeaDHCP6URL    []string `name:"kea-dhcp6-url" sep:"none" placeholder:"URL" help:"URL of a kea-dhcp6 server's control socket. Repeat the flag for each server. Replaces KEA_DHCP6_URL."`
 	ProviderConfig string   `placeholder:"KIND/[NAMESPACE/]NAME" help:"Read the servers and their credentials from a provider configuration in the cluster: ClusterProviderConfig/name or ProviderConfig/namespace/name."`
 
 	Username     string `placeholder:"NAME" help:"User name for Kea's basic authentication. Replaces KEA_BASIC_AUTH_USERNAME."`
@@ -93,7 +94,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 
 func (f *targetFlags) connectionFlags() environment.Flags {
 	return environment.Flags{
-		URLs: f.KeaURL, Username: f.Username, PasswordFile: f.PasswordFile,
+		URLs: f.KeaURL, DHCP6URLs: f.KeaDHCP6URL, Username: f.Username, PasswordFile: f.PasswordFile,
 		CAFile: f.CAFile, CertFile: f.CertFile, KeyFile: f.KeyFile, ServerName: f.TLSServerName, Insecure: f.InsecureSkipTLSVerify,
 	}
 }

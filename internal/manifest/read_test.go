@@ -61,6 +61,10 @@ func describe(m Manifests, err error) (lines []string) {
 func TestRead(t *testing.T) {
 	const first, a, b = "<stdin>:1 (document 1): ", "KeaReservation default/a", "KeaReservation default/b"
 	const field = first + "KeaReservation a: spec.forProvider."
+	const field6 = first + "KeaReservation6 a: spec.forProvider."
+	host6 := func(more string) string {
+		return strings.NewReplacer("KeaReservation", "KeaReservation6", "10.0.0.0/24", "2001:db8::/64").Replace(host("a", more))
+	}
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(host("a"))
 	if err != nil {
 		t.Fatal(err)
@@ -116,9 +120,18 @@ func TestRead(t *testing.T) {
 		"BrokenJSON":   {input: jsonHost("a") + "\n{\"kind\"", want: []string{"<stdin>:2 (document 2): invalid JSON: unexpected EOF"}},
 		"NotAnObject":  {input: "- a\n- b\n", want: []string{first + "the document is a list: it must be a Kubernetes object with apiVersion and kind"}},
 		"NoKind":       {input: "replicas: 2", want: []string{first + "apiVersion and kind must be set"}},
+		"DHCPv6": {
+			input: host("a") + "---\n" + host6("ipAddresses: ['2001:DB8::1', '2001:db8::2']"),
+			want:  []string{first + a, "<stdin>:9 (document 2): KeaReservation6 default/a"},
+		},
+		"DHCPv6Field": {input: host6("ipAddress: '2001:db8::1'"), want: []string{field6 + "ipAddress: unknown field: use ipAddresses"}},
+		"DHCPv6Spellings": {
+			input: host6("ipAddresses: ['2001:db8::1', '2001:DB8:0::01']"),
+			want:  []string{field6 + "ipAddresses lists an address twice, possibly in different spellings: remove the duplicate"},
+		},
 		"MisspelledKind": {
 			input: strings.Replace(host("a"), "Reservation", "Reservaton", 1),
-			want:  []string{first + `unknown kind "KeaReservaton" in kea.crossplane.io: use KeaReservation or KeaSubnet`},
+			want:  []string{first + `unknown kind "KeaReservaton" in kea.crossplane.io: use KeaReservation, KeaReservation6 or KeaSubnet`},
 		},
 		"OtherVersion": {
 			input: strings.Replace(host("a"), "v1alpha1", "v1", 1),

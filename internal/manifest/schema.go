@@ -204,6 +204,9 @@ func (s *schema) suggest(unknown string) string {
 	if unknown == "id" && s.properties["subnetId"] != nil {
 		return "use subnetId"
 	}
+	if strings.EqualFold(unknown, "ipAddress") && s.properties["ipAddresses"] != nil {
+		return "use ipAddresses"
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.properties)) {
 		if differsByOneLetter(strings.ToLower(name), strings.ToLower(unknown)) {
 			return "use " + name

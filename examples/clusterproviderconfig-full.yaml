@@ -26,6 +26,16 @@ spec:
     shared: false # true if all servers use the same hosts database
     dhcp4Only: false # true if kea-dhcp6 does not use the hosts database
     persist: Never # ConfigWrite saves subnets and in-memory reservations to Kea's configuration file
+  dhcp6: # default: no DHCPv6; credentials, tls and access also apply to these servers
+    servers:
+    - name: kea1
+      url: https://kea1.example.com:8006
+    - name: kea2
+      url: https://kea2.example.com:8006
+    hosts: # does not inherit from spec.hosts
+      storage: Auto
+      shared: false
+      persist: Never
   # Basic authentication. If you also set a client certificate, the provider sends both. Remove
   # whichever your servers do not require.
   credentials:

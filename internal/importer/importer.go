@@ -3,6 +3,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -234,7 +235,8 @@ func (im *importer) noteSubnetCommands() {
 	}
 }
 
-// checkUnowned returns an error if a user-context has an ownership marker.
+// checkUnowned returns an error if a user-context has an ownership marker. kind applies to a marker
+// that names no kind.
 func checkUnowned(kind string, userContext map[string]any) error {
 	switch owner, marked := ownership.MarkOf(userContext); {
 	case !marked:
@@ -242,6 +244,6 @@ func checkUnowned(kind string, userContext map[string]any) error {
 	case owner.Resource == "":
 		return fmt.Errorf("it has an unreadable ownership marker in %q of its user-context", kea.MarkerKey)
 	default:
-		return fmt.Errorf("it already belongs to %s %s", kind, owner.Resource)
+		return fmt.Errorf("it already belongs to %s %s", cmp.Or(owner.Kind, kind), owner.Resource)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -124,7 +125,7 @@ func (im *importer) keyOf(c hostCopy) hostKey {
 // importReservation adds the manifest of a reservation, or returns the reason to skip it.
 func (im *importer) importReservation(h *host) error {
 	first, kind := h.copies[0], im.kind()
-	r, err := h.agreed(kind.name)
+	r, err := h.agreed()
 	if err != nil {
 		return err
 	}
@@ -163,10 +164,10 @@ const wouldMove = "the provider would move it from Kea's memory to the hosts-dat
 var storageSetting = [...]string{kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)", kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)"}
 
 // agreed returns the reservation if its copies are equal and have no owner.
-func (h *host) agreed(kind string) (first kea.Reservation, err error) {
+func (h *host) agreed() (first kea.Reservation, err error) {
 	for i, c := range h.copies {
 		r := c.Reservation()
-		if owned := checkUnowned(kind, r.UserContext); owned != nil {
+		if owned := checkUnowned(v1alpha1.KeaReservationKind, r.UserContext); owned != nil {
 			return r, owned
 		}
 		if i == 0 {

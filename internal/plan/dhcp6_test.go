@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/plan"
 )
 
@@ -27,6 +28,10 @@ func newKea6(t *testing.T, owners ...string) *keatest.Server {
 	k := keatest.NewOffline(t, keatest.Options{DHCPv6: true, Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "2001:db8::/64")}})
 	for i, owner := range owners {
 		r := existing(i+1, "", owner)
+		if mark, marked := ownership.MarkOf(r.UserContext); marked {
+			mark.Kind = ownership.KindOf(kea.DHCPv6)
+			r.UserContext = ownership.WithMark(nil, mark, nil)
+		}
 		r.IPAddress = netip.MustParseAddr(fmt.Sprint("2001:db8::", i+1))
 		r.SetDelegatedPrefixes([]kea.DelegatedPrefix{{Prefix: fmt.Sprintf("2001:db8:%d::/56", i+1)}})
 		k.PutReservation(kea.TargetMemory, r)

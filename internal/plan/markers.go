@@ -30,7 +30,6 @@ const unknownCluster = "unknown"
 type marker struct {
 	ownership.Owner
 
-	family kea.Family
 	// device is set for a reservation, and subnet for a subnet.
 	device kea.Identifier
 	subnet kea.Subnet
@@ -42,7 +41,7 @@ func (m marker) key() manifest.Key {
 	switch {
 	case m.device.IsZero():
 		key.Kind = v1alpha1.KeaSubnetKind
-	case m.family == kea.DHCPv6:
+	case m.Kind == ownership.KindOf(kea.DHCPv6):
 		key.Kind = v1alpha1.KeaReservation6Kind
 	}
 	return key
@@ -60,7 +59,7 @@ func (o Options) inferCluster(ctx context.Context, items []*item) (others []life
 	}
 	for _, set := range o.sets() {
 		set.Mirror.EachMarker(func(device kea.Identifier, owner ownership.Owner) {
-			markers = append(markers, marker{Owner: owner, family: set.Family(), device: device})
+			markers = append(markers, marker{Owner: owner, device: device})
 		})
 	}
 	planned := make(map[manifest.Key]lifecycle.Resource, len(items))

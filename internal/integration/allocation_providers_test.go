@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestAllocationWithOwnProvider contains the cases that need a second provider or kill a provider.
+// They share one cluster.
+func TestAllocationWithOwnProvider(t *testing.T) {
+	t.Parallel()
+	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"*"}})
+	c.start("--leader-election=false")
+	t.Run("TwoProviders", func(t *testing.T) { testTwoProviders(t, &shared.environment, c.environment) })
+	t.Run("KeaRestartsEmpty", func(t *testing.T) { testKeaRestartsEmpty(t, c) })
+	t.Run("KilledAfterAdd", func(t *testing.T) { testKilledAfterAdd(t, c) })
+}
+
+// kill ends the provider like a crash.
+func (p *provider) kill() {
+	_ = p.cmd.Process.Kill()
+	_ = p.cmd.Wait()
+}
+
+// Two providers write through two Kea servers to one database. Both servers accept overlapping adds
+// of one address, but only one device keeps the address.
+func testTwoProviders(t *testing.T, first, second *environment) {
+	db := postgres(t)
+	var sites [2]*fixture
+	for i, env := range []*environment{first, second} {
+		fx := env.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{Postgres: db}))
+		fx.create(fx.config())
+		fx.awaitUsable()
+		defer fx.watchAddresses()()
+		sites[i] = fx
+	}
+	// published contains the hardware address of each address that a resource has published.
+	published := map[string]string{}
+	for i, allocates := range [][2]bool{{true, true}, {true, false}, {false, false}} {
+		contested := 10 + i
+		db.OverlapNextAdds(t)
+		var rivals [2]*v1alpha1.KeaReservation
+		for j, fx := range sites {
+			rivals[j] = fx.allocating(2*i+j, between(contested, contested), func(r *v1alpha1.KeaReservation) {
+				if !allocates[j] {
+					r.Spec.ForProvider.Allocate, r.Spec.ForProvider.IPAddress = nil, addressOf(contested)
+				}
+			})
+		}
+		published[addressOf(contested)] = awaitOneWinner(t, sites, rivals).Spec.ForProvider.HWAddress
+	}
+
+	// The range has exactly one address for each machine, so the providers compete for the last ones.
+	var fleets [2][]*v1alpha1.KeaReservation
+	for n := 100; n < 120; n++ {
+		fleets[n%2] = append(fleets[n%2], sites[n%2].allocating(n, between(100, 119)))
+	}
+	for i, fx := range sites {
+		addresses := fx.awaitDistinct(fleets[i]...)
+		for _, r := range fleets[i] {
+			published[addresses[r.Name]] = r.Spec.ForProvider.HWAddress
+		}
+	}
+	equal(t, "the number of different addresses", len(published), 23)
+	equal(t, "the number of rows in the database", db.Exec(t, "SELECT count(*) FROM hosts"), "23")
+	sites[0].look(sites[0].kea, "", "")
+	for ip, hw := range published {
+		hosts, err := sites[0].at.ReservationsByAddress(t.Context(), kea.TargetDatabase, 1, addr(ip))
+		if err != nil || len(hosts) != 1 || hosts[0].Identifier != kea.HWAddress(hw) {
+			t.Errorf("the reservations of %s are %v (error: %v), want only %s", ip, hosts, err, hw)
+		}
+	}
+}
+
+// awaitOneWinner waits until one of two resources is Ready and the other reports that the address is
+// taken. It returns the resource that is Ready.
+func awaitOneWinner(t *testing.T, sites [2]*fixture, rivals [2]*v1alpha1.KeaReservation) (winner *v1alpha1.KeaReservation) {
+	t.Helper()
+	testenv.Eventually(t, "one winner", func(ctx context.Context) error {
+		for i, r := range rivals {
+			if err := sites[i].client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
+				return err
+			}
+		}
+		for i, loser := range rivals {
+			reason := v1alpha1.ReasonAddressConflict
+			if loser.Spec.ForProvider.Allocate != nil {
+				reason = v1alpha1.ReasonNoFreeAddress
+			}
+			winner = rivals[1-i]
+			if errors.Join(differs(winner, []is{isReady}), differs(loser, notReady(reason, ""))) == nil && loser.Status.AtProvider.IPAddress == "" {
+				return nil
+			}
+		}
+		return fmt.Errorf("the conditions are:\n%s%s", words(rivals[0]), words(rivals[1]))
+	})
+	return winner
+}
+
+// Kea loses its subnet and its reservations while no provider runs, and new resources arrive. Every
+// old resource keeps its address, even if it is paused or has the address only in its status.
+func testKeaRestartsEmpty(t *testing.T, c *cluster) {
+	const prefix = "10.64.3.0/24"
+	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
+	fx.create(fx.config())
+	network := fx.network("net", subnetParams{Pools: []v1alpha1.SubnetPool{{First: "10.64.3.10", Last: "10.64.3.12"}}})
+	fx.create(network)
+	defer fx.watchAddresses()()
+	old := []*v1alpha1.KeaReservation{
+		fx.allocating(1, fromPools, inSubnet(prefix)),
+		fx.allocating(2, fromPools, inSubnet(prefix)),
+		fx.allocating(3, fromPools, inSubnet(prefix), withoutLateInitialize),
+	}
+	isPausedLater, statusOnly := old[1], old[2]
+	fx.awaitDistinct(old[:2]...)
+	fx.await(statusOnly, isReady, isSynced)
+	equal(t, "spec.forProvider.ipAddress without LateInitialize", statusOnly.Spec.ForProvider.IPAddress, "")
+	edit(fx, isPausedLater, pause)
+	fx.await(isPausedLater, isPaused)
+
+	c.provider.kill()
+	fx.kea.Restart(t)
+	// The subnet returns only after the reservations have reported that it is missing.
+	edit(fx, network, func(n *v1alpha1.KeaSubnet) {
+		n.Spec.ForProvider.Pools[0].Last = "10.64.3.13"
+		n.SetManagementPolicies(observe)
+	})
+	newcomer := fx.allocating(4, fromPools, inSubnet(prefix))
+	c.start("--leader-election=false")
+	fx.await(newcomer, notReady(v1alpha1.ReasonSubnetNotFound, "")...)
+	fx.awaitFollowUps(statusOnly)
+	edit(fx, network, func(n *v1alpha1.KeaSubnet) {
+		n.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
+	})
+	fx.awaitAddress(newcomer, "10.64.3.13")
+	fx.await(fx.allocating(5, fromPools, inSubnet(prefix)), notReady(v1alpha1.ReasonNoFreeAddress, "4 reserved")...)
+	equal(t, "the restored address", fx.awaitReserved(networkID, statusOnly), statusOnly.Status.AtProvider.IPAddress)
+}
+
+// awaitReserved waits until Kea's memory has the reservation of a resource, and returns its address.
+func (fx *fixture) awaitReserved(subnetID uint32, r *v1alpha1.KeaReservation) string {
+	fx.t.Helper()
+	var host kea.Reservation
+	testenv.Eventually(fx.t, "the reservation of "+r.Name, func(ctx context.Context) (err error) {
+		host, err = fx.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(r.Spec.ForProvider.HWAddress))
+		return err
+	})
+	return host.IPAddress.String()
+}
+
+// The provider is killed between an add and its read-back. The next provider keeps the address,
+// unless another device has it too.
+func testKilledAfterAdd(t *testing.T, c *cluster) {
+	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{HostsUnique: new(false)}))
+	fx.look(fx.kea, "", "")
+	killed := make(chan struct{})
+	proxy := &filter{refuses: func(command string) bool {
+		if command == "reservation-get" {
+			select {
+			case <-killed:
+			case <-t.Context().Done():
+			}
+		}
+		return false
+	}}
+	config := fx.config()
+	config.Spec.Timeout.Duration = time.Minute
+	proxy.front(t)(config)
+	fx.create(config)
+	defer fx.watchAddresses()()
+	alone, contested := fx.allocating(1, between(10, 19)), fx.allocating(2, between(20, 21))
+	kept, duplicate := fx.awaitReserved(1, alone), fx.awaitReserved(1, contested)
+	c.provider.kill()
+	close(killed)
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(duplicate)})
+
+	c.start("--leader-election=false")
+	fx.awaitAddress(alone, kept)
+	remaining := map[string]string{addressOf(20): addressOf(21), addressOf(21): addressOf(20)}[duplicate]
+	fx.awaitAddress(contested, remaining)
+	fx.awaitInKea(macOf(1), kept)
+	fx.awaitInKea(macOf(2), remaining)
+	fx.awaitInKea(other, duplicate)
+}

@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// fromPools allocates from the pools of the subnet.
+var fromPools = v1alpha1.Allocation{}
+
+// between allocates from a range of the fixture's subnet.
+func between(first, last int) v1alpha1.Allocation {
+	return v1alpha1.Allocation{First: addressOf(first), Last: addressOf(last)}
+}
+
+// addressOf returns the n-th address of the fixture's subnet.
+func addressOf(n int) string { return fmt.Sprintf("10.123.0.%d", n) }
+
+// allocating creates the n-th KeaReservation with spec.forProvider.allocate.
+func (fx *fixture) allocating(n int, from v1alpha1.Allocation, changes ...func(*v1alpha1.KeaReservation)) *v1alpha1.KeaReservation {
+	fx.t.Helper()
+	r := fx.reservation(fmt.Sprint("vm", n), params{HWAddress: macOf(n), Allocate: &from})
+	for _, change := range changes {
+		change(r)
+	}
+	fx.create(r)
+	return r
+}
+
+func inSubnet(prefix string) func(*v1alpha1.KeaReservation) {
+	return func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Subnet = prefix }
+}
+
+func withoutLateInitialize(r *v1alpha1.KeaReservation) {
+	r.SetManagementPolicies(xpv2.ManagementPolicies{
+		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionDelete,
+	})
+}
+
+// awaitAddress waits until a KeaReservation is Ready with an address in its spec and status.
+func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
+	fx.t.Helper()
+	equal(fx.t, "the address of "+r.Name, fx.awaitDistinct(r)[r.Name], ip)
+}
+
+// awaitDistinct waits until KeaReservations are Ready with the same address in spec and status. It
+// checks that no two of them have the same address, and returns the addresses by resource name.
+func (fx *fixture) awaitDistinct(rs ...*v1alpha1.KeaReservation) map[string]string {
+	fx.t.Helper()
+	addresses, holders := map[string]string{}, map[string]string{}
+	fx.awaitEach("a published address", rs, func(r *v1alpha1.KeaReservation) error {
+		ip := r.Spec.ForProvider.IPAddress
+		if addresses[r.Name] = ip; ip == "" || ip != r.Status.AtProvider.IPAddress {
+			return fmt.Errorf("the spec has %q and the status has %q:\n%s", ip, r.Status.AtProvider.IPAddress, words(r))
+		}
+		return differs(r, []is{isReady, isSynced})
+	})
+	for name, ip := range addresses {
+		if holder, taken := holders[ip]; taken {
+			fx.t.Errorf("%s and %s both have %s", name, holder, ip)
+		}
+		holders[ip] = name
+	}
+	return addresses
+}
+
+// watchAddresses fails the test if the address in the status of a KeaReservation is changed or
+// removed before the returned function is called.
+func (fx *fixture) watchAddresses() (stop func()) {
+	fx.t.Helper()
+	published := map[string]string{}
+	end := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+		before, now := published[r.Name], r.Status.AtProvider.IPAddress
+		if published[r.Name] = now; before != "" && now != before {
+			return fmt.Errorf("the address changed from %s to %q:\n%s", before, now, words(r))
+		}
+		return nil
+	})
+	return func() {
+		fx.t.Helper()
+		for _, change := range end() {
+			fx.t.Error(change)
+		}
+	}
+}
+
+// awaitLease runs DHCP exchanges until one is answered, and returns the leased address.
+func awaitLease(t *testing.T, relay *testenv.Relay, hw string, sends ...testenv.DHCPOption) string {
+	t.Helper()
+	var got netip.Addr
+	testenv.Eventually(t, "a lease for "+hw, func(context.Context) (err error) {
+		got, err = relay.Lease(hw, addr(addressOf(0)), time.Second, sends...)
+		return err
+	})
+	return got.String()
+}
+
+// 200 machines that are switched off get 200 of the 250 addresses of a pool, and later lease them.
+func TestAllocationForFleet(t *testing.T) {
+	t.Parallel()
+	pool := kea.Pool{First: addr("10.123.0.3"), Last: addr("10.123.0.252")}
+	relay := testenv.NewRelay(t, 1)
+	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{"10.123.0.3 - 10.123.0.252"}}}}
+	relay.Configure(0, &options)
+	fx := newFixture(t, options)
+	var fleet []*v1alpha1.KeaReservation
+	for n := range 200 {
+		fleet = append(fleet, fx.allocating(n, fromPools))
+	}
+	addresses := fx.awaitDistinct(fleet...)
+	for _, r := range fleet {
+		ip := addresses[r.Name]
+		equal(t, ip+" is in the pool", pool.Contains(addr(ip)), true)
+		equal(t, "the lease of "+r.Name, awaitLease(t, relay, r.Spec.ForProvider.HWAddress), ip)
+	}
+}
+
+// A resource waits without API writes while its range is full. The address of a deleted reservation
+// becomes free only when its lease has ended.
+func TestAllocationInFullRange(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(addressOf(10))})
+	fx.putHost(inMemory, mac, addressOf(11), object{"subnet-id": 0})
+	fx.lease(macOf(12), addressOf(12))
+	fx.command("lease4-add", object{"ip-address": addressOf(13), "hw-address": macOf(13), "state": kea.LeaseStateDeclined})
+	fx.awaitSnapshots(2)
+	first := fx.allocating(1, between(10, 14))
+	fx.awaitAddress(first, addressOf(14))
+	fx.lease(macOf(1), addressOf(14))
+	fx.await(first, confirmed(corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""))
+
+	second := fx.allocating(2, between(10, 14))
+	fx.await(second, notReady(v1alpha1.ReasonNoFreeAddress, "all 5 usable addresses in the range 10.123.0.10-10.123.0.14 are in use (3 reserved, 2 leased or declined)")...)
+	fx.checkQuiet(second)
+	versions, writes := fx.versions(second), fx.writes()
+	fx.delete(first)
+	fx.awaitGone(first)
+	fx.awaitSnapshots(3)
+	fx.checkVersions("while the lease of the deleted reservation was active", versions)
+	equal(t, "the number of writes to Kea", fx.writes(), writes)
+
+	fx.command("lease4-update", object{"ip-address": addressOf(14), "hw-address": macOf(1), "valid-lft": 60, "expire": time.Now().Unix() + 1})
+	fx.awaitAddress(second, addressOf(14))
+
+	third := fx.allocating(3, between(10, 14))
+	fx.await(third, notReady(v1alpha1.ReasonNoFreeAddress, "")...)
+	fx.remove(other)
+	fx.awaitAddress(third, addressOf(10))
+}
+
+// ipAddress has precedence over an existing reservation, which has precedence over a lease. Only a
+// device without any of them gets an address from the range.
+func TestAllocationPrecedence(t *testing.T) {
+	t.Parallel()
+	fx := shared.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
+	fx.lease(macOf(1), addressOf(101))
+	fx.lease(macOf(2), addressOf(102))
+	config := fx.config()
+	config.Spec.SnapshotInterval.Duration = time.Hour
+	fx.create(config)
+	fx.awaitUsable()
+	// No snapshot shows the following changes, so the provider must find them when it writes.
+	fx.lease(macOf(3), addressOf(103))
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(3)), IPAddress: addr(addressOf(33))})
+	fx.lease(other, addressOf(33)) // Another device's lease is no reason to give up an adopted address.
+	fx.lease(mac, addressOf(10))
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(11)), IPAddress: addr(addressOf(11))})
+
+	fx.awaitAddress(fx.allocating(1, between(10, 12), withAddress(addressOf(50))), addressOf(50))
+	fx.awaitAddress(fx.allocating(3, between(20, 29)), addressOf(33))
+	fx.awaitAddress(fx.allocating(2, between(10, 12)), addressOf(102))
+	fx.awaitAddress(fx.allocating(4, between(10, 12)), addressOf(12))
+}
+
+// Without a usable pool, nothing is written, and the message asks for a range.
+func TestAllocationWithoutUsablePool(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{
+		{ID: 1, Prefix: subnet},
+		{ID: 2, Prefix: "10.124.0.0/24", Pools: []string{"10.124.0.100 - 10.124.0.200"}, Extra: object{"reservations-out-of-pool": true}},
+		{ID: 3, Prefix: "10.125.0.0/24", Extra: object{"pools": []object{{"pool": "10.125.0.64/26", "client-classes": []string{"phones"}}}}},
+	}})
+	withHostname := func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = &r.Name }
+	noPool := fx.allocating(1, fromPools, withHostname)
+	outOfPool := fx.allocating(2, fromPools, withHostname, inSubnet("10.124.0.0/24"))
+	guarded := fx.allocating(3, fromPools, withHostname, inSubnet("10.125.0.0/24"))
+	for r, cause := range map[*v1alpha1.KeaReservation]string{noPool: "has no pool", outOfPool: "reservations-out-of-pool is true", guarded: "client class"} {
+		fx.await(r, notReady(v1alpha1.ReasonNoFreeAddress, cause)...)
+		contains(t, "the message of "+r.Name, r.GetCondition(xpv2.TypeReady).Message, "set spec.forProvider.allocate.first and last")
+	}
+	equal(t, "the number of writes to Kea", fx.writes(), 0)
+
+	edit(fx, outOfPool, func(r *v1alpha1.KeaReservation) {
+		r.Spec.ForProvider.Allocate = &v1alpha1.Allocation{First: "10.124.0.100", Last: "10.124.0.201"}
+	})
+	fx.awaitAddress(outOfPool, "10.124.0.201")
+	fx.command("subnet4-update", object{"subnet4": []object{{"id": 1, "subnet": subnet, "pools": []object{{"pool": "10.123.0.7/32"}}}}})
+	fx.awaitAddress(noPool, addressOf(7))
+}
+
+// A reservation can be created before its KeaSubnet, skips the router, and uses a pool that grows.
+func TestAllocationInKeaSubnet(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	first := fx.allocating(1, fromPools, inSubnet("10.64.3.0/24"))
+	network := fx.network("net", subnetParams{
+		Pools:      []v1alpha1.SubnetPool{{First: "10.64.3.1", Last: "10.64.3.2"}},
+		OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
+	})
+	fx.create(network)
+	fx.awaitAddress(first, "10.64.3.2")
+
+	second := fx.allocating(2, fromPools, inSubnet("10.64.3.0/24"))
+	fx.await(second, notReady(v1alpha1.ReasonNoFreeAddress, "the pools of 10.64.3.0/24")...)
+	edit(fx, network, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.Pools[0].Last = "10.64.3.3" })
+	fx.awaitAddress(second, "10.64.3.3")
+}
+
+// An address that a resource names is skipped, unless that resource may not use the subnet.
+func TestAllocationSkipsNamedAddresses(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	tenant := shared.newFixture(t, fx.kea)
+	only := func(namespace string) *v1alpha1.NamespaceSelector {
+		return &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}}
+	}
+	pc := fx.clusterConfig()
+	edit(fx, pc, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Spec.Access = []v1alpha1.Access{{Namespaces: only(fx.namespace)}, {Namespaces: only(tenant.namespace), Subnets: []string{"10.99.0.0/24"}}}
+	})
+	fx.await(pc, isReady)
+	outside := tenant.numbered(10)
+	outside.Spec.ProviderConfigReference.Name = fx.namespace
+	tenant.create(outside)
+	tenant.await(outside, notReady(v1alpha1.ReasonNotAllowed, "")...)
+	named := fx.numbered(11)
+	pause(named)
+	fx.create(named)
+	fx.await(named, isPaused)
+
+	fx.awaitAddress(fx.allocating(1, between(10, 11)), addressOf(10))
+	waiting := fx.allocating(2, between(10, 11))
+	fx.await(waiting, notReady(v1alpha1.ReasonNoFreeAddress, "2 reserved")...)
+	fx.delete(named)
+	fx.awaitAddress(waiting, addressOf(11))
+}
+
+func pause(r *v1alpha1.KeaReservation) {
+	metav1.SetMetaDataAnnotation(&r.ObjectMeta, meta.AnnotationKeyReconciliationPaused, "true")
+}
+
+// An unreachable server with its own store may have given away any address. An allocation waits for
+// that server until its partner has taken over.
+func TestAllocationWhileServerIsDown(t *testing.T) {
+	t.Parallel()
+	options := subnetWithID(1)
+	options.WaitsForPartner = true
+	p := pairOf(t, &shared.environment, testenv.HotStandby, options, options)
+	// Each server gets its adds in its own order, so the servers can accept different devices.
+	var fleet []*v1alpha1.KeaReservation
+	for n := range 6 {
+		fleet = append(fleet, p.allocating(n, between(10, 15)))
+	}
+	addresses := p.awaitDistinct(fleet...)
+	for _, r := range fleet {
+		r.Spec.ForProvider.IPAddress = addresses[r.Name]
+	}
+	p.awaitOnBoth(fleet)
+
+	p.kea2.Kill()
+	p.await(p.clusterConfig(), is{Type: allServe.Type, Status: corev1.ConditionFalse})
+	r := p.allocating(6, between(10, 16))
+	p.await(r, notReady(v1alpha1.ReasonAwaitingServer, "server kea2 is unreachable")...)
+	equal(t, "kea1 has the reservation", p.kea1.observed(macOf(6)) != nil, false)
+
+	p.command("ha-maintenance-start", nil) // Without a partner, kea1 enters partner-down at once.
+	p.awaitAddress(r, addressOf(16))
+}

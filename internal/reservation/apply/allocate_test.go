@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
+)
+
+// An allocator reconciles one allocating resource as the controller does, and injects one fault into
+// the commands of the reconciles.
+type allocator struct {
+	*fixture
+
+	desired reservation.Desired
+	place   kea.Target
+	// rival gives the first added address to another device. It is nil if there is no race.
+	rival func(a *allocator, address netip.Addr)
+	// fault applies to the commands from the number first to the number last, counted from 1.
+	fault       keatest.FaultKind
+	first, last int
+
+	sent []string
+	// added is the first address that Kea has accepted.
+	added netip.Addr
+}
+
+type reconcileKey struct{}
+
+// RoundTrip passes a request to Kea. The commands of heartbeats and snapshots get no fault.
+func (a *allocator) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Context().Value(reconcileKey{}) == nil {
+		return a.kea.RoundTrip(r)
+	}
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	command, _ := commandOf(body)
+	if a.sent = append(a.sent, command); a.first <= len(a.sent) && len(a.sent) <= a.last {
+		a.kea.Fail(keatest.Fault{Command: command, Kind: a.fault, Times: 1})
+	}
+	response, err := a.kea.RoundTrip(r)
+	if own := a.ownAddress(); own.IsValid() && !a.added.IsValid() {
+		if a.added = own; a.rival != nil {
+			a.rival(a, own)
+		}
+	}
+	return response, err
+}
+
+// ownAddress returns the address that Kea has reserved for the device, or the zero Addr.
+func (a *allocator) ownAddress() netip.Addr {
+	for _, r := range a.kea.Reservations(a.place) {
+		if r.Identifier == a.desired.Device {
+			return r.IPAddress
+		}
+	}
+	return netip.Addr{}
+}
+
+// reconcile reports whether the address is reserved.
+func (a *allocator) reconcile() bool {
+	ctx := context.WithValue(a.ctx, reconcileKey{}, true)
+	if apply.Refresh(ctx, a.set, a.desired, true) != nil {
+		return false
+	}
+	o := a.publish()
+	if len(o.Steps) == 0 {
+		return o.State == reservation.Reserved
+	}
+	a.desired.MayWithdraw = true
+	if result, _ := apply.Reserve(ctx, a.set, a.desired); !result.Unconfirmed {
+		a.publish()
+	}
+	return false
+}
+
+// publish observes the reservation and checks the address that the status would show.
+func (a *allocator) publish() apply.Observation {
+	o, err := apply.Observe(a.set, a.desired)
+	if err != nil || o.Observed == nil {
+		return o
+	}
+	address := o.Observed.IPAddress
+	if before := a.desired.Published; before.IsValid() && before != address || (address == a.added) != (a.rival == nil) {
+		a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v", address, before, a.added, a.sent)
+	}
+	a.desired.Published, a.desired.LastObserved = address, o.Observed
+	return o
+}
+
+// run allocates an address, and returns the commands that this took.
+func (a allocator) run(t *testing.T) (sent []string) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		a.fixture = newFixture(t)
+		a.desired = reservation.Desired{
+			Resource: "ns/vm01", Subnet: kea.SubnetRef{Prefix: a.options.Subnets[0].Prefix}, Device: kea.HWAddress("02:00:00:00:00:01"),
+			Allocation: &reservation.Allocation{},
+		}
+		a.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr("10.64.0.10"), Last: netip.MustParseAddr("10.64.0.11")}}
+		if a.place == kea.TargetDatabase {
+			a.options.Database = keatest.NewDatabase()
+		}
+		a.startKeas()
+		a.config.Servers[0].Kea.Transport = &a
+		a.start()
+		defer a.stop()
+		for attempt := 0; !a.reconcile(); attempt++ {
+			if attempt == 10 {
+				o, err := apply.Observe(a.set, a.desired)
+				t.Fatalf("the state stays %s %q (error: %v); the commands were %v", o.State, o.Message, err, a.sent)
+			}
+			a.tick(10 * time.Second)
+		}
+		if got := a.ownAddress(); !got.IsValid() || got != a.desired.Published {
+			t.Errorf("Kea has %v, but %v is published", got, a.desired.Published)
+		}
+		sent = a.sent
+	})
+	return sent
+}
+
+// Whichever command fails, an address that another device has too is never published, an
+// uncontested address is kept, and the device gets an address in the end.
+func TestAllocationFaults(t *testing.T) {
+	rival := kea.HWAddress("02:00:00:00:00:02")
+	reserves := func(a *allocator, address netip.Addr) {
+		a.kea.PutReservation(a.place, kea.Reservation{SubnetID: 1, Identifier: rival, IPAddress: address})
+	}
+	leases := func(a *allocator, address netip.Addr) {
+		a.kea.AddLease(kea.Lease{SubnetID: 1, HWAddress: rival, IPAddress: address, CLTT: time.Now(), ValidLifetime: time.Hour})
+	}
+	for name, a := range map[string]allocator{
+		"Alone":        {place: kea.TargetDatabase},
+		"OtherWriter":  {place: kea.TargetDatabase, rival: reserves},
+		"OtherRequest": {place: kea.TargetMemory, rival: leases},
+	} {
+		commands := a.run(t)
+		for i, command := range commands {
+			for _, a.fault = range []keatest.FaultKind{keatest.Refuse, keatest.LoseAnswer, keatest.Reject} {
+				// A fault of two commands also makes the read-back of a write fail.
+				for _, length := range []int{1, 2} {
+					if a.first, a.last = i+1, i+length; length == 1 || strings.HasSuffix(command, "-add") || strings.HasSuffix(command, "-del") {
+						t.Run(fmt.Sprintf("%s/%d-%s/%s-%d", name, a.first, command, a.fault, length), func(t *testing.T) { a.run(t) })
+					}
+				}
+			}
+		}
+	}
+}

@@ -35,15 +35,19 @@ func (e *executor) allocate(ctx context.Context) error {
 		return nil
 	}
 	v, err := e.viewsOfAnswering()
-	if err != nil || !e.allocates(v) {
-		return err
+	if err == nil && e.allocates(v) {
+		err = cmp.Or(e.askLayouts(ctx, v), e.refreshLeases(ctx, v))
 	}
-	if err := cmp.Or(e.askLayouts(ctx, v), e.refreshLeases(ctx, v)); err != nil {
+	if err != nil {
 		return err
 	}
 	for range maxRounds {
-		e.setOffer(e.views((*servers.Server).CheckAnswers))
-		if !e.desired.Offer.Address.IsValid() {
+		v = e.views((*servers.Server).CheckAnswers)
+		if reservation.AddressComesFromLease(v.stores, e.desired) {
+			// As with an offer, the write must stop if it finds a reservation with another address.
+			e.desired.Address, e.desired.LateInitialized = reservation.Address(v.stores, e.desired), true
+		}
+		if e.setOffer(v); !e.desired.Offer.Address.IsValid() {
 			return nil
 		}
 		if leased, err := e.readLeaseOfAddress(ctx, v, e.desired.Offer.Address); err != nil || !leased {

@@ -141,8 +141,10 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 // awaitsRestore reports whether the status must keep a reservation that Kea has lost, because the
 // reservation may have to be restored from the status.
 func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
-	if p := convert.SpecOf(mg); p.Allocate != nil && p.IPAddress == "" && lastObservedOf(mg) != nil {
-		return true // Without late initialization, only the status records an allocated address.
+	if convert.SpecOf(mg).Allocate != nil && lastObservedOf(mg) != nil {
+		// Other resources use an allocated address. Without late initialization, the status is also
+		// its only record.
+		return true
 	}
 	if o.State == reservation.SubnetNotFound {
 		// After a restart of Kea, the subnet may be restored a moment later. A spec that Kea has

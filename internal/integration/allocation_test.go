@@ -51,6 +51,11 @@ func withoutLateInitialize(r *v1alpha1.KeaReservation) {
 	})
 }
 
+// withOneSnapshot keeps the provider from taking a second snapshot during a test.
+func withOneSnapshot(pc *v1alpha1.ClusterProviderConfig) {
+	pc.Spec.SnapshotInterval.Duration = time.Hour
+}
+
 // awaitAddress waits until a KeaReservation is Ready with an address in its spec and status.
 func (fx *fixture) awaitAddress(r *v1alpha1.KeaReservation, ip string) {
 	fx.t.Helper()
@@ -116,7 +121,7 @@ func TestAllocationForFleet(t *testing.T) {
 	relay := testenv.NewRelay(t, 1)
 	options := testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{"10.123.0.3 - 10.123.0.252"}}}}
 	relay.Configure(0, &options)
-	fx := newFixture(t, options)
+	fx := newFixture(t, options, withOneSnapshot)
 	var fleet []*v1alpha1.KeaReservation
 	for n := range 200 {
 		fleet = append(fleet, fx.allocating(n, fromPools))
@@ -172,18 +177,21 @@ func TestAllocationPrecedence(t *testing.T) {
 	fx.lease(macOf(1), addressOf(101))
 	fx.lease(macOf(2), addressOf(102))
 	config := fx.config()
-	config.Spec.SnapshotInterval.Duration = time.Hour
+	withOneSnapshot(config)
 	fx.create(config)
 	fx.awaitUsable()
 	// No snapshot shows the following changes, so the provider must find them when it writes.
 	fx.lease(macOf(3), addressOf(103))
 	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(3)), IPAddress: addr(addressOf(33))})
 	fx.lease(other, addressOf(33)) // Another device's lease is no reason to give up an adopted address.
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(5)), IPAddress: addr(addressOf(35))})
+	fx.lease(macOf(99), addressOf(35))
 	fx.lease(mac, addressOf(10))
 	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(11)), IPAddress: addr(addressOf(11))})
 
 	fx.awaitAddress(fx.allocating(1, between(10, 12), withAddress(addressOf(50))), addressOf(50))
 	fx.awaitAddress(fx.allocating(3, between(20, 29)), addressOf(33))
+	fx.awaitAddress(fx.allocating(5, between(20, 29)), addressOf(35))
 	fx.awaitAddress(fx.allocating(2, between(10, 12)), addressOf(102))
 	fx.awaitAddress(fx.allocating(4, between(10, 12)), addressOf(12))
 }
@@ -212,6 +220,24 @@ func TestAllocationWithoutUsablePool(t *testing.T) {
 	fx.awaitAddress(outOfPool, "10.124.0.201")
 	fx.command("subnet4-update", object{"subnet4": []object{{"id": 1, "subnet": subnet, "pools": []object{{"pool": "10.123.0.7/32"}}}}})
 	fx.awaitAddress(noPool, addressOf(7))
+}
+
+// The addresses of routers, relays and servers are skipped, on whichever level Kea's configuration
+// names them.
+func TestAllocationSkipsInfrastructure(t *testing.T) {
+	t.Parallel()
+	option := func(name, ip string) []object { return []object{{"name": name, "data": ip}} }
+	const prefix = "127.0.0.0/28" // The provider reaches Kea at 127.0.0.1.
+	fx := newFixture(t, testenv.KeaOptions{
+		Extra:          object{"next-server": "127.0.0.2", "option-data": option("domain-name-servers", "127.0.0.3")},
+		SharedNetworks: map[string]object{"link": {"option-data": option("routers", "127.0.0.4"), "relay": object{"ip-addresses": []string{"127.0.0.5"}}}},
+		Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix, SharedNetwork: "link", Extra: object{
+			"option-data": option("ntp-servers", "127.0.0.6"),
+			"pools":       []object{{"pool": "127.0.0.0 - 127.0.0.8", "option-data": option("routers", "127.0.0.7")}},
+		}}},
+	})
+	fx.awaitAddress(fx.allocating(1, fromPools, inSubnet(prefix)), "127.0.0.8")
+	fx.await(fx.allocating(2, fromPools, inSubnet(prefix)), notReady(v1alpha1.ReasonNoFreeAddress, "1 reserved, 0 leased")...)
 }
 
 // A reservation can be created before its KeaSubnet, skips the router, and uses a pool that grows.

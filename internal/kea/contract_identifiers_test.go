@@ -80,7 +80,7 @@ func checkLeaseLookups(t *testing.T, s *server) {
 // address, that both writers can see the duplicate, and that deleting one host removes it.
 func contractAddRace(t *testing.T, st stand) {
 	if st.name != "kea/postgresql" {
-		return // Only PostgreSQL has a helper that makes two adds overlap.
+		t.Skip("only PostgreSQL has a helper that makes two adds overlap")
 	}
 	var db *testenv.Postgres
 	first := st.start(t, setup{more: more{real: func(o *testenv.KeaOptions) { db = o.Postgres }}})

@@ -5,6 +5,7 @@ package apply_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -159,5 +160,23 @@ func TestAllocationFaults(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// Without the leases or the pools, no address is known to be free.
+func TestAllocationWithoutHook(t *testing.T) {
+	for _, hook := range []string{keatest.HookLeaseCmds, keatest.HookSubnetCmds} {
+		synctest.Test(t, func(t *testing.T) {
+			fx := newFixture(t)
+			fx.options.MissingHooks, fx.options.Forbidden = []string{hook}, []string{"config-get"}
+			fx.start()
+			defer fx.stop()
+			_, err := apply.Reserve(fx.ctx, fx.set, reservation.Desired{
+				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &reservation.Allocation{},
+			})
+			if blocked, ok := errors.AsType[*apply.BlockedError](err); !ok || blocked.State != reservation.HookMissing || !strings.Contains(blocked.Message, hook) {
+				t.Errorf("Reserve(...) = %v, want HookMissing for %s", err, hook)
+			}
+		})
 	}
 }

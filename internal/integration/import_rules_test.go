@@ -215,11 +215,12 @@ func TestImportRules(t *testing.T) {
 	}
 	for _, r := range edgeReservations() {
 		r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress(mac), addr("10.123.0.10")
-		spec, omitted, err := convert.ImportReservation(r, prefix, nil, manifest.ValidateParameters[params])
+		validate := func(s convert.ReservationSpec) error { return manifest.ValidateParameters(s.KeaReservationParameters) }
+		spec, omitted, err := convert.ImportReservation(kea.DHCPv4, r, prefix, nil, validate)
 		if err != nil {
 			t.Fatal(err)
 		}
-		check(r, fx.reservation("imported", spec), fx.reservation("literal", params{
+		check(r, fx.reservation("imported", spec.KeaReservationParameters), fx.reservation("literal", params{
 			HWAddress: mac, Hostname: &r.Hostname, NextServer: &r.NextServer, ServerHostname: &r.ServerHostname, BootFileName: &r.BootFileName,
 			ClientClasses: r.ClientClasses, OptionData: literalOptions(r.OptionData),
 		}), omitted)

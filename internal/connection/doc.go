@@ -16,6 +16,9 @@
 // ref.go, access.go, resolve.go, secrets.go and tls.go do no I/O. environment.go adds the
 // credentials from the provider's environment variables and files to the Secrets.
 //
+// Families contains one Sets for kea-dhcp4 and one for kea-dhcp6, and SpecOf selects the settings for
+// each (family.go).
+//
 // Sets holds one set per provider configuration. Open starts a set or reconfigures a running set,
 // which keeps the observed state of the servers that remain. An error such as a missing Secret does
 // not stop a set: Sets.Resolve keeps the last usable credentials, and CheckNew rejects new

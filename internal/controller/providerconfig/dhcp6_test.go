@@ -4,6 +4,7 @@ package providerconfig
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -15,6 +16,8 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // servedKinds records whether an optional kind was required. No kind is missing.
@@ -66,5 +69,18 @@ func TestDHCP6Reconciler(t *testing.T) {
 				t.Errorf("a KeaReservation6 gets the error %v, want %q", err, tc.wantErr)
 			}
 		})
+	}
+}
+
+// TestDHCP6Messages checks that remedies name the daemon and the fields of DHCPv6.
+func TestDHCP6Messages(t *testing.T) {
+	for want, st := range map[string]servers.ServerStatus{
+		"check that kea-dhcp6 is running":                                 {},
+		"reservations without ipAddresses wait":                           {State: servers.Up, MissingHooks: []string{kea.HookLeaseCmds}},
+		"writable for kea-dhcp6; to stop saving, set dhcp6.hosts.persist": {State: servers.Up, SaveErr: &kea.RejectedError{}},
+	} {
+		if got := statusOf(kea.DHCPv6, []servers.ServerStatus{st}).ready.Message; !strings.Contains(got, want) || strings.Contains(got, "dhcp4") {
+			t.Errorf("the message is %q, want %q and no mention of kea-dhcp4", got, want)
+		}
 	}
 }

@@ -13,9 +13,8 @@
 //
 // setup.go registers the controllers, which read and write through configs.go. reconciler and
 // orphansReconciler each run once per DHCP version, so that kea-dhcp6 cannot delay kea-dhcp4.
-// status.go and dhcp6.go compute the status without I/O.
-// orphans.go also implements the orphans command. old_usages.go
-// removes a finalizer that older versions added.
+// status.go and dhcp6.go compute the status without I/O. orphans.go also implements the orphans
+// command. old_usages.go removes a finalizer that older versions added.
 //
 // A deleted configuration loses its finalizer when the API server lists no user and no reconcile is
 // creating one (UsageTracker.Begin). The UsageTracker's count plays no part in this decision.

@@ -223,7 +223,11 @@ func reasonAndMessage(family kea.Family, st servers.ServerStatus, serves bool) (
 	if len(st.MissingHooks) > 0 {
 		texts := make([]string, 0, len(st.MissingHooks))
 		for _, h := range st.MissingHooks {
-			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, family.LoadHook(h, st.Version), hookUses[h]))
+			uses := hookUses[h]
+			if family == kea.DHCPv6 {
+				uses = strings.ReplaceAll(uses, "an ipAddress", "ipAddresses")
+			}
+			texts = append(texts, fmt.Sprintf("%s is not loaded: %s; until then %s", h, family.LoadHook(h, st.Version), uses))
 		}
 		return v1alpha1.ReasonHookMissing, strings.Join(texts, "; ")
 	}

@@ -246,9 +246,8 @@ func TestDualStack(t *testing.T) {
 	})
 
 	t.Log("Without their leases, the machines get the same addresses again.")
-	if a, err := (&fixture{kea: fx.kea6}).ask(t.Context(), "lease6-wipe", object{"subnet-id": 1}); err != nil || a.Result != 0 {
-		t.Fatal(a.Text, err)
-	}
+	raw6 := &fixture{t: t, kea: fx.kea6}
+	raw6.mustAsk("lease6-wipe", object{"subnet-id": 1})
 	fx.delete(byDUID) // Its successor keeps the DUID and the address.
 	fx.awaitGone(byDUID)
 	for _, m := range []*dualStackMachine{opaque, networkd, relayed, withTime, linkLayer} {
@@ -266,6 +265,14 @@ func TestDualStack(t *testing.T) {
 	equal(t, "ipv6Addresses", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 	fx.kea6.Start(t)
 	fx.awaitIPv6(late, vitistack.ReasonIPv6AwaitingLease)
+
+	t.Log("A new prefix takes effect when kea-dhcp6 has the subnet, and the old address stays meanwhile.")
+	nn.Status.IPv6Prefix = "2001:db8:124::/64"
+	fx.setPrefix(nn, subnet)
+	fx.awaitIPv6(networkd, vitistack.ReasonIPv6SubnetNotFound)
+	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{"id": 2, "subnet": nn.Status.IPv6Prefix}}})
+	fx.awaitIPv6(networkd, vitistack.ReasonIPv6AwaitingLease)
+	equal(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 
 	t.Log("Removing the prefix removes the reservations and the condition.")
 	nn.Status.IPv6Prefix = ""

@@ -203,3 +203,27 @@ func TestMachineOff(t *testing.T) {
 	})
 	awaitReserved("with another provider configuration", func() bool { return r.Spec.ProviderConfigReference.Name == renamed.Name })
 }
+
+// TestMachineAllocates checks that the annotation gives machines an address while they are off.
+func TestMachineAllocates(t *testing.T) {
+	t.Parallel()
+	var o testenv.KeaOptions
+	relay := testenv.NewRelay(t, 1)
+	relay.Configure(0, &o)
+	fx := newFixture(t, o)
+	nn := fx.networkNamespace(subnet)
+	waiting, added := fx.networkConfiguration("waiting", "52:54:00:41:00:01"), fx.networkConfiguration("added", "52:54:00:41:00:02")
+	fx.create(waiting)
+	fx.awaitPhase(waiting, vitistack.PhaseReconciling)
+	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyAllocate] = "true" })
+	fx.create(added)
+	for _, nc := range []*vitistack.NetworkConfiguration{waiting, added} {
+		fx.awaitPhase(nc, vitistack.PhaseReady)
+		in := nc.Status.NetworkInterfaces[0]
+		leased, err := relay.Lease(in.MacAddress, addr("10.123.0.1"), testenv.Patience)
+		if err != nil {
+			t.Fatal(err)
+		}
+		equal(t, "ipv4Addresses of "+nc.Name+" before its first boot", fmt.Sprint(in.IPv4Addresses), "["+leased.String()+"]")
+	}
+}

@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"slices"
 
@@ -76,15 +77,19 @@ func (s *starter) hasIPv6() bool {
 	return !s.gate.Lacks(ipv6CRD())
 }
 
-// awaitIPv6Change blocks until hasIPv6 no longer returns had, or ctx is cancelled.
-func (s *starter) awaitIPv6Change(ctx context.Context, had bool) {
+// errIPv6Changed stops the controller so that it restarts with or without KeaReservation6s.
+var errIPv6Changed = errors.New("the availability of KeaReservation6s has changed")
+
+// awaitIPv6Change returns errIPv6Changed once hasIPv6 no longer returns had, or nil if ctx is
+// cancelled first.
+func (s *starter) awaitIPv6Change(ctx context.Context, had bool) error {
 	for {
 		select {
 		case <-ctx.Done():
-			return
+			return nil
 		case <-s.ipv6Changed:
 			if s.hasIPv6() != had {
-				return
+				return errIPv6Changed
 			}
 		}
 	}

@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -32,8 +33,6 @@ const indexLimit = 2 * time.Minute
 // also returns when the KeaReservation6 kind becomes available or unavailable, and the gate then
 // calls it again.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
 	// The KeaReservation CRD exists now but can be deleted at any time, so the wait for its cache
 	// needs a timeout.
 	indexing, done := context.WithTimeout(ctx, indexLimit)
@@ -74,11 +73,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	g.Go(func() error { return vitistackCache.Start(ctx) })
 	g.Go(func() error { return c.Start(ctx) })
 	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
-	g.Go(func() error {
-		s.awaitIPv6Change(ctx, hasIPv6)
-		stop()
-		return nil
-	})
+	g.Go(func() error { return s.awaitIPv6Change(ctx, hasIPv6) })
 	remakes := func(gone compose.Child) bool {
 		if !machinesKnown.HasSynced() {
 			_, ofMachine := compose.ControllerOf(gone)
@@ -92,7 +87,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		s.options.IPv6.KeepIf(func(gone *v1alpha1.KeaReservation6) bool { return remakes(gone) })
 		defer s.options.IPv6.KeepIf(nil)
 	}
-	if err := g.Wait(); err != nil {
+	if err := g.Wait(); err != nil && !errors.Is(err, errIPv6Changed) {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
 	return nil

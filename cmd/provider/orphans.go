@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"text/tabwriter"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -73,10 +75,18 @@ func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.
 // ref returns the provider configuration in the flag; the zero Ref means all.
 func (c *orphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
 
-// printOrphans prints a table with a line for each reservation.
+// printOrphans prints a table with a line for each reservation. The column KIND appears only if there
+// are DHCPv6 orphans, so that scripts written for IPv4 keep working.
 func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
-	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE")
+	showsKind := slices.ContainsFunc(orphans, func(o providerconfig.Orphan) bool { return o.Kind == v1alpha1.KeaReservation6Kind })
+	kindColumn := func(text string) string {
+		if !showsKind {
+			return ""
+		}
+		return "\t" + text
+	}
+	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+kindColumn("KIND"))
 	for _, o := range orphans {
 		address := "-"
 		if o.IPAddress.IsValid() {
@@ -84,8 +94,8 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 		}
 		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
-		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s\n",
-			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place)
+		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s%s\n",
+			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place, kindColumn(o.Kind))
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

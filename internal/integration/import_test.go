@@ -21,12 +21,14 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -94,8 +96,11 @@ func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned)
 			t.Fatal(err)
 		}
 		var r conditioned = &v1alpha1.KeaReservation{}
-		if u.GetKind() == v1alpha1.KeaSubnetKind {
+		switch u.GetKind() {
+		case v1alpha1.KeaSubnetKind:
 			r = &v1alpha1.KeaSubnet{}
+		case v1alpha1.KeaReservation6Kind:
+			r = &v1alpha1.KeaReservation6{}
 		}
 		r.SetNamespace(u.GetNamespace())
 		r.SetName(u.GetName())
@@ -111,7 +116,7 @@ func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned)
 // of reservations become maps, because an update moves a reservation to the end of its list.
 func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 	t.Helper()
-	var answer struct{ Dhcp4 any }
+	var answer struct{ Dhcp4, Dhcp6 any }
 	if err := json.Unmarshal((&fixture{t: t, kea: k}).mustAsk("config-get", object{}), &answer); err != nil {
 		t.Fatal(err)
 	}
@@ -140,8 +145,9 @@ func withoutMarkers(t *testing.T, k *testenv.Kea) (config any, markers int) {
 			members["reservations"] = counts
 		}
 	}
-	strip(answer.Dhcp4)
-	return answer.Dhcp4, markers
+	config = object{"Dhcp4": answer.Dhcp4, "Dhcp6": answer.Dhcp6}
+	strip(config)
+	return config, markers
 }
 
 // checkManagedImport applies an import with --manage, and checks that each server gains a number of
@@ -313,4 +319,72 @@ func TestImportFromDatabase(t *testing.T) {
 		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
 	managed := fx.applyImport(t, "--kea-url", fx.kea.URL, "--manage", "--config-ref", "ClusterProviderConfig/"+fx.namespace)
 	equal(t, "the number of resources", len(managed), 1)
+}
+
+// TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.
+func TestImportDualStack(t *testing.T) {
+	t.Parallel()
+	s4, s6 := testenv.DefaultSubnet(), testenv.DefaultSubnet6()
+	s4.Reservations = []object{{"hw-address": macOf(1), "ip-address": "10.123.0.10"}}
+	s6.Reservations = []object{
+		{
+			"hw-address": macOf(1), "ip-addresses": []string{"2001:DB8:123:0::11", "2001:db8:123::10"}, "hostname": "vm1", "client-classes": []string{"lab"},
+			"option-data": []object{{"name": "dns-servers", "data": "2001:db8::53"}, {"code": 4000, "data": "0102", "csv-format": false}},
+		},
+		{
+			"duid": "00:03:00:01:" + macOf(2), "ip-addresses": []string{"2001:db8:123::20"}, "hostname": "router",
+			"prefixes": []string{"2001:db8:9000::/56"}, "excluded-prefixes": []string{"2001:db8:9000:1::/64"},
+		},
+		{"hw-address": macOf(3), "prefixes": []string{"2001:db8:9100::/56"}},
+	}
+	kea6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{s6}})
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{s4}}, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: kea6.URL}}}
+		c.Spec.DHCP6.Hosts.Persist = v1alpha1.HostPersistenceNever
+	})
+	direct := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", kea6.URL}
+	stored := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace}
+	run := func(status int, stdin, command string, target []string) output {
+		t.Helper()
+		return runFor(t, status, stdin, append(strings.Fields(command), target...)...)
+	}
+
+	imported := run(0, "", "import", direct)
+	checkImport(t, "dual-stack.txt", imported)
+	contains(t, "the plan of the import", run(0, imported.stdout, "plan -f -", direct).stdout, "No changes: 4 unchanged.")
+	contains(t, "the error without kea-dhcp6", run(2, "", "import --subnet "+s6.Prefix, direct[:2]).stderr, "add --kea-dhcp6-url")
+
+	before, _ := withoutMarkers(t, kea6)
+	fx.applyImport(t, append(stored, "--manage", "--subnet", s6.Prefix)...)
+	testenv.Eventually(t, "two ownership markers", func(context.Context) error {
+		if _, markers := withoutMarkers(t, kea6); markers != 2 {
+			return fmt.Errorf("kea-dhcp6 has %d", markers)
+		}
+		return nil
+	})
+	after, _ := withoutMarkers(t, kea6)
+	if diff := cmp.Diff(before, after); diff != "" {
+		t.Errorf("config-get of kea-dhcp6: -before, +after:\n%s", diff)
+	}
+	contains(t, "the plan of the cluster", run(0, "", "plan -n "+fx.namespace, stored).stdout, "No changes: 2 unchanged.")
+
+	var system corev1.Namespace
+	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
+		t.Fatal(err)
+	}
+	owner := ownership.Owner{Cluster: string(system.UID), Resource: fx.namespace + "/gone", Kind: ownership.KindOf(kea.DHCPv6)}
+	(&fixture{t: t, kea: kea6}).command("reservation-add", object{"operation-target": "memory", "reservation": object{
+		"subnet-id": 1, "duid": "01:02:03", "ip-addresses": []string{"2001:db8:123::40"}, "user-context": ownership.WithMark(nil, owner, nil),
+	}})
+	table := strings.Join(strings.Fields(run(0, "", "orphans", stored).stdout), " ")
+	equal(t, "the orphans", table, "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE KIND "+
+		fmt.Sprintf("ClusterProviderConfig/%s %s duid=01:02:03 2001:db8:123::40 1 kea1 memory KeaReservation6", fx.namespace, owner.Resource))
+
+	// This URL reaches kea-dhcp4, which must not count as an empty kea-dhcp6.
+	unreadable := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)}
+	partial := run(2, "", "import", unreadable)
+	contains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "KeaReservations: 1, skipped: 0", "the import is incomplete")
+	contains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 2 unknown, 2 unchanged.")
+	run(0, partial.stdout, "plan -f -", unreadable)
+	run(0, "", "import --subnet "+subnet, unreadable)
 }

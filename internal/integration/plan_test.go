@@ -164,6 +164,31 @@ func TestPlanCluster(t *testing.T) {
 		"create KeaReservation vm3-000212345703 ->10.123.0.113", "waiting KeaReservation vm4-000212345704 AwaitingLease")
 	check("in another namespace", planReport(t, 0, "", append(args, "-n", "default")...))
 
+	// In a dual-stack network, the DHCPv6 leases decide the identifier of each KeaReservation6.
+	kea6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
+	bothDaemons := append(slices.Clone(args), "--kea-dhcp6-url="+kea6.kea.URL)
+	setIPv6Prefix := func(prefix string) {
+		nn.Status.IPv6Prefix = prefix
+		fx.setPrefix(nn, subnet)
+	}
+	setIPv6Prefix("2001:db8:999::/64")
+	contains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(planReport(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
+	setIPv6Prefix("2001:db8:123::/64")
+	const duid = "00:02:00:00:ab:11:00:00:00:02"
+	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::101", "duid": "00:03:00:01:" + macOf(1), "iaid": 1, "hw-address": macOf(1)})
+	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
+	fx.command("lease4-update", object{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
+	var planned []string
+	for _, e := range planReport(t, 1, "", bothDaemons...).Entries {
+		if e.Kind == v1alpha1.KeaReservation6Kind {
+			planned = append(planned, fmt.Sprint(e.Action, " ", strings.TrimSuffix(e.Object, " in 2001:db8:123::/64")))
+		}
+	}
+	equal(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s", macOf(1), duid, macOf(3), macOf(4)))
+	kea6.kea.Stop()
+	contains(t, "the plan without kea-dhcp6", strings.Join(actionsOf(planReport(t, 2, "", bothDaemons...)), "\n"),
+		"unknown NetworkConfiguration vm1", "create KeaReservation vm3-000212345703")
+
 	// The annotation affects new KeaReservations, and stored KeaReservations that wait for a lease.
 	edit(fx, nn, func(nn *crds.NetworkNamespace) {
 		nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"}

@@ -95,7 +95,8 @@ func (e *expansion) expand(c Composition) error {
 	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
 	e.expandNetworks(compose.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets})
 
-	policy, from := compose.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}, newSource(e.Options, e.stack)
+	policy := compose.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}
+	from, from6 := newSource(e.Options, e.stack, kea.DHCPv4), newSource(e.Options, e.stack, kea.DHCPv6)
 	for _, nc := range e.stack.machines {
 		if meta.WasDeleted(nc) {
 			continue
@@ -106,11 +107,40 @@ func (e *expansion) expand(c Composition) error {
 		}
 		p := policy.Decide(s)
 		e.remarkOnMachine(nc, p)
-		if err := e.expandMachine(nc, p); err != nil {
+		if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// expandIPv6 plans the KeaReservation6s of a machine, given the situation and plan of its IPv4
+// addresses. IPv6 never keeps a machine from being Ready, so no remark here counts as blocked.
+func (e *expansion) expandIPv6(policy compose.Policy, from *source, ipv4 *compose.Situation, ipv4Plan compose.Plan) error {
+	s, err := policy.IPv6SituationOf(from, ipv4)
+	if s == nil || err != nil {
+		return err
+	}
+	nc, p := s.Machine, policy.Decide(s)
+	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
+	if wrong := p.Assignment.Wrong; wrong != ipv4Plan.Assignment.Wrong && policy.ConfigFor(nc, s.Networks) == e.Config {
+		remark(Unchanged, wrong)
+	}
+	if at := p.Assignment.Target; at != nil && at.Config == e.Config {
+		switch s.IPv6.Subnet {
+		case compose.SubnetUnknown:
+			remark(Unknown, "no kea-dhcp6 server could be read, so the reservations in "+at.Subnet+" cannot be planned")
+		case compose.SubnetMissing:
+			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
+		case compose.SubnetFound, compose.NoDHCPv6:
+		}
+		for _, mac := range compose.MACsOf(nc) {
+			if _, reported := ipv4Plan.Blocked[mac]; !reported {
+				remark(Unchanged, p.Blocked[mac].Message)
+			}
+		}
+	}
+	return e.expandMachine(nc, p)
 }
 
 func (e *expansion) expandNetworks(policy compose.SubnetPolicy) {
@@ -160,19 +190,21 @@ func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
 
 func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.Plan) error {
 	for _, a := range p.Apply {
-		r := &v1alpha1.KeaReservation{}
+		family := p.Assignment.Target.Family
+		r := compose.NewChild(family)
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Manifest(nc, p.Assignment.Target).Object, r); err != nil {
-			return fmt.Errorf("cannot convert KeaReservation %s: %w", a.Name, err)
+			return fmt.Errorf("cannot convert %s %s: %w", compose.KindOf(family), a.Name, err)
 		}
 		if a.IsNew {
-			r.Labels = nil // The plan does not need them.
+			r.SetLabels(nil) // The plan does not need them.
 			e.create(r)
 			continue
 		}
-		updated := e.Cluster.Stored[manifest.KeyOf(r)].(*v1alpha1.KeaReservation).DeepCopy()
-		if updated.OwnerReferences = r.OwnerReferences; updated.Spec.ForProvider.Subnet != r.Spec.ForProvider.Subnet {
-			updated.Spec.ForProvider.Subnet = r.Spec.ForProvider.Subnet
-			updated.Generation++
+		updated := e.Cluster.Stored[manifest.KeyOf(r)].DeepCopyObject().(compose.Child)
+		updated.SetOwnerReferences(r.GetOwnerReferences())
+		if subnet := subnetField(updated); *subnet != *subnetField(r) {
+			*subnet = *subnetField(r)
+			updated.SetGeneration(updated.GetGeneration() + 1)
 		}
 		e.put(updated)
 	}
@@ -182,15 +214,23 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p compose.
 		e.put(updated)
 	}
 	for _, removal := range p.Remove {
-		r := removal.DeepCopyObject().(*v1alpha1.KeaReservation)
-		r.DeletionTimestamp = &metav1.Time{Time: e.now}
+		r := removal.DeepCopyObject().(compose.Child)
+		r.SetDeletionTimestamp(&metav1.Time{Time: e.now})
 		entry := e.put(r).entry
-		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this KeaReservation"
+		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this "+entry.Kind
 		if removal.Indirect {
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}
 	}
 	return nil
+}
+
+// subnetField returns spec.forProvider.subnet for modification.
+func subnetField(r compose.Child) *string {
+	if r, ok := r.(*v1alpha1.KeaReservation6); ok {
+		return &r.Spec.ForProvider.Subnet
+	}
+	return &r.(*v1alpha1.KeaReservation).Spec.ForProvider.Subnet
 }
 
 // remarkOnMachine reports why devices of a NetworkConfiguration get no KeaReservation.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/manifest"
@@ -68,10 +68,12 @@ func ReadVitiStack(ctx context.Context, kube client.Client) (*VitiStack, error) 
 	return v, nil
 }
 
-// source implements compose.Source for the objects that a plan has read.
+// source implements compose.IPv6Source for the objects that a plan has read. It finds the
+// reservations of one family.
 type source struct {
 	Options
 
+	family              kea.Family
 	networks            map[string][]vitistack.NetworkNamespace
 	machines            map[client.ObjectKey]*vitistack.NetworkConfiguration
 	machinesByMAC       map[kea.Identifier][]*vitistack.NetworkConfiguration
@@ -79,9 +81,10 @@ type source struct {
 	reservationsByOwner map[types.UID][]compose.Child
 }
 
-func newSource(o Options, v *VitiStack) *source {
+func newSource(o Options, v *VitiStack, family kea.Family) *source {
 	s := &source{
-		Options: o, networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
+		Options: o, family: family,
+		networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
 		machinesByMAC:     map[kea.Identifier][]*vitistack.NetworkConfiguration{},
 		reservationsByMAC: map[kea.Identifier][]compose.Child{}, reservationsByOwner: map[types.UID][]compose.Child{},
 	}
@@ -94,9 +97,8 @@ func newSource(o Options, v *VitiStack) *source {
 			s.machinesByMAC[mac] = append(s.machinesByMAC[mac], nc)
 		}
 	}
-	for _, stored := range o.Cluster.Stored {
-		r, ok := stored.(*v1alpha1.KeaReservation)
-		if !ok {
+	for key, r := range o.Cluster.Stored {
+		if key.Kind != compose.KindOf(family) {
 			continue
 		}
 		mac := compose.HWAddressOf(r)
@@ -117,8 +119,7 @@ func (s *source) Machine(namespace, name string) (*vitistack.NetworkConfiguratio
 }
 
 func (s *source) Reservation(namespace, name string) (compose.Child, error) {
-	r, _ := s.Cluster.Stored[manifest.Key{Kind: v1alpha1.KeaReservationKind, Namespace: namespace, Name: name}].(compose.Child)
-	return r, nil
+	return s.Cluster.Stored[manifest.Key{Kind: compose.KindOf(s.family), Namespace: namespace, Name: name}], nil
 }
 
 func (s *source) MachinesWith(mac kea.Identifier) []*vitistack.NetworkConfiguration {
@@ -137,5 +138,20 @@ func (s *source) MarkedBy(at *compose.Target, mac kea.Identifier) string {
 	if at.Config != s.Config {
 		return ""
 	}
-	return compose.MarkedBy(s.Servers, at, mac)
+	return compose.MarkedBy(s.serversOf(s.family), at, mac)
+}
+
+func (s *source) SubnetState(at *compose.Target) compose.SubnetState {
+	switch {
+	case at.Config != s.Config:
+		return compose.SubnetUnknown
+	case s.Servers6 == nil:
+		return compose.NoDHCPv6
+	default:
+		return compose.SubnetStateOf(s.Servers6, at)
+	}
+}
+
+func (s *source) LeasedAs(ipv4, ipv6 *compose.Target, mac kea.Identifier) kea.Identifier {
+	return compose.LeasedAs(s.Servers, s.Servers6, ipv4, ipv6, mac, time.Now())
 }

@@ -125,7 +125,8 @@ func TestCommandsSendNoWrites(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			proxy := startRecordingProxy(t, testenv.StartKea(t, tc.options), tc.forbidden)
-			proxy6 := startRecordingProxy(t, testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Postgres: tc.options.Postgres}), tc.forbidden)
+			kea6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Postgres: tc.options.Postgres})
+			proxy6 := startRecordingProxy(t, kea6, tc.forbidden)
 			config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
 			config.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: proxy.url}}
 			config.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
@@ -159,6 +160,13 @@ func TestCommandsSendNoWrites(t *testing.T) {
 				if strings.Contains(out, kea.ErrReadOnlyClient.Error()) {
 					t.Errorf("provider %s attempted a write:\n%s", args, out)
 				}
+			}
+
+			kea6.Stop()
+			cmd := exec.Command(program, strings.Fields("orphans"+stored)...)
+			cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}
+			if out, err := cmd.CombinedOutput(); err == nil || !bytes.Contains(out, []byte("kea-dhcp6")) || bytes.Contains(out, []byte("No orphans")) {
+				t.Errorf("provider orphans did not report the stopped kea-dhcp6: %v:\n%s", err, out)
 			}
 		})
 	}

@@ -383,7 +383,8 @@ func TestImportDualStack(t *testing.T) {
 	// This URL reaches kea-dhcp4, which must not count as an empty kea-dhcp6.
 	unreadable := []string{"--kea-url", fx.kea.URL, "--kea-dhcp6-url", strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)}
 	partial := run(2, "", "import", unreadable)
-	contains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "KeaReservations: 1, skipped: 0", "the import is incomplete")
+	contains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "the server is kea-dhcp4",
+		"KeaReservations: 1, skipped: 0", "the import is incomplete")
 	contains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 2 unknown, 2 unchanged.")
 	run(0, partial.stdout, "plan -f -", unreadable)
 	run(0, "", "import --subnet "+subnet, unreadable)

@@ -12,7 +12,7 @@
 //	start-up  a provider that finds everything in place
 //	subnets   new KeaSubnets, all at once; a Kea that has lost them
 //
-// Separate parts measure the commands, and compare allocated with explicit addresses.
+// Separate parts measure the commands, allocated addresses and dual-stack machines.
 //
 // Each step waits for a condition: how long that takes is what is measured. No step fails because it
 // is slow. Figures that do not depend on the machine's speed are held by the tests of the packages.

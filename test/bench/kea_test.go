@@ -28,16 +28,16 @@ type keaAnswer struct {
 
 // keaClient keeps as many connections to a Kea as it has callers.
 type keaClient struct {
-	url  string
-	http *http.Client
+	url, service string
+	http         *http.Client
 }
 
 func newKeaClient(url string) *keaClient {
-	return &keaClient{url: url, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2 * workers}}}
+	return &keaClient{url: url, service: "dhcp4", http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2 * workers}}}
 }
 
 func (c *keaClient) ask(ctx context.Context, command string, arguments any) (keaAnswer, error) {
-	body, err := json.Marshal(object{"command": command, "service": []string{"dhcp4"}, "arguments": arguments})
+	body, err := json.Marshal(object{"command": command, "service": []string{c.service}, "arguments": arguments})
 	if err != nil {
 		return keaAnswer{}, fmt.Errorf("cannot write %s as JSON: %w", command, err)
 	}

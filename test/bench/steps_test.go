@@ -89,7 +89,11 @@ func (w *world) awaitCounted() {
 		if err := w.client.Get(ctx, client.ObjectKey{Name: configName}, config); err != nil {
 			return err
 		}
-		for _, s := range config.Status.Servers {
+		servers := config.Status.Servers
+		if config.Status.DHCP6 != nil {
+			servers = append(servers, config.Status.DHCP6.Servers...)
+		}
+		for _, s := range servers {
 			if s.Reservations == nil || *s.Reservations < int64(w.made) {
 				return errBusy
 			}

@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -28,8 +29,8 @@ import (
 
 // TestMonitoring checks that a Prometheus that scrapes the provider has data for every expression
 // in monitoring/. The fixture has an example of everything that the expressions query: a machine
-// that waits for a lease, a machine with a different lease, an address conflict, an overlapping
-// KeaSubnet, and a stopped server whose partner serves alone.
+// that waits for a lease, a machine with a different lease and an address conflict in each daemon,
+// an overlapping KeaSubnet, and a stopped server whose partner serves alone.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, &shared.environment)
@@ -56,6 +57,7 @@ func TestMonitoring(t *testing.T) {
 	p.await(elsewhere, isReady, confirmed(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, ""))
 	p.await(waits, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 	p.await(conflict, notReady(v1alpha1.ReasonAddressConflict, "")...)
+	p.addMonitoredDHCPv6()
 	p.kea2.Stop()
 
 	all, found := monitored(t, p.namespace), map[string]string{}
@@ -77,6 +79,34 @@ func TestMonitoring(t *testing.T) {
 	})
 	for _, expr := range all {
 		t.Logf("%s: %s", expr, found[expr])
+	}
+}
+
+// addMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with a KeaReservation6 in each
+// state that the expressions query.
+func (fx *fixture) addMonitoredDHCPv6() {
+	fx.t.Helper()
+	const taken = "2001:db8:123::60"
+	subnet := testenv.DefaultSubnet6()
+	subnet.Reservations = []map[string]any{{"hw-address": other, "ip-addresses": []string{taken}}}
+	server := testenv.StartKea(fx.t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}})
+	(&fixture{t: fx.t, kea: server}).command("lease6-add", map[string]any{
+		"ip-address": "2001:db8:123::101", "duid": "00:03:00:01:" + mac, "iaid": 1, "hw-address": mac, "subnet-id": subnet.ID,
+	})
+	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}
+	})
+	for name, p := range map[string]v1alpha1.KeaReservation6Parameters{
+		"elsewhere": {HWAddress: mac, IPAddresses: []string{"2001:db8:123::50"}},
+		"waits":     {HWAddress: macOf(1)},
+		"conflict":  {HWAddress: macOf(2), IPAddresses: []string{taken}},
+	} {
+		p.Subnet = subnet.Prefix
+		like := fx.reservation(name, params{})
+		fx.create(&v1alpha1.KeaReservation6{
+			ObjectMeta: metav1.ObjectMeta{Namespace: like.Namespace, Name: name},
+			Spec:       v1alpha1.KeaReservation6Spec{ManagedResourceSpec: like.Spec.ManagedResourceSpec, ForProvider: p},
+		})
 	}
 }
 

@@ -167,3 +167,27 @@ tests:
       exp_annotations:
         summary: "Only 10% of the allocatable addresses in 10.0.1.0/24 of a are free"
         runbook: "Enlarge a pool, add a pool, or delete unused reservations. See docs/operations.md#when-a-subnet-is-nearly-full."
+
+- name: A kea-dhcp4 that is up does not hide a kea-dhcp6 of the same name that is down. KeaReservation6s have their own alerts.
+  input_series:
+  - {series: 'provider_kea_config_up{config="a",daemon="dhcp4"}', values: 1x600}
+  - {series: 'provider_kea_config_up{config="a",daemon="dhcp6"}', values: 0x600}
+  - {series: 'provider_kea_server_up{config="a",daemon="dhcp4",server="kea1"}', values: 1x600}
+  - {series: 'provider_kea_server_up{config="a",daemon="dhcp6",server="kea1"}', values: 0x600}
+  - {series: 'provider_kea_mirror_age_seconds{config="a",daemon="dhcp4",server="kea1"}', values: 10x600}
+  - {series: 'provider_kea_mirror_age_seconds{config="a",daemon="dhcp6",server="kea1"}', values: 0+300x600}
+  - {series: 'provider_kea_command_duration_seconds_count{config="a",daemon="dhcp4",server="kea1",command="status-get",result="ok"}', values: 0+60x600}
+  - {series: 'provider_kea_command_duration_seconds_count{config="a",daemon="dhcp6",server="kea1",command="status-get",result="error"}', values: 0+60x600}
+  - {series: 'provider_kea_orphans{config="a",daemon="dhcp4"}', values: 3x600}
+  - {series: 'provider_kea_orphans{config="a",daemon="dhcp6"}', values: 0x600}
+  - {series: 'provider_kea_keareservation6_conditions{config="a",condition="Ready",status="False",reason="AddressConflict"}', values: 2x600}
+  - {series: 'provider_kea_keareservation6_conditions{config="a",condition="Ready",status="False",reason="AwaitingLease"}', values: 2x600}
+  - {series: 'provider_kea_keareservation6_conditions{config="a",condition="LeaseConfirmed",status="False",reason="OtherLease"}', values: 1x600}
+  promql_expr_test:
+  - expr: count by (alertname, daemon, reason) (ALERTS{alertstate="firing"})
+    eval_time: 25h
+    exp_samples:
+    - {labels: '{alertname="KeaConfigDown",daemon="dhcp6"}', value: 1}
+    - {labels: '{alertname="KeaServerDown",daemon="dhcp6"}', value: 1}
+    - {labels: '{alertname="KeaReservation6sNotReady",reason="AddressConflict"}', value: 1}
+    - {labels: '{alertname="KeaLeases6Differ",reason="OtherLease"}', value: 1}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,13 +48,22 @@ func (c *doctorCommand) Run(ctx context.Context) error {
 		return err
 	}
 	defer set.Close()
+	var dhcp6 []*findings.Server
+	if t.DHCP6 != nil {
+		set6, err := readTarget(ctx, t.DHCP6)
+		if err != nil {
+			return err
+		}
+		defer set6.Close()
+		dhcp6 = doctor.Servers(t.DHCP6, set6)
+	}
 	var cluster []findings.Finding
 	if t.Kube != nil {
-		if cluster, err = checkCluster(ctx, account); err != nil {
+		if cluster, err = checkCluster(ctx, account, t.DHCP6 != nil); err != nil {
 			return err
 		}
 	}
-	report := doctor.NewReport(doctor.Servers(t, set), doctor.UsageOf(set), cluster)
+	report := doctor.NewReport(doctor.Servers(t, set), doctor.UsageOf(set), dhcp6, cluster)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else if err = report.Print(os.Stdout); t.Kube == nil {
@@ -80,7 +90,7 @@ func (c *doctorCommand) account() (types.NamespacedName, error) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }
 
-func checkCluster(ctx context.Context, account types.NamespacedName) ([]findings.Finding, error) {
+func checkCluster(ctx context.Context, account types.NamespacedName, dhcp6 bool) ([]findings.Finding, error) {
 	cfg, err := loadRESTConfig()
 	if err != nil {
 		return nil, err
@@ -90,6 +100,13 @@ func checkCluster(ctx context.Context, account types.NamespacedName) ([]findings
 		gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs), gate.ToManage(gate.KeaReservations), gate.ToManage(gate.KeaSubnets),
 		gate.ToGetNamespaces, gate.ToWatchNamespaces,
 	}, networkconfiguration.Needs()...)}
+	if dhcp6 {
+		c.Needs = append(c.Needs, gate.ToManage(gate.KeaReservation6s))
+	} else {
+		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool {
+			return slices.ContainsFunc(n.CRDs, func(crd gate.CRD) bool { return crd.Optional })
+		})
+	}
 	if c.Kube, err = kubernetes.NewForConfig(cfg); err == nil {
 		c.CRDs, err = extclient.NewForConfig(cfg)
 	}

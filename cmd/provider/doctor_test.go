@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vitistack/provider-kea/internal/doctor"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -52,7 +53,7 @@ func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr st
 }
 
 // doctorFinds runs the command with -o json, and checks the codes of its errors. It returns the
-// first finding of each code.
+// first finding of each code. The codes of kea-dhcp6 have the prefix "dhcp6 " there.
 func doctorFinds(t *testing.T, status int, errors string, arguments ...string) map[string]findings.Finding {
 	t.Helper()
 	stdout, _ := runDoctor(t, status, append([]string{"-o", "json"}, arguments...)...)
@@ -65,6 +66,9 @@ func doctorFinds(t *testing.T, status int, errors string, arguments ...string) m
 	for _, f := range report.Findings {
 		if f.Severity == findings.Error {
 			got = append(got, f.Code)
+		}
+		if f.Daemon == "dhcp6" {
+			f.Code = "dhcp6 " + f.Code
 		}
 		if _, seen := byCode[f.Code]; !seen {
 			byCode[f.Code] = f
@@ -101,7 +105,7 @@ func TestDoctorMistakes(t *testing.T) {
 		},
 	})
 	text, notes := runDoctor(t, 1, "--kea-url", server.URL)
-	for _, part := range append(findings.Codes(), "10.1.0.0/16   pools           101 ", "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
+	for _, part := range append(findings.Codes(kea.DHCPv4), "10.1.0.0/16   pools           101 ", "10.1.5.0/24 (subnet-id 2) is inside 10.1.0.0/16", `"phone" is not defined`, "Result: failed (3 errors") {
 		if !strings.Contains(text, part) {
 			t.Errorf("the report lacks %q", part)
 		}
@@ -185,6 +189,28 @@ func TestDoctorPair(t *testing.T) {
 	expectFinding(t, found["reservations-differ"], findings.Skipped, "kea2")
 }
 
+// TestDoctorDHCPv6 checks both daemons, and then swaps their URLs.
+func TestDoctorDHCPv6(t *testing.T) {
+	t.Parallel()
+	subnet := testenv.DefaultSubnet6()
+	subnet.Reservations = []map[string]any{{"duid": "00:03:00:01:02:00:00:00:00:01", "ip-addresses": []string{"2001:db8:123::10"}}}
+	dhcp4 := testenv.StartKea(t, testenv.KeaOptions{})
+	dhcp6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}, Extra: map[string]any{
+		"host-reservation-identifiers": []string{"hw-address"}, "mac-sources": []string{"rfc6939"},
+	}})
+	found := doctorFinds(t, 1, "ignored-reservations", "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL)
+	expectFinding(t, found["dhcp6 hooks"], findings.OK)
+	expectFinding(t, found["dhcp6 snapshot"], findings.OK, "1 subnet, 1 reservation")
+	expectFinding(t, found["dhcp6 mac-sources"], findings.Info, "does not include duid")
+	expectFinding(t, found["dhcp6 reservation-settings"], findings.Warning, `["hw-address","duid"]`)
+	expectFinding(t, found["dhcp6 ignored-reservations"], findings.Error, "2001:db8:123::10")
+	expectFinding(t, found["ignored-reservations"], findings.OK)
+
+	found = doctorFinds(t, 2, "connection connection", "--kea-url", dhcp6.URL, "--kea-dhcp6-url", dhcp4.URL)
+	expectFinding(t, found["connection"], findings.Error, "the server is kea-dhcp6")
+	expectFinding(t, found["dhcp6 connection"], findings.Error, "the server is kea-dhcp4")
+}
+
 func TestDoctorCluster(t *testing.T) {
 	t.Parallel()
 	plane, server := testenv.StartControlPlane(t), testenv.StartKea(t, testenv.KeaOptions{})
@@ -203,6 +229,8 @@ func TestDoctorCluster(t *testing.T) {
 	admin, asAdmin := addUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}})
 	found := doctorFinds(t, 1, "crds crds crds", asAdmin...)
 	expectFinding(t, found["permissions"], findings.Skipped, "no ServiceAccount")
+	// Only a target with kea-dhcp6 servers needs the KeaReservation6 CRD.
+	doctorFinds(t, 2, "connection crds crds crds crds", append([]string{"--kea-dhcp6-url", server.URL + "/dhcp6"}, asAdmin...)...)
 
 	cli, err := admin.Kubectl()
 	if err != nil {

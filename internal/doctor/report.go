@@ -70,16 +70,17 @@ func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
 	return out
 }
 
-// NewReport checks the servers and their address usage, and appends the findings about the cluster.
-func NewReport(read []*findings.Server, usage Usage, cluster []findings.Finding) Report {
-	r := Report{Findings: slices.Concat(findings.Check(read), usage.check(read), cluster), Addresses: usage.subnets()}
+// NewReport checks the kea-dhcp4 servers with their address usage and the kea-dhcp6 servers, and
+// appends the findings about the cluster.
+func NewReport(dhcp4 []*findings.Server, usage Usage, dhcp6 []*findings.Server, cluster []findings.Finding) Report {
+	r := Report{Findings: slices.Concat(findings.Check(dhcp4), usage.check(dhcp4), findings.Check(dhcp6), cluster), Addresses: usage.subnets()}
 	counts := map[findings.Severity]int{}
 	for _, f := range r.Findings {
 		counts[f.Severity]++
 	}
 	r.Summary = Summary{counts[findings.Error], counts[findings.Warning], counts[findings.Info], counts[findings.OK], counts[findings.Skipped]}
 	switch {
-	case slices.ContainsFunc(read, func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
+	case slices.ContainsFunc(slices.Concat(dhcp4, dhcp6), func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
 		r.Result = Incomplete
 	case r.Summary.Error > 0:
 		r.Result = Failed
@@ -141,11 +142,11 @@ func (r Report) Print(to io.Writer) error {
 // withUnreadMerged replaces the checks that were skipped because of an unreadable server with their
 // number, so that the server's error stays on the screen.
 func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
-	type cause struct{ server, message string }
+	type cause struct{ daemon, server, message string }
 	positions, counts := map[cause]int{}, map[cause]int{}
 	for _, f := range all {
 		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
-			c := cause{f.Server, f.Message}
+			c := cause{f.Daemon, f.Server, f.Message}
 			if counts[c]++; counts[c] > 1 {
 				out[positions[c]].Code = findings.Count(counts[c], "check")
 				continue
@@ -158,13 +159,19 @@ func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
 }
 
 func sectionOf(f findings.Finding) string {
+	family := ""
+	if f.Daemon == findings.Daemon(kea.DHCPv6) {
+		family = "DHCPv6 "
+	}
 	switch {
+	case f.Server != "" && family != "":
+		return family + "server " + f.Server
 	case f.Server != "":
 		return "Server " + f.Server
 	case slices.Contains(ClusterCodes, f.Code):
 		return "Cluster"
 	default:
-		return "All servers"
+		return "All " + family + "servers"
 	}
 }
 

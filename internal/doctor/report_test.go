@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
 
@@ -26,7 +27,10 @@ func TestCodesAreDocumented(t *testing.T) {
 	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, row[1])
 	}
-	if diff := cmp.Diff(slices.Concat(findings.Codes(), []string{codeUsage}, ClusterCodes), documented); diff != "" {
+	codes := slices.Concat(findings.Codes(kea.DHCPv4), findings.Codes(kea.DHCPv6), []string{codeUsage}, ClusterCodes)
+	slices.Sort(codes)
+	slices.Sort(documented)
+	if diff := cmp.Diff(slices.Compact(codes), documented); diff != "" {
 		t.Errorf("update the table of checks in docs/cli.md (-code +page):\n%s", diff)
 	}
 }
@@ -42,7 +46,7 @@ func TestResult(t *testing.T) {
 			for _, s := range severities {
 				found = append(found, findings.Finding{Severity: s})
 			}
-			if got := NewReport(nil, Usage{}, found).Result; got != want {
+			if got := NewReport(nil, Usage{}, nil, found).Result; got != want {
 				t.Errorf("%v: want %s, got %s", severities, want, got)
 			}
 		}
@@ -85,10 +89,29 @@ Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
 
 func TestPrintUnreadServer(t *testing.T) {
 	var got strings.Builder
-	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, Usage{}, nil).Print(&got); err != nil {
+	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, Usage{}, nil, nil).Print(&got); err != nil {
 		t.Fatal(err)
 	}
 	if text := got.String(); strings.Count(text, "\n") > 10 || !regexp.MustCompile(`skipped +\d+ checks +the server could not be read`).MatchString(text) {
 		t.Errorf("want one line for the server's skipped checks, got:\n%s", text)
+	}
+}
+
+// TestPrintBothDaemons checks that two daemons with the same server name get their own sections.
+func TestPrintBothDaemons(t *testing.T) {
+	down := func(f kea.Family) []*findings.Server {
+		return []*findings.Server{{Name: "kea1", Family: f, Err: errors.New("down")}}
+	}
+	var got strings.Builder
+	if err := NewReport(down(kea.DHCPv4), Usage{}, down(kea.DHCPv6), nil).Print(&got); err != nil {
+		t.Fatal(err)
+	}
+	sections := regexp.MustCompile(`(?m)^(.+)\n(?:  ERROR.*\n(?: {11}.*\n)*)?  skipped +\d+ checks`).FindAllStringSubmatch(got.String(), -1)
+	var titles []string
+	for _, s := range sections {
+		titles = append(titles, s[1])
+	}
+	if want := []string{"Server kea1", "All servers", "DHCPv6 server kea1", "All DHCPv6 servers"}; !slices.Equal(titles, want) {
+		t.Errorf("want the skipped checks of %q, got:\n%s", want, &got)
 	}
 }

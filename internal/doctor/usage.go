@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/vitistack/provider-kea/internal/allocation"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
@@ -51,11 +52,11 @@ func (u Usage) subnets() []SubnetUsage {
 func (u Usage) check(read []*findings.Server) []findings.Finding {
 	var out []findings.Finding
 	if i := slices.IndexFunc(read, func(s *findings.Server) bool { return s.Err != nil || s.HostsErr != nil }); i >= 0 {
-		out = append(out, findings.Finding{Code: codeUsage, Severity: findings.Skipped, Message: read[i].Name + ": " + findings.NotRead})
+		out = append(out, findings.Finding{Severity: findings.Skipped, Message: read[i].Name + ": " + findings.NotRead})
 	}
 	if unknown := findings.SortedPrefixes(u.unknown); len(unknown) > 0 {
 		out = append(out, findings.Finding{
-			Code: codeUsage, Severity: findings.Skipped, Items: unknown, NamesItems: true,
+			Severity: findings.Skipped, Items: unknown, NamesItems: true,
 			Message: "the pools or the leases of " + findings.FirstFew(unknown) + " could not be read",
 		})
 	}
@@ -67,13 +68,16 @@ func (u Usage) check(read []*findings.Server) []findings.Finding {
 	}
 	if len(full) > 0 {
 		out = append(out, findings.Finding{
-			Code: codeUsage, Severity: findings.Warning, Items: full,
+			Severity: findings.Warning, Items: full,
 			Message: fmt.Sprintf("at least %d%% of a subnet's allocatable addresses are in use (%s)", findings.FullPercent, findings.Count(len(full), "subnet")),
 			Remedy:  "enlarge a pool, add a pool, or delete unused reservations",
 		})
 	}
 	if len(out) == 0 {
-		return []findings.Finding{{Code: codeUsage, Severity: findings.OK, Message: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent)}}
+		out = append(out, findings.Finding{Severity: findings.OK, Message: fmt.Sprintf("every IPv4 subnet is less than %d%% full", findings.FullPercent)})
+	}
+	for i := range out {
+		out[i].Code, out[i].Daemon = codeUsage, findings.Daemon(kea.DHCPv4)
 	}
 	return out
 }

@@ -45,7 +45,7 @@ func TestUsageFindings(t *testing.T) {
 
 // TestUsageOutput checks that the text shows the first subnets, and the JSON all of them.
 func TestUsageOutput(t *testing.T) {
-	report := NewReport(nil, Usage{counted: slices.Repeat(usageWith(100, 40, 12).counted, maxUsageRows+2)}, nil)
+	report := NewReport(nil, Usage{counted: slices.Repeat(usageWith(100, 40, 12).counted, maxUsageRows+2)}, nil, nil)
 	var text strings.Builder
 	if err := report.Print(&text); err != nil {
 		t.Fatal(err)

@@ -32,7 +32,7 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 func (s *Server) forWarnings(storage kea.Target) *findings.Server {
 	r := s.Result()
 	return &findings.Server{
-		Name: s.Name, Persist: s.Persists(), Shared: s.set.IsShared(), SharesDatabase: s.sharedDatabase.Load(),
+		Name: s.Name, Family: s.set.Family(), Persist: s.Persists(), Shared: s.set.IsShared(), SharesDatabase: s.sharedDatabase.Load(),
 		Capabilities: r.Capabilities, HA: s.HA(), ClockAhead: r.ClockAhead, Storage: storage,
 		Configuration: r.Configuration, ConfigurationErr: r.ConfigurationErr,
 		UnreadableRows: r.UnreadableRows, Unparsable: r.Unparsable,

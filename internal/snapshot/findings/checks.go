@@ -23,7 +23,14 @@ type check struct {
 	// while Kea's configuration stays the same, and Kea's defaults must pass it. It can use only
 	// the fields that Warnings documents.
 	inStatus bool
+	// only is the family that the check applies to, or nil if it applies to both.
+	only *kea.Family
 }
+
+func (c check) appliesTo(f kea.Family) bool { return c.only == nil || *c.only == f }
+
+// Values of check.only.
+var dhcp4, dhcp6 = new(kea.DHCPv4), new(kea.DHCPv6)
 
 // A comparison examines two servers that should have the same content.
 type comparison struct {
@@ -48,12 +55,14 @@ var checks = []check{
 		success: "Kea looks up reservations by hardware address in every subnet"},
 	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, run: checkIgnoredReservations,
 		success: "no setting makes Kea ignore an existing reservation"},
-	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID,
+	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID, only: dhcp4,
 		success: "Kea identifies clients by hardware address in every subnet"},
-	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, success: "no subnets overlap"},
+	{code: "mac-sources", needs: []need{answer, configuration}, run: checkMACSources, only: dhcp6, inStatus: true,
+		success: "Kea takes a client's hardware address from its DUID and from relay option 79"},
+	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, only: dhcp4, success: "no subnets overlap"},
 	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses,
 		success: "shared networks, subnets and pools name only usable client classes"},
-	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, run: checkPools, success: "every pool is less than 90% full"},
+	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, run: checkPools, only: dhcp4, success: "every pool is less than 90% full"},
 	{code: "duplicate-addresses", needs: []need{answer, hosts}, run: checkDuplicates, success: "no address is reserved for two clients"},
 	{code: "ha-state", needs: []need{answer}, run: checkHAState, success: notHA},
 	{code: "ha-server-name", needs: []need{answer, configuration}, run: checkHAServerName, inStatus: true,
@@ -70,11 +79,13 @@ var comparisons = []comparison{
 	{"reservations-differ", []need{answer, subnets, hosts}, compareReservations, "the servers have the same reservations"},
 }
 
-// Codes returns the codes of all checks, in the order in which Check reports them.
-func Codes() []string {
+// Codes returns the codes of a family's checks, in the order in which Check reports them.
+func Codes(f kea.Family) []string {
 	var out []string
 	for _, c := range checks {
-		out = append(out, c.code)
+		if c.appliesTo(f) {
+			out = append(out, c.code)
+		}
 	}
 	out = append(out, codePartner)
 	for _, c := range comparisons {
@@ -83,12 +94,18 @@ func Codes() []string {
 	return out
 }
 
-// Check runs all checks. It returns at least one finding for each check of each server, followed by
-// at least one finding for each check of the servers together.
+// Check runs all checks on the servers of one family. It returns at least one finding for each check
+// of each server, followed by at least one finding for each check of the servers together.
 func Check(servers []*Server) []Finding {
+	if len(servers) == 0 {
+		return nil
+	}
 	var out []Finding
 	for _, s := range servers {
 		for _, c := range checks {
+			if !c.appliesTo(s.Family) {
+				continue
+			}
 			if reason := unmet(c.needs, s); reason != "" {
 				out = append(out, labeled(c.code, s.Name, report(Skipped, "%s", reason))...)
 			} else {
@@ -100,16 +117,19 @@ func Check(servers []*Server) []Finding {
 	for _, c := range comparisons {
 		out = append(out, labeled(c.code, "", c.runOn(servers))...)
 	}
+	for i := range out {
+		out[i].Daemon = Daemon(servers[0].Family)
+	}
 	return out
 }
 
 // Warnings returns the problems that a provider configuration reports in its status. It uses only
-// Persist, Shared, HA, ClockAhead, Configuration, ConfigurationErr, Storage, SharesDatabase,
+// Family, Persist, Shared, HA, ClockAhead, Configuration, ConfigurationErr, Storage, SharesDatabase,
 // UnreadableRows and Unparsable.
 func Warnings(s *Server) []string {
 	var out []string
 	for _, c := range checks {
-		if !c.inStatus || unmet(c.needs, s) != "" {
+		if !c.inStatus || !c.appliesTo(s.Family) || unmet(c.needs, s) != "" {
 			continue
 		}
 		for _, f := range c.run(s) {

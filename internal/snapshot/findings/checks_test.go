@@ -351,7 +351,7 @@ func TestUnreadServer(t *testing.T) {
 					got = append(got, string(f.Severity)+" "+f.Code)
 				}
 			}
-			if !slices.Equal(got, tc.want) || !slices.Equal(codes, Codes()) {
+			if !slices.Equal(got, tc.want) || !slices.Equal(codes, Codes(kea.DHCPv4)) {
 				t.Errorf("want %q and every other check skipped, got %q of %q", tc.want, got, codes)
 			}
 		})

@@ -125,7 +125,7 @@ func checkClasses(s *Server) []Finding {
 	}
 	for _, severity := range []Severity{Error, Warning} {
 		f := bySeverity[severity]
-		f.Remedy = "correct the name, or define the class in client-classes of kea-dhcp4.conf"
+		f.Remedy = "correct the name, or define the class in client-classes of " + s.file()
 		out = append(out, listing(f.Items, "reference", *f)...)
 	}
 	return out

@@ -127,6 +127,8 @@ func compareSubnetIDs(p pair) []Finding {
 		f.Message += ", so the partners reject each other's leases"
 	case p.a.Shared:
 		f.Message += ", so a row in the shared hosts-database applies to different subnets"
+	case p.a.Family == kea.DHCPv6:
+		return nil // A KeaReservation6 resolves its subnet on each server.
 	default:
 		f.Severity, f.Message = Warning, f.Message+", so a KeaSubnet cannot manage these subnets"
 	}
@@ -189,7 +191,9 @@ func compareReservations(p pair) []Finding {
 	}
 	return listing(items, "reservation", Finding{
 		Severity: p.severity(), Message: fmt.Sprintf("reservations differ between %s, so a client's answer depends on the server", p),
-		Remedy: "make the reservations equal, or let KeaReservations manage them; this command prints the first reservation", Paste: paste,
+		Remedy: "make the reservations equal, or let " + p.a.either("KeaReservations", "KeaReservation6s") +
+			" manage them; this command prints the first reservation",
+		Paste: paste,
 	})
 }
 
@@ -222,7 +226,7 @@ func (p pair) difference(onA, onB *kea.Host) string {
 			fields = append(fields, name)
 		}
 	}
-	add("ip-address", a.IPAddress != b.IPAddress)
+	add(p.a.either("ip-address", "ip-addresses"), !slices.Equal(sortedAddresses(onA), sortedAddresses(onB)))
 	textsOfB := b.TextFields()
 	for i, f := range a.TextFields() {
 		add(f.Name, *f.Text != *textsOfB[i].Text)
@@ -233,4 +237,8 @@ func (p pair) difference(onA, onB *kea.Host) string {
 		return ""
 	}
 	return "differs in " + strings.Join(fields, ", ")
+}
+
+func sortedAddresses(h *kea.Host) []netip.Addr {
+	return slices.SortedFunc(slices.Values(h.Addresses()), netip.Addr.Compare)
 }

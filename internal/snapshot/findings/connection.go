@@ -82,14 +82,12 @@ func checkVersion(s *Server) []Finding {
 	return report(OK, "Kea %s", s.Capabilities.Version)
 }
 
-// withoutHook describes the effect of each missing hook library.
-var withoutHook = map[string]string{
-	kea.HookHostCmds:   "the provider cannot use the server",
-	kea.HookSubnetCmds: "KeaSubnets do not work, and KeaReservations must set subnetId",
-	kea.HookLeaseCmds:  "KeaReservations must set ipAddress, and report no leases",
-}
-
 func checkHooks(s *Server) []Finding {
+	withoutHook := map[string]string{
+		kea.HookHostCmds:   "the provider cannot use the server",
+		kea.HookSubnetCmds: s.either("KeaSubnets do not work, and KeaReservations", "KeaReservation6s") + " must set subnetId",
+		kea.HookLeaseCmds:  s.either("KeaReservations must set ipAddress", "KeaReservation6s must set ipAddresses") + ", and report no leases",
+	}
 	var items, libraries []string
 	for _, hook := range s.Capabilities.MissingHooks {
 		items = append(items, "without "+hook+", "+withoutHook[hook])
@@ -97,7 +95,7 @@ func checkHooks(s *Server) []Finding {
 	}
 	out := listing(items, "hook", Finding{
 		Severity: Error, Message: "required hook libraries are not loaded",
-		Remedy: "add them to hooks-libraries in kea-dhcp4.conf and reload Kea; if they are loaded, allow the account their commands",
+		Remedy: "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
 		Paste:  strings.Join(libraries, ", "),
 	})
 	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {

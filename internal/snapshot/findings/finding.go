@@ -35,6 +35,8 @@ const (
 type Finding struct {
 	// Code identifies the check. Scripts rely on it, so it never changes.
 	Code string `json:"code"`
+	// Daemon is dhcp4 or dhcp6. It is empty for a check that does not concern Kea.
+	Daemon string `json:"daemon,omitempty"`
 	// Server is empty for a check that does not concern a single server.
 	Server   string   `json:"server,omitempty"`
 	Severity Severity `json:"severity"`

@@ -49,10 +49,11 @@ func checkHAServerName(s *Server) []Finding {
 		return nil
 	}
 	without := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName == "" })
+	setName := "set ha-server-name " + s.either("(haServerName in a KeaSubnet) ", "") + "on every subnet"
 	if len(s.HA) > 1 {
 		return naming(without, Finding{
 			Severity: Error, Message: "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",
-			Remedy: "set ha-server-name (haServerName in a KeaSubnet) on every subnet", Paste: `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
+			Remedy: setName, Paste: `"user-context": {"ha-server-name": "PARTNER_NAME"}`,
 		})
 	}
 	with := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName != "" })
@@ -60,7 +61,7 @@ func checkHAServerName(s *Server) []Finding {
 		Severity: Error,
 		Message: "ha-server-name is set for " + FirstFew(with) + " but not for %s, so after an outage the server does not fetch the leases of " +
 			"subnets without the name from its partner, and assigns addresses that are already in use",
-		Remedy: "set ha-server-name (haServerName in a KeaSubnet) on every subnet or on none",
+		Remedy: setName + " or on none",
 		Paste:  fmt.Sprintf(`"user-context": {"ha-server-name": %s}`, quote(s.HA[0].ServerName)),
 	})
 }
@@ -86,7 +87,8 @@ func checkPartners(servers []*Server) []Finding {
 	}
 	return orPassed(naming(missingPartners(servers), Finding{
 		Severity: Error, Message: "the high-availability partner %s was not given, and Kea does not copy reservations or subnets to a partner",
-		Remedy: "add the URL of the partner's control socket with another --kea-url, or to spec.servers",
+		Remedy: "add the URL of the partner's control socket with another " +
+			servers[0].either("--kea-url, or to spec.servers", "--kea-dhcp6-url, or to spec.dhcp6.servers"),
 	}), "no high-availability partner is missing")
 }
 

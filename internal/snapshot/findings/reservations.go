@@ -25,8 +25,16 @@ func checkReservationSettings(s *Server) []Finding {
 	var out []Finding
 	if !s.looksUp(kea.TypeHWAddress) {
 		out = append(out, Finding{
-			Severity: Error, Message: "host-reservation-identifiers does not include hw-address, so Kea ignores all of the provider's reservations",
+			Severity: Error, Message: "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
 			Remedy: "add hw-address in Kea's configuration", Paste: s.identifiersWith(kea.TypeHWAddress),
+		})
+	}
+	if s.Family == kea.DHCPv6 && !s.looksUp(kea.TypeDUID) {
+		out = append(out, Finding{
+			Severity: Warning,
+			Message: "host-reservation-identifiers does not include duid, " +
+				"so Kea ignores the reservations of machines whose DHCPv6 requests do not show a MAC address",
+			Remedy: "add duid in Kea's configuration", Paste: s.identifiersWith(kea.TypeDUID),
 		})
 	}
 	notInSubnet := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return !p.ReservationsInSubnet })
@@ -79,7 +87,7 @@ func checkIgnoredReservations(s *Server) []Finding {
 			stray = append(stray, describe(h))
 		case !p.ReservationsInSubnet:
 			notInSubnet = append(notInSubnet, describe(h))
-		case p.IgnoresAddress(h.IPAddress):
+		case p.ReservationsOutOfPool && slices.ContainsFunc(h.Addresses(), p.IgnoresAddress):
 			inPool = append(inPool, describe(h))
 		}
 	}
@@ -87,13 +95,13 @@ func checkIgnoredReservations(s *Server) []Finding {
 		return listing(items, "reservation", Finding{Severity: Error, Message: "Kea ignores reservations because " + reason, Remedy: remedy, Paste: paste})
 	}
 	return slices.Concat(
-		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in kea-dhcp4.conf",
+		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in "+s.file(),
 			s.identifiersWith(slices.Sorted(maps.Keys(types))...)),
-		ignored(notInSubnet, "reservations-in-subnet is false", "set reservations-in-subnet to true for their subnets in kea-dhcp4.conf", pasteInSubnet),
+		ignored(notInSubnet, "reservations-in-subnet is false", "set reservations-in-subnet to true for their subnets in "+s.file(), pasteInSubnet),
 		ignored(inPool, "reservations-out-of-pool is true and their addresses are inside a pool",
-			"set reservations-out-of-pool to false for their subnets in kea-dhcp4.conf", pasteOutOfPool),
+			"set reservations-out-of-pool to false for their subnets in "+s.file(), pasteOutOfPool),
 		ignored(global, "they are global and reservations-global is false in every subnet",
-			"set reservations-global to true in kea-dhcp4.conf", `"reservations-global": true`),
+			"set reservations-global to true in "+s.file(), `"reservations-global": true`),
 		listing(stray, "reservation", Finding{
 			Severity: Warning, Message: "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
 			Remedy: "delete the reservations unless another server uses the same hosts-database and has these subnets",
@@ -108,6 +116,30 @@ func checkMatchClientID(s *Server) []Finding {
 			"may not get its reserved address after a network boot",
 		Remedy: "set it to false in kea-dhcp4.conf, globally or for these subnets", Paste: `"match-client-id": false`,
 	})
+}
+
+// checkMACSources reports the usual sources of a hardware address that kea-dhcp6 does not use (Kea ARM,
+// "MAC/Hardware Addresses in DHCPv6"). The link-local address is no substitute, because Kea ignores
+// it for the locally administered MAC addresses of virtual machines.
+func checkMACSources(s *Server) []Finding {
+	sources := s.Configuration.MACSources
+	if len(sources) == 0 || slices.Contains(sources, "any") {
+		return nil
+	}
+	f := Finding{Severity: Info, Remedy: "add the missing sources in " + s.file() + ", or use the default", Paste: `"mac-sources": ["any"]`}
+	// config-get returns client-link-addr-option for its alias rfc6939 too.
+	switch duid, relay := slices.Contains(sources, "duid"), slices.Contains(sources, "client-link-addr-option"); {
+	case duid && relay:
+		return nil
+	case duid:
+		f.Message = "mac-sources does not include client-link-addr-option, so Kea ignores the MAC address that a relay sends in option 79"
+	case relay:
+		f.Message = "mac-sources does not include duid, so Kea ignores the MAC address in a client's DUID"
+	default:
+		f.Severity = Warning
+		f.Message = "mac-sources includes neither duid nor client-link-addr-option, so Kea may not find a client's reservation by MAC address"
+	}
+	return []Finding{f}
 }
 
 // A holder is a reservation of an address.
@@ -126,13 +158,15 @@ func checkDuplicates(s *Server) []Finding {
 	holders := map[key][]holder{}
 	var duplicated []key
 	for store, h := range s.allHosts() {
-		k := key{h.SubnetID, h.IPAddress}
-		// A client's reservation in memory hides the same client's row in the database.
-		if !h.IPAddress.IsValid() || len(holders[k]) > 0 && holders[k][0].Identifier == h.Identifier {
-			continue
-		}
-		if holders[k] = append(holders[k], holder{h, store}); len(holders[k]) == 2 {
-			duplicated = append(duplicated, k)
+		for _, a := range h.Addresses() {
+			k := key{h.SubnetID, a}
+			// A client's reservation in memory hides the same client's row in the database.
+			if len(holders[k]) > 0 && holders[k][0].Identifier == h.Identifier {
+				continue
+			}
+			if holders[k] = append(holders[k], holder{h, store}); len(holders[k]) == 2 {
+				duplicated = append(duplicated, k)
+			}
 		}
 	}
 	if len(duplicated) == 0 {
@@ -159,7 +193,7 @@ func checkDuplicates(s *Server) []Finding {
 		h = first[0]
 	}
 	return listing(items, "address", Finding{
-		Severity: Error, Message: "an address is reserved for several clients; if both rows are in the hosts-database, Kea refuses both clients",
+		Severity: Error, Message: "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
 		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s", printable(h.Identifier.String())),
 		Paste:  s.curl("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
 	})

@@ -17,6 +17,7 @@ import (
 // error is the reason why the fields before it are unknown.
 type Server struct {
 	Name, URL string
+	Family    kea.Family
 	// HasLogin is whether a username and a password are sent, and PlainPassword whether they cross
 	// a network unencrypted.
 	HasLogin, PlainPassword bool
@@ -102,13 +103,36 @@ func (s *Server) sortedSubnets() []kea.Subnet {
 	})
 }
 
-// curl returns a shell command that sends a command to the server. arguments is JSON, or empty.
-// curl prompts for the password.
-func (s *Server) curl(command, arguments string) string {
-	body := fmt.Sprintf(`{"command": %q, "service": ["dhcp4"]}`, command)
-	if arguments != "" {
-		body = fmt.Sprintf(`{"command": %q, "service": ["dhcp4"], "arguments": %s}`, command, arguments)
+// Daemon returns the value of Finding.Daemon for a family.
+func Daemon(f kea.Family) string { return f.Name("dhcp4") }
+
+// file returns the usual name of the server's configuration file.
+func (s *Server) file() string { return s.Family.Daemon() + ".conf" }
+
+// either returns the text for the server's family.
+func (s *Server) either(dhcp4, dhcp6 string) string {
+	if s.Family == kea.DHCPv6 {
+		return dhcp6
 	}
+	return dhcp4
+}
+
+// hostsField returns the path of the server's hosts settings in the spec of a provider configuration.
+func (s *Server) hostsField() string { return s.either("hosts", "dhcp6.hosts") }
+
+// pasteHosts returns a part of a provider configuration's spec with one of the hosts settings.
+func (s *Server) pasteHosts(setting string) string {
+	hosts := "hosts: {" + setting + "}"
+	return s.either(hosts, "dhcp6: {"+hosts+"}")
+}
+
+// curl returns a shell command that sends a command to the server. command is the DHCPv4 name, and
+// arguments is JSON or empty. curl prompts for the password.
+func (s *Server) curl(command, arguments string) string {
+	if arguments != "" {
+		arguments = `, "arguments": ` + arguments
+	}
+	body := fmt.Sprintf(`{"command": %q, "service": [%q]%s}`, s.Family.Name(command), Daemon(s.Family), arguments)
 	login := ""
 	if s.HasLogin || isUnauthorized(s.Err) {
 		login = "--user " + ShellQuote(cmp.Or(s.Username, "USERNAME")) + " "
@@ -119,8 +143,9 @@ func (s *Server) curl(command, arguments string) string {
 // describe names a reservation.
 func describe(h *kea.Host) string {
 	text := printable(h.Identifier.String())
-	if h.IPAddress.IsValid() {
-		text += " with " + h.IPAddress.String()
+	separator := " with "
+	for _, a := range h.Addresses() {
+		text, separator = text+separator+a.String(), ", "
 	}
 	return text + " in " + scope(h.SubnetID)
 }

@@ -32,14 +32,14 @@ func checkStorage(s *Server) []Finding {
 	}
 	if c != nil && c.Backend && s.Persist {
 		out = append(out, Finding{
-			Severity: Warning, Message: "hosts.persist: ConfigWrite has no effect, because " + BackendNotSaved,
-			Remedy: "set hosts.persist to Never", Paste: "hosts: {persist: Never}",
+			Severity: Warning, Message: s.hostsField() + ".persist: ConfigWrite has no effect, because " + BackendNotSaved,
+			Remedy: "set " + s.hostsField() + ".persist to Never", Paste: s.pasteHosts("persist: Never"),
 		})
 	}
 	if s.SharesDatabase && !s.Shared {
 		out = append(out, Finding{
 			Severity: Warning, Message: "another server uses the same hosts-database",
-			Remedy: "set hosts.shared to true, so that each reservation is written once", Paste: "hosts: {shared: true}",
+			Remedy: "set " + s.hostsField() + ".shared to true, so that each reservation is written once", Paste: s.pasteHosts("shared: true"),
 		})
 	}
 	if s.Storage == kea.TargetDatabase {
@@ -60,10 +60,10 @@ func checkRestart(s *Server) []Finding {
 		})
 	}
 	unsaveable := naming(OpaqueOptions(c), Finding{
-		Severity: Info, Message: "with hosts.persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
+		Severity: Info, Message: "with " + s.hostsField() + ".persist: ConfigWrite, the provider cannot save the configuration, because config-write would erase the content of %s",
 		Remedy: "if you use that setting, define the option with type binary in option-def, or remove the option from Kea's configuration",
 	})
-	if slices.ContainsFunc(c.OpaqueOptions, func(o kea.ConfiguredOption) bool { return o.Option.Code == 43 }) {
+	if s.Family == kea.DHCPv4 && slices.ContainsFunc(c.OpaqueOptions, func(o kea.ConfiguredOption) bool { return o.Option.Code == 43 }) {
 		unsaveable[0].Paste = `{"name": "vendor-encapsulated-options", "code": 43, "type": "binary"}`
 	}
 	saveable := len(unsaveable) == 0 && !c.Backend
@@ -73,8 +73,11 @@ func checkRestart(s *Server) []Finding {
 	if s.Persist && len(unsaveable) > 0 {
 		unsaveable[0].Severity = Warning
 	}
-	objects := "subnets and reservations"
+	objects := s.either("subnets and reservations", "reservations")
 	if s.Storage == kea.TargetDatabase || s.Storage == "" && len(c.HostDatabases) > 0 {
+		if s.Family == kea.DHCPv6 { // The provider adds no IPv6 subnets.
+			return orPassed(out, "the provider's reservations are in the hosts-database, so a restart loses none")
+		}
 		objects = "subnets"
 	}
 	lost := Finding{Severity: Info, Message: "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them"}
@@ -84,7 +87,7 @@ func checkRestart(s *Server) []Finding {
 	}
 	if saveable {
 		lost.Remedy = "to keep them, let the provider rewrite Kea's configuration file; add this to the spec of the provider configuration"
-		lost.Paste = "hosts: {persist: ConfigWrite}"
+		lost.Paste = s.pasteHosts("persist: ConfigWrite")
 	}
 	return slices.Concat(out, []Finding{lost}, unsaveable)
 }
@@ -127,7 +130,7 @@ func checkUnreadable(s *Server) []Finding {
 		out = append(out, Finding{
 			Severity: Warning, Message: "some host reservations or leases cannot be parsed and are ignored",
 			Items:  []string{Count(s.Unparsable, "item")},
-			Remedy: "check that the URL points to a supported version of kea-dhcp4",
+			Remedy: "check that the URL points to a supported version of " + s.Family.Daemon(),
 		})
 	}
 	if len(s.UnreadableRows) == 0 {

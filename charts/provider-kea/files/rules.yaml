@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alerts for provider-kea and its Kea servers. Route alerts by the config label, which contains the
-# name of a ClusterProviderConfig or the namespace/name of a ProviderConfig.
+# name of a ClusterProviderConfig or the namespace/name of a ProviderConfig. The daemon label is
+# dhcp4 or dhcp6.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -18,39 +19,39 @@ spec:
         runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/install.md#troubleshooting."
 
     - alert: KeaConfigDown
-      expr: max by (config) (provider_kea_config_up) == 0
+      expr: max by (config, daemon) (provider_kea_config_up) == 0
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Provider configuration {{ $labels.config }} is down, so no reservations can be created with it
+        summary: Provider configuration {{ $labels.config }} is down for {{ $labels.daemon }}, so no reservations can be created in that daemon
         runbook: "Read the provider configuration's Ready condition, and look up its reason in docs/reference/conditions.md#providerconfig-conditions."
 
     - alert: KeaServerDown
-      expr: max by (config, server) (provider_kea_server_up) == 0
+      expr: max by (config, daemon, server) (provider_kea_server_up) == 0
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of the provider configuration {{ $labels.config }} is unreachable or unusable
+        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of the provider configuration {{ $labels.config }} is unreachable or unusable
         runbook: "The provider configuration's Healthy condition shows the cause. Deletions wait until the server is back. See docs/several-servers.md#while-a-server-is-down."
 
     # The provider reads each server once per snapshotInterval, and can stretch that interval up to
     # tenfold. If your snapshotInterval exceeds three minutes, raise the threshold.
     - alert: KeaServerNotRead
       expr: |-
-        min by (config, server) (provider_kea_mirror_age_seconds) > 1800
-        and max by (config, server) (provider_kea_server_up) == 1
+        min by (config, daemon, server) (provider_kea_mirror_age_seconds) > 1800
+        and max by (config, daemon, server) (provider_kea_server_up) == 1
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
+        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
         runbook: "Give the provider more CPU, or shard the provider configurations across several processes. See docs/operations.md#memory-and-time."
 
     - alert: KeaHADegraded
-      expr: max by (config, server, state) (provider_kea_server_ha_state{state!~"hot-standby|load-balancing|passive-backup|backup"}) > 0
+      expr: max by (config, daemon, server, state) (provider_kea_server_ha_state{state!~"hot-standby|load-balancing|passive-backup|backup"}) > 0
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
+        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
         runbook: "Check the partner server, and search Kea's log for messages that begin with HA_. If the state is terminated, fix the cause and then restart both servers."
 
     - alert: KeaReservationsNotReady
@@ -60,6 +61,14 @@ spec:
       annotations:
         summary: "{{ $value }} KeaReservations of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
         runbook: "List the resources with `kubectl get keareservations -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
+
+    - alert: KeaReservation6sNotReady
+      expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="Ready",status="False",reason!~"AwaitingLease|Creating|Deleting"}) > 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} KeaReservation6s of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        runbook: "List the resources with `kubectl get keareservation6s -A`, and look up their reasons in docs/reference/conditions.md#keareservation-conditions."
 
     - alert: KeaSubnetsBlocked
       expr: sum by (config, reason) (provider_kea_keasubnet_conditions{condition="Ready",status="False",reason!~"Creating|Deleting"}) > 0
@@ -96,21 +105,29 @@ spec:
         summary: "{{ $value }} machines of {{ $labels.config }} have a lease that differs from their reservation: {{ $labels.reason }}"
         runbook: "The KeaReservation's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
 
+    - alert: KeaLeases6Differ
+      expr: sum by (config, reason) (provider_kea_keareservation6_conditions{condition="LeaseConfirmed",status="False"}) > 0
+      for: 1d
+      labels: {severity: info}
+      annotations:
+        summary: "{{ $value }} machines of {{ $labels.config }} have a DHCPv6 lease that differs from their reservation: {{ $labels.reason }}"
+        runbook: "The KeaReservation6's LeaseConfirmed condition shows both addresses. Look up its reason in docs/reference/conditions.md#keareservation-conditions."
+
     - alert: KeaOrphansGrow
-      expr: max by (config) (provider_kea_orphans) > min by (config) (min_over_time(provider_kea_orphans[1d]))
+      expr: max by (config, daemon) (provider_kea_orphans) > min by (config, daemon) (min_over_time(provider_kea_orphans[1d]))
       for: 1h
       labels: {severity: info}
       annotations:
-        summary: "The number of devices with orphaned reservations in {{ $labels.config }} has risen to {{ $value }} within the last day"
-        runbook: "Run `/provider orphans` in the provider's pod to list the reservations whose KeaReservation no longer exists. To keep or remove them, see docs/operations.md#orphans."
+        summary: "The number of devices with orphaned reservations in {{ $labels.config }} ({{ $labels.daemon }}) has risen to {{ $value }} within the last day"
+        runbook: "Run `/provider orphans` in the provider's pod to list the reservations whose resource no longer exists. To keep or remove them, see docs/operations.md#orphans."
 
     - alert: KeaCommandsFail
       expr: |-
-        sum by (config, server, command) (rate(provider_kea_command_duration_seconds_count{result="error"}[15m]))
-        / sum by (config, server, command) (rate(provider_kea_command_duration_seconds_count[15m])) > 0.2
-        and on (config, server) max by (config, server) (provider_kea_server_up) == 1
+        sum by (config, daemon, server, command) (rate(provider_kea_command_duration_seconds_count{result="error"}[15m]))
+        / sum by (config, daemon, server, command) (rate(provider_kea_command_duration_seconds_count[15m])) > 0.2
+        and on (config, daemon, server) max by (config, daemon, server) (provider_kea_server_up) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }} of {{ $labels.config }} are failing"
-        runbook: "Find Kea's error in the provider's log, or in the conditions and events of the KeaReservations. See docs/reference/conditions.md#troubleshooting."
+        summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} are failing"
+        runbook: "Find Kea's error in the provider's log, or in the conditions and events of the KeaReservations or KeaReservation6s. See docs/reference/conditions.md#troubleshooting."

@@ -115,7 +115,7 @@ var kinds = []any{
 var (
 	fieldName  = regexp.MustCompile(`^(spec|status)(\.[a-zA-Z0-9]+(\[\d*\])?)+$`)
 	index      = regexp.MustCompile(`\[\d*\]`)
-	flagName   = regexp.MustCompile(`^--[a-z-]+`)
+	flagName   = regexp.MustCompile(`^--[a-z0-9-]+`)
 	filePath   = regexp.MustCompile(`^(apis|charts|cluster|cmd|docs|examples|hack|internal|monitoring|package|test)/[^ *<]+$`)
 	sourceName = regexp.MustCompile(`^(provider_kea_\w+|[A-Z][a-z]+([A-Z][a-z]+)+)$`)
 )

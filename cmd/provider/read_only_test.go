@@ -148,9 +148,8 @@ func TestCommandsSendNoWrites(t *testing.T) {
 				cmd.Stdout, cmd.Stderr = &stdout, &stderr
 				err := cmd.Run()
 				sent, out := append(proxy.take(), proxy6.take()...), stdout.String()+stderr.String()
-				reads6 := !strings.HasPrefix(args, "doctor")
 				// The exit status depends on the findings, but a command that fails prints no results.
-				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") || reads6 && !slices.Contains(sent, "lease6-get-page") {
+				if err != nil && stdout.Len() == 0 || !slices.Contains(sent, "lease4-get-page") || !slices.Contains(sent, "lease6-get-page") {
 					t.Errorf("provider %s did not read both servers: %v after the commands %v:\n%s", args, err, sent, out)
 				}
 				if writes := slices.DeleteFunc(sent, readCommand.MatchString); len(writes) > 0 {

@@ -35,6 +35,8 @@ type fixture struct {
 	t         testing.TB
 	kea       *testenv.Kea
 	namespace string
+	// family is the family of kea.
+	family kea.Family
 	// at sends commands to Kea directly, without the provider.
 	at *kea.Client
 	// http replaces the default client of ask.
@@ -76,7 +78,7 @@ func (env *environment) newFixture(t testing.TB, k *testenv.Kea) *fixture {
 // look connects at to a Kea.
 func (fx *fixture) look(k *testenv.Kea, username, password string) {
 	fx.t.Helper()
-	at, err := kea.NewClient(kea.Config{URL: k.URL, Username: username, Password: password})
+	at, err := kea.NewClient(kea.Config{URL: k.URL, Family: fx.family, Username: username, Password: password})
 	if err != nil {
 		fx.t.Fatal(err)
 	}
@@ -90,7 +92,7 @@ func (fx *fixture) abandon(config client.Object) {
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
 	_ = fx.client.Delete(ctx, config)
-	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaSubnetKind} {
+	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind} {
 		all := &metav1.PartialObjectMetadataList{}
 		all.SetGroupVersionKind(v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().WithKind(kind + "List"))
 		_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))

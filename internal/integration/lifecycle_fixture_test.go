@@ -20,6 +20,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -35,14 +36,14 @@ const (
 
 var (
 	// observe is the management policy that allows no change in Kea.
-	observe       = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
-	refusedOption = v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText}
-	isPaused      = is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused}
+	observe  = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+	isPaused = is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused}
 )
 
 // A suite is the fixture of one life-cycle case for one kind.
 type suite struct {
 	*fixture
+	dialect
 
 	kind lifecycleKind
 }
@@ -50,27 +51,47 @@ type suite struct {
 // newSuite starts a Kea and creates a provider configuration for it.
 func newSuite(t *testing.T, env *environment, kind lifecycleKind) *suite {
 	t.Helper()
+	if kind.family == kea.DHCPv6 {
+		k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})
+		return &suite{env.newFixture6(t, k, k.URL, keatest.New(t, keatest.Options{}).URL), dialects[kind.family], kind}
+	}
 	fx := env.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")
 	fx.create(fx.config())
-	return &suite{fx, kind}
+	return &suite{fx, dialects[kind.family], kind}
+}
+
+// serversIn returns the servers and the host settings of the suite's family for modification.
+func (s *suite) serversIn(spec *v1alpha1.ClusterProviderConfigSpec) (*[]v1alpha1.Server, *v1alpha1.HostPersistence) {
+	if s.family == kea.DHCPv6 {
+		return &spec.DHCP6.Servers, &spec.DHCP6.Hosts.Persist
+	}
+	return &spec.Servers, &spec.Hosts.Persist
+}
+
+// persist makes the servers of the suite's family save their configuration.
+func (s *suite) persist(spec *v1alpha1.ClusterProviderConfigSpec) {
+	_, persist := s.serversIn(spec)
+	*persist = v1alpha1.HostPersistenceConfigWrite
+}
+
+// opaqueName is how messages name the opaque option.
+func (s *suite) opaqueName() string { return fmt.Sprintf("option %d", s.opaqueOption.Code) }
+
+// marked returns the user-context of another cluster's object of the suite's kind.
+func (s *suite) marked(resource string) map[string]any {
+	return ownership.WithMark(nil, ownership.Owner{Cluster: "another", Resource: resource, Kind: ownership.KindOf(s.family)}, nil)
 }
 
 // A change modifies a resource.
 type change func(*suite, lifecycle.Resource)
 
 func bootFile(name string) change {
-	return func(s *suite, r lifecycle.Resource) {
-		field, _ := s.kind.fields(r)
-		*field = &name
-	}
+	return func(s *suite, r lifecycle.Resource) { s.kind.setBootFile(r, name) }
 }
 
 func optionData(options ...v1alpha1.OptionData) change {
-	return func(s *suite, r lifecycle.Resource) {
-		_, field := s.kind.fields(r)
-		*field = options
-	}
+	return func(s *suite, r lifecycle.Resource) { s.kind.setOptions(r, options) }
 }
 
 func annotation(key, value string) change {
@@ -139,6 +160,9 @@ func (s *suite) configure(change func(*v1alpha1.ClusterProviderConfigSpec)) {
 	pc := s.clusterConfig()
 	edit(s.fixture, pc, func(pc *v1alpha1.ClusterProviderConfig) { change(&pc.Spec) })
 	s.await(pc, isReady)
+	if s.family == kea.DHCPv6 {
+		s.await(pc, is{Type: v1alpha1.TypeDHCP6Ready, Status: corev1.ConditionTrue})
+	}
 }
 
 // reconcile requests a reconcile and waits for its result.

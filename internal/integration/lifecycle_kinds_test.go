@@ -5,7 +5,9 @@ package integration
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -14,7 +16,8 @@ import (
 
 // A keaObject contains the parts of a reservation or subnet that the life-cycle suite examines.
 type keaObject struct {
-	// bootFile is set by every resource of the suite, and nextServer by none.
+	// bootFile is set by every resource of the suite, and nextServer by none. A DHCPv6 reservation
+	// has neither field, and uses its hostname and a delegated prefix instead.
 	bootFile, nextServer string
 	options              []kea.OptionData
 	userContext          map[string]any
@@ -24,10 +27,12 @@ type keaObject struct {
 type lifecycleKind struct {
 	// name is the kind. variant distinguishes several entries for one kind in the names of the tests.
 	name, variant string
+	family        kea.Family
 	// resource returns a resource that names the suite's object. unrelated names another object.
 	resource, unrelated func(fx *fixture, name string) lifecycle.Resource
-	// fields returns the fields of the spec that the suite changes.
-	fields func(lifecycle.Resource) (bootFile **string, options *[]v1alpha1.OptionData)
+	// setBootFile and setOptions change the spec.
+	setBootFile func(lifecycle.Resource, string)
+	setOptions  func(lifecycle.Resource, []v1alpha1.OptionData)
 	// observedBootFile returns the boot file in status.atProvider.
 	observedBootFile func(lifecycle.Resource) string
 
@@ -61,6 +66,7 @@ var lifecycleKinds = []lifecycleKind{
 		Identifier: &v1alpha1.Identifier{Type: v1alpha1.IdentifierTypeClientID, Value: "01:02:03:aa"},
 		Allocate:   &v1alpha1.Allocation{First: "10.123.0.50", Last: "10.123.0.50"},
 	}),
+	reservation6Kind(),
 	{
 		name: v1alpha1.KeaSubnetKind,
 		resource: func(fx *fixture, name string) lifecycle.Resource {
@@ -69,9 +75,9 @@ var lifecycleKinds = []lifecycleKind{
 		unrelated: func(fx *fixture, name string) lifecycle.Resource {
 			return fx.network(name, v1alpha1.KeaSubnetParameters{Subnet: "10.64.4.0/24"})
 		},
-		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
-			p := &r.(*v1alpha1.KeaSubnet).Spec.ForProvider
-			return &p.BootFileName, &p.OptionData
+		setBootFile: func(r lifecycle.Resource, name string) { r.(*v1alpha1.KeaSubnet).Spec.ForProvider.BootFileName = &name },
+		setOptions: func(r lifecycle.Resource, o []v1alpha1.OptionData) {
+			r.(*v1alpha1.KeaSubnet).Spec.ForProvider.OptionData = o
 		},
 		observedBootFile: func(r lifecycle.Resource) string { return r.(*v1alpha1.KeaSubnet).Status.AtProvider.BootFileName },
 		read: func(ctx context.Context, c *kea.Client) (keaObject, error) {
@@ -111,9 +117,11 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 		name: v1alpha1.KeaReservationKind, variant: variant,
 		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.reservation(name, *p.DeepCopy()) },
 		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
-		fields: func(r lifecycle.Resource) (**string, *[]v1alpha1.OptionData) {
-			p := &r.(*v1alpha1.KeaReservation).Spec.ForProvider
-			return &p.BootFileName, &p.OptionData
+		setBootFile: func(r lifecycle.Resource, name string) {
+			r.(*v1alpha1.KeaReservation).Spec.ForProvider.BootFileName = &name
+		},
+		setOptions: func(r lifecycle.Resource, o []v1alpha1.OptionData) {
+			r.(*v1alpha1.KeaReservation).Spec.ForProvider.OptionData = o
 		},
 		observedBootFile: func(r lifecycle.Resource) string {
 			return r.(*v1alpha1.KeaReservation).Status.AtProvider.BootFileName
@@ -127,10 +135,7 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 				SubnetID: 1, Identifier: device, IPAddress: addr("10.123.0.50"),
 				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
 			}
-			if _, err := c.Reservation(ctx, kea.TargetMemory, 1, r.Identifier); errors.Is(err, kea.ErrNotFound) {
-				return c.AddReservation(ctx, kea.TargetMemory, r)
-			}
-			return c.UpdateReservation(ctx, kea.TargetMemory, r)
+			return addOrUpdate(ctx, c, r)
 		},
 		remove: func(ctx context.Context, c *kea.Client) error {
 			return c.DeleteReservation(ctx, kea.TargetMemory, 1, device)
@@ -141,4 +146,73 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
 		objectsMetric: "provider_kea_reservations",
 	}
+}
+
+// reservation6Kind adapts a KeaReservation6 with two addresses to the suite.
+func reservation6Kind() lifecycleKind {
+	device := kea.HWAddress(mac)
+	spec := func(r lifecycle.Resource) *params6 { return &r.(*v1alpha1.KeaReservation6).Spec.ForProvider }
+	k := reservationKind("", device, params{})
+	k.name, k.family, k.conditionsMetric = v1alpha1.KeaReservation6Kind, kea.DHCPv6, "provider_kea_keareservation6_conditions"
+	k.resource = func(fx *fixture, name string) lifecycle.Resource {
+		return fx.reservation6(name, mac, ip6("50"), ip6("40"))
+	}
+	k.unrelated = func(fx *fixture, name string) lifecycle.Resource { return fx.reservation6(name, other, ip6("60")) }
+	k.setBootFile = func(r lifecycle.Resource, name string) { spec(r).Hostname = &name }
+	k.setOptions = func(r lifecycle.Resource, options []v1alpha1.OptionData) {
+		spec(r).OptionData = nil
+		for _, o := range options {
+			spec(r).OptionData = append(spec(r).OptionData, v1alpha1.OptionData6(o))
+		}
+	}
+	k.observedBootFile = func(r lifecycle.Resource) string { return r.(*v1alpha1.KeaReservation6).Status.AtProvider.Hostname }
+	k.read = func(ctx context.Context, c *kea.Client) (keaObject, error) {
+		r, err := c.Reservation(ctx, kea.TargetMemory, 1, device)
+		o := keaObject{bootFile: r.Hostname, options: r.OptionData, userContext: r.UserContext}
+		if slices.Equal(r.DelegatedPrefixes(), delegated) {
+			o.nextServer = handMadeServer
+		}
+		if err == nil && !slices.Equal(r.Addresses(), []netip.Addr{addr(ip6("50")), addr(ip6("40"))}) {
+			err = fmt.Errorf("the reservation has the addresses %v", r.Addresses())
+		}
+		return o, err
+	}
+	k.write = func(ctx context.Context, c *kea.Client, o keaObject) error {
+		r := host6(mac, ip6("50"), ip6("40"))
+		r.Hostname, r.OptionData, r.UserContext = o.bootFile, o.options, o.userContext
+		if o.nextServer != "" {
+			r.SetDelegatedPrefixes(delegated)
+		}
+		return addOrUpdate(ctx, c, r)
+	}
+	k.orphans = func(s v1alpha1.ProviderConfigStatus) int64 { return s.DHCP6.Orphans }
+	k.orphanRow = mac + " " + ip6("50") + " 1 kea1 memory"
+	return k
+}
+
+func addOrUpdate(ctx context.Context, c *kea.Client, r kea.Reservation) error {
+	if _, err := c.Reservation(ctx, kea.TargetMemory, 1, r.Identifier); errors.Is(err, kea.ErrNotFound) {
+		return c.AddReservation(ctx, kea.TargetMemory, r)
+	}
+	return c.UpdateReservation(ctx, kea.TargetMemory, r)
+}
+
+// A dialect contains the values of the suite that depend on the family.
+type dialect struct {
+	// bootFileField is Kea's name of keaObject.bootFile.
+	bootFileField string
+	// refusedOption is refused by Kea with refusalText. Kea does not return the data of opaqueOption.
+	refusedOption v1alpha1.OptionData
+	opaqueOption  kea.OptionData
+}
+
+var dialects = map[kea.Family]dialect{
+	kea.DHCPv4: {
+		bootFileField: "boot-file-name", refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
+		opaqueOption: kea.OptionData{Code: optionVendor, CSVFormat: new(false), Data: vendorData},
+	},
+	kea.DHCPv6: {
+		bootFileField: "hostname", refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
+		opaqueOption: kea.OptionData{Code: 94, CSVFormat: new(false), Data: "0102"}, // s46-cont-mape
+	},
 }

@@ -20,9 +20,9 @@ type restartCase func(*suite) (whileStopped, afterStart func())
 // They share one cluster and one restart.
 func TestLifecycleProviderRestart(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"*"}})
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
 	c.start("--leader-election=false")
 	type prepared struct {
 		name                     string
@@ -62,7 +62,7 @@ func prepareLastGoodState(s *suite) (whileStopped, afterStart func()) {
 	s.putInKea(handMade(handMadeFile))
 	r := s.addReady("web")
 	awaitDependent := s.addDependent()
-	s.update(r, optionData(refusedOption), bootFile(secondFile))
+	s.update(r, optionData(s.refusedOption), bootFile(secondFile))
 	s.await(r, notReady(v1alpha1.ReasonRefused, refusalText)...)
 	return func() { s.kea.Restart(s.t) }, func() {
 		s.eventually(adoptedBy(r, firstFile))
@@ -78,7 +78,7 @@ func prepareOpaqueOptionLost(s *suite) (whileStopped, afterStart func()) {
 	return func() { s.kea.Restart(s.t) }, func() {
 		s.eventually(adoptedBy(r, firstFile))
 		equal(s.t, "the number of options", len(s.inKea().options), 0)
-		s.awaitResourceEvent(r, "ContentLost", "option 43")
+		s.awaitResourceEvent(r, "ContentLost", s.opaqueName())
 		if s.kind.name == v1alpha1.KeaSubnetKind {
 			s.checkLossWarning(r)
 		}
@@ -99,7 +99,7 @@ func (s *suite) checkLossWarning(r lifecycle.Resource) {
 // An object that was written before persist was set to ConfigWrite is saved too.
 func preparePersistLater(s *suite) (whileStopped, afterStart func()) {
 	s.addReady("web")
-	persist := func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite }
+	persist := func(pc *v1alpha1.ClusterProviderConfig) { s.persist(&pc.Spec) }
 	return func() { edit(s.fixture, s.clusterConfig(), persist) }, func() { s.awaitInFile(firstFile, true) }
 }
 

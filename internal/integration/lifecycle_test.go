@@ -56,7 +56,7 @@ func TestLifecycle(t *testing.T) {
 // annotation.
 func testOtherCluster(s *suite) {
 	theirs := handMade(handMadeFile)
-	theirs.userContext = marked("prod/web")
+	theirs.userContext = s.marked("prod/web")
 	s.putInKea(theirs)
 	s.awaitSnapshots(2)
 	blocked := notReady(v1alpha1.ReasonOwnedByAnother, "a "+s.kind.name+" of another cluster")
@@ -132,11 +132,11 @@ func testOldestAdopter(s *suite) {
 	s.expect(ownedBy(younger, secondFile))
 }
 
-// addWithVendorOption adopts a hand-made object with option 43, whose content Kea does not return.
+// addWithVendorOption adopts a hand-made object with an option whose content Kea does not return.
 func (s *suite) addWithVendorOption() lifecycle.Resource {
 	s.t.Helper()
 	o := handMade(firstFile)
-	o.options = []kea.OptionData{{Code: optionVendor, CSVFormat: new(false), Data: vendorData}}
+	o.options = []kea.OptionData{s.opaqueOption}
 	s.putInKea(o)
 	s.awaitSnapshots(2)
 	return s.addReady("web")
@@ -148,7 +148,7 @@ func testOpaqueOption(s *suite) {
 	r := s.addWithVendorOption()
 	s.awaitAdoptionEvent(r.GetName())
 	s.update(r, bootFile(secondFile))
-	s.await(r, notReady(v1alpha1.ReasonOpaqueOption, "option 43")...)
+	s.await(r, notReady(v1alpha1.ReasonOpaqueOption, s.opaqueName())...)
 	s.update(r, bootFile(firstFile))
 	s.await(r, isReady, isSynced)
 	s.expect(state{"", firstFile, handMadeServer})
@@ -169,7 +169,7 @@ func testOpaqueOptionLost(s *suite) {
 	s.kea.Restart(s.t)
 	s.eventually(adoptedBy(r, firstFile))
 	equal(s.t, "the number of options", len(s.inKea().options), 0)
-	s.awaitResourceEvent(r, "ContentLost", "option 43")
+	s.awaitResourceEvent(r, "ContentLost", s.opaqueName())
 	s.await(r, isReady, isSynced)
 }
 
@@ -233,9 +233,7 @@ func testDrift(s *suite) {
 
 // A restart of Kea between a change and its save undoes neither a creation nor a deletion.
 func testRestartBeforeSave(s *suite) {
-	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) {
-		spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite
-	})
+	s.configure(s.persist)
 	r := s.addReady("web")
 	s.kea.Restart(s.t)
 	s.eventually(ownedBy(r, firstFile))
@@ -251,7 +249,7 @@ func testRestartBeforeSave(s *suite) {
 // object keeps serving, also after a restart of Kea.
 func testRefusal(s *suite) {
 	refused := notReady(v1alpha1.ReasonRefused, refusalText)
-	r := s.add("web", optionData(refusedOption))
+	r := s.add("web", optionData(s.refusedOption))
 	s.await(r, refused...)
 	s.reconcile(r)
 	s.expect(state{})
@@ -259,7 +257,7 @@ func testRefusal(s *suite) {
 
 	s.update(r, optionData())
 	s.await(r, isReady, isSynced)
-	s.update(r, optionData(refusedOption), bootFile(secondFile))
+	s.update(r, optionData(s.refusedOption), bootFile(secondFile))
 	s.await(r, refused...)
 	equal(s.t, "status.observedGeneration", r.GetObservedGeneration(), r.GetGeneration())
 	written := s.written()
@@ -284,7 +282,7 @@ func testObserve(s *suite) {
 	equal(s.t, "the boot file in the status", s.kind.observedBootFile(r), firstFile)
 
 	s.update(r, bootFile(secondFile))
-	s.await(r, isSynced, is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: "boot-file-name"})
+	s.await(r, isSynced, is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: s.bootFileField})
 	if message := r.GetCondition(xpv2.TypeReady).Message; strings.Contains(message, "user-context") {
 		s.t.Errorf("Ready reports the missing marker as a difference: %s", message)
 	}
@@ -314,7 +312,7 @@ func testWithoutCreate(s *suite) {
 func testWithoutUpdate(s *suite) {
 	r := s.addReady("web", policies(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionDelete))
 	s.update(r, bootFile(secondFile))
-	s.await(r, isSynced, is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: "boot-file-name"})
+	s.await(r, isSynced, is{Type: xpv2.TypeReady, Status: corev1.ConditionTrue, Message: s.bootFileField})
 	s.expect(ownedBy(r, firstFile))
 	s.deleteAndWait(r)
 	s.expect(state{})
@@ -373,9 +371,10 @@ func (s *suite) deleteAbandoning(r lifecycle.Resource, server string) {
 // A deletion waits for a server that is down until the server is abandoned. The other server is
 // cleaned up, and the abandoned server does not get the object back.
 func testAbandonOneServer(s *suite) {
-	second := testenv.StartKea(s.t, testenv.KeaOptions{})
+	second := testenv.StartKea(s.t, testenv.KeaOptions{DHCPv6: s.family == kea.DHCPv6})
 	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) {
-		spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
+		servers, _ := s.serversIn(spec)
+		*servers = append(*servers, v1alpha1.Server{Name: "kea2", URL: second.URL})
 	})
 	r := s.add("web")
 	s.await(r, replicated...)
@@ -384,7 +383,11 @@ func testAbandonOneServer(s *suite) {
 	s.expect(state{})
 
 	second.Start(s.t)
-	s.await(s.clusterConfig(), allServe)
+	healthy := allServe
+	if s.family == kea.DHCPv6 {
+		healthy.Type = v1alpha1.TypeDHCP6Healthy
+	}
+	s.await(s.clusterConfig(), healthy)
 	s.look(second, "", "")
 	s.stays(state{})
 }

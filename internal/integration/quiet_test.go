@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -57,7 +58,9 @@ var looks = []string{
 // work counts the commands that are none of these.
 func (fx *fixture) work() int {
 	fx.t.Helper()
-	n, err := fx.countWhere(fx.t.Context(), func(command string) bool { return !slices.Contains(looks, command) })
+	n, err := fx.countWhere(fx.t.Context(), func(command string) bool {
+		return !slices.ContainsFunc(looks, func(look string) bool { return command == look || command == kea.DHCPv6.Name(look) })
+	})
 	if err != nil {
 		fx.t.Fatal(err)
 	}
@@ -65,7 +68,10 @@ func (fx *fixture) work() int {
 }
 
 // awaitSnapshots waits until the provider has taken this many more snapshots.
-func (fx *fixture) awaitSnapshots(n int) { fx.t.Helper(); fx.awaitSent("subnet4-list", n) }
+func (fx *fixture) awaitSnapshots(n int) {
+	fx.t.Helper()
+	fx.awaitSent(fx.family.Name("subnet4-list"), n)
+}
 
 // awaitSent waits until the provider has sent a command this many times more.
 func (fx *fixture) awaitSent(command string, n int) {

@@ -145,15 +145,18 @@ func checkNeverSend(e entry) *Problem {
 }
 
 func checkEmpty(e entry) *Problem {
-	if len(e.values()) > 0 || e.suppressed() || space(e.OptionData) != kea.DefaultSpace {
+	if len(e.values()) > 0 || e.suppressed() || !isTopLevel(e.OptionData) {
 		return nil
 	}
 	if e.defined && !e.definition.Container {
 		return e.problem(Refused, "has no data, and clients cannot use an empty option: set data, or remove the entry")
 	}
+	if isDHCPv6(e.OptionData) && e.definition.Encapsulates == "" {
+		return nil // Some DHCPv6 options, such as rapid-commit, are empty by design.
+	}
 	hasSuboptions := slices.ContainsFunc(e.level, func(o kea.OptionData) bool {
 		if e.definitions == nil { // The option may be defined with any space.
-			return space(o) != kea.DefaultSpace
+			return !isTopLevel(o)
 		}
 		return space(o) == e.definition.Encapsulates
 	})
@@ -180,28 +183,28 @@ func checkExtraValues(e entry) *Problem {
 // sub-options. Kea returns no data for a container, which identifies one even without definitions.
 func checkSuboptionBytes(e entry) *Problem {
 	raw := e.bytes()
-	if len(raw) == 0 || e.suppressed() || !slices.ContainsFunc(e.observed, kea.OptionData.Opaque) || isSuboptionList(raw) {
+	if len(raw) == 0 || e.suppressed() || !slices.ContainsFunc(e.observed, kea.OptionData.Opaque) || isSuboptionList(e.OptionData, raw) {
 		return nil
 	}
 	return e.problem(Ignored, "reaches clients empty or incomplete, because its data is not a sequence of sub-options (code, length, value): "+
 		"correct the data, or define the option with type binary in Kea's option-def")
 }
 
-// isSuboptionList reports whether data consists of at least one complete sub-option, and otherwise
-// only of padding and an end marker (RFC 2132, section 8.4).
-func isSuboptionList(data []byte) bool {
-	const pad, end, header = 0, 255, 2
+// isSuboptionList reports whether the data of an option consists of at least one complete sub-option.
+// DHCPv4 also allows padding and an end marker (RFC 2132, section 8.4).
+func isSuboptionList(parent kea.OptionData, data []byte) bool {
+	const pad, end = 0, 255
 	found := false
 	for len(data) > 0 {
 		switch {
-		case data[0] == pad:
+		case data[0] == pad && !isDHCPv6(parent):
 			data = data[1:]
-		case data[0] == end:
+		case data[0] == end && !isDHCPv6(parent):
 			return found && isPadding(data[1:])
-		case len(data) < header || len(data) < header+int(data[1]):
-			return false
 		default:
-			data, found = data[header+int(data[1]):], true
+			if _, data, found = firstSuboption(parent, data); !found {
+				return false
+			}
 		}
 	}
 	return found
@@ -267,7 +270,7 @@ func checkRepeated(e entry) *Problem {
 		same := sameCode(o, e.OptionData) || e.defined && e.definition.Defines(o)
 		return same && sameClasses(o, e.OptionData) && normalData(o) != normalData(e.OptionData)
 	}
-	if space(e.OptionData) != kea.DefaultSpace || e.is(codeVendorClass, codeVendorInfo) || !slices.ContainsFunc(e.earlier, conflicts) {
+	if !isTopLevel(e.OptionData) || isPerVendor(e.OptionData) || !slices.ContainsFunc(e.earlier, conflicts) {
 		return nil
 	}
 	return e.problem(Warning, "is listed more than once for the same client classes, and Kea sends only one entry: merge the entries")

@@ -52,16 +52,25 @@ func sameCode(observed, want kea.OptionData) bool {
 }
 
 // These options appear once per vendor. Their data starts with the vendor's enterprise number (RFC
-// 3925).
+// 3925, and RFC 8415, sections 21.16 and 21.17).
 const (
-	codeVendorClass, nameVendorClass = 124, "vivco-suboptions"
-	codeVendorInfo, nameVendorInfo   = 125, "vivso-suboptions"
+	codeVendorClass, nameVendorClass   = 124, "vivco-suboptions"
+	codeVendorInfo, nameVendorInfo     = 125, "vivso-suboptions"
+	codeVendorClass6, nameVendorClass6 = 16, "vendor-class"
+	codeVendorInfo6, nameVendorInfo6   = 17, "vendor-opts"
 )
+
+// isPerVendor reports whether an option appears once per vendor.
+func isPerVendor(o kea.OptionData) bool {
+	if isDHCPv6(o) {
+		return o.Code == codeVendorClass6 || o.Code == codeVendorInfo6 || o.Name == nameVendorClass6 || o.Name == nameVendorInfo6
+	}
+	return isTopLevel(o) && (o.Code == codeVendorClass || o.Code == codeVendorInfo || o.Name == nameVendorClass || o.Name == nameVendorInfo)
+}
 
 // enterprise returns the enterprise number of a vendor option; 0 for other options.
 func enterprise(o kea.OptionData) uint64 {
-	vendor := o.Code == codeVendorClass || o.Code == codeVendorInfo || o.Name == nameVendorClass || o.Name == nameVendorInfo
-	if !vendor || space(o) != kea.DefaultSpace {
+	if !isPerVendor(o) {
 		return 0
 	}
 	const fourBytes = 8

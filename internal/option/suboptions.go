@@ -15,7 +15,7 @@ import (
 // their parent option. On Kea 3.0.3, data written as 05 is then read as 05010107. The appended data
 // is not drift.
 func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
-	isSuboption := func(o kea.OptionData) bool { return space(o) != kea.DefaultSpace }
+	isSuboption := func(o kea.OptionData) bool { return !isTopLevel(o) }
 	if !slices.ContainsFunc(observed, isSuboption) || !slices.ContainsFunc(want, inBytes) {
 		return observed
 	}
@@ -26,7 +26,7 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 				continue
 			}
 			own := normalData(w)
-			if added, ok := strings.CutPrefix(normalData(h), own); ok && added != "" && areSuboptions(added, observed) {
+			if added, ok := strings.CutPrefix(normalData(h), own); ok && added != "" && areSuboptions(h, added, observed) {
 				out[i].Data = own
 			}
 		}
@@ -34,18 +34,16 @@ func WithoutSuboptions(observed, want []kea.OptionData) []kea.OptionData {
 	return out
 }
 
-// areSuboptions reports whether hexadecimal data consists only of sub-options that the reservation
-// has. Each sub-option starts with a code byte and a length byte (RFC 2132).
-func areSuboptions(data string, all []kea.OptionData) bool {
-	const header = 2
+// areSuboptions reports whether hexadecimal data of an option consists only of sub-options that the
+// reservation has.
+func areSuboptions(parent kea.OptionData, data string, all []kea.OptionData) bool {
 	raw, err := hex.DecodeString(data)
-	for err == nil && len(raw) >= header {
-		code, end := uint16(raw[0]), header+int(raw[1])
-		known := slices.ContainsFunc(all, func(o kea.OptionData) bool { return space(o) != kea.DefaultSpace && o.Code == code })
-		if !known || end > len(raw) {
+	for err == nil && len(raw) > 0 {
+		code, rest, ok := firstSuboption(parent, raw)
+		if !ok || !slices.ContainsFunc(all, func(o kea.OptionData) bool { return !isTopLevel(o) && o.Code == code }) {
 			return false
 		}
-		raw = raw[end:]
+		raw = rest
 	}
-	return err == nil && len(raw) == 0
+	return err == nil
 }

@@ -16,7 +16,7 @@ import (
 // kea-dhcp6 stores a host in memory before it checks the host's addresses and prefixes, and keeps
 // the host if one of them is taken. It then gives the address to whichever client asks first.
 // Lookups by identifier and listings return the refused host, but lookups by address do not
-// (TestRefusedHostIsRemoved).
+// (TestReservation6InMemory).
 
 // addressTakenInMemory identifies that refusal, which has no result code of its own.
 const addressTakenInMemory = "There's already reservation for this address/prefix"

@@ -67,6 +67,10 @@ func TestReservation6Leases(t *testing.T) {
 		fx.create(byMAC)
 		fx.await(byMAC, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 		contains(t, "Ready", byMAC.GetCondition(xpv2.TypeReady).Message, "link-layer DUID", "option 79", "spec.forProvider.identifier")
+		fx.editSpec6(byMAC, func(p *params6) { p.IPAddresses = []string{leased} })
+		fx.await(byMAC, isReady, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, leased+" is leased under DUID "+duid))
+		fx.delete(byMAC)
+		fx.awaitGone(byMAC)
 
 		r := fx.reservation6("by-duid", "")
 		r.Spec.ForProvider.Identifier = &v1alpha1.Identifier6{Type: v1alpha1.IdentifierTypeDUID, Value: strings.ToUpper(duid)}

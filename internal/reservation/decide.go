@@ -166,7 +166,7 @@ func checkAwaitingLease(s *situation) *finding {
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
 	switch {
 	case s.desired.Family == kea.DHCPv6 && s.desired.Device.Type == kea.TypeHWAddress:
-		f.message += noLeaseShowsMAC
+		f.message += NoLeaseShowsMAC
 	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
 		f.message = fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false", s.desired.Subnet, s.desired.Device.Type)
 	}

@@ -87,11 +87,15 @@ func (s *situation) note() string {
 
 // occupant returns another device's lease of an address to reserve, or nil.
 func (s *situation) occupant() *kea.Lease {
+	return s.leaseAmong(func(v *View) []kea.Lease { return v.Occupants })
+}
+
+// leaseAmong returns the first lease of an address to reserve among some leases of each server, or nil.
+func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
 	for _, server := range s.servers {
-		for i := range server.primary.Occupants {
-			if l := &server.primary.Occupants[i]; slices.Contains(s.addresses, l.IPAddress) {
-				return l
-			}
+		leases := leasesOf(server.primary)
+		if i := slices.IndexFunc(leases, func(l kea.Lease) bool { return slices.Contains(s.addresses, l.IPAddress) }); i >= 0 {
+			return &leases[i]
 		}
 	}
 	return nil

@@ -37,6 +37,8 @@ type Observation struct {
 	Ignored string
 	// Occupant is another device's active or declined lease of the address, or nil.
 	Occupant *kea.Lease
+	// Unattributed is an active lease of the address that may or may not be the device's, or nil.
+	Unattributed *kea.Lease
 	// OptionWarnings describe desired options that have no effect.
 	OptionWarnings []string
 }
@@ -83,7 +85,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	}
 	s := situation{desired: Desired{Family: desired.Family, Device: desired.Device}, views: available, servers: byServer(available)}
 	s.setAddresses(o.Addresses())
-	o.Occupant = s.occupant()
+	o.Occupant, o.Unattributed = s.occupant(), s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
 	if o.Observed != nil {
 		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {

@@ -71,6 +71,9 @@ type View struct {
 	// Occupants are the declined leases, and the active leases of other devices, of the addresses
 	// which the desired reservation might use.
 	Occupants []kea.Lease
+	// Unattributed are the active DHCPv6 leases of those addresses that do not show the device's kind
+	// of identifier, and may therefore belong to the device.
+	Unattributed []kea.Lease
 }
 
 // NormalizedForm records that Kea returned Got after Want was written, because Kea normalizes some

@@ -99,7 +99,7 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 		Subnet: v.Subnet, SubnetFound: v.SubnetFound, SubnetsKnown: v.Settings.SubnetsKnown, Subnets: v.Subnets,
 		Identifiers: v.Settings.Identifiers, Host: v.Host, Unreadable: v.Unreadable,
 		NormalizedForm: (*reservation.NormalizedForm)(v.NormalizedForm), Refusal: (*reservation.Refusal)(v.Refusal), Holders: v.Holders,
-		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants,
+		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants, Unattributed: v.Unattributed,
 	}
 	if c := v.Settings.Configuration; c != nil {
 		out.OptionDefinitions = c.Globals.OptionDefinitions

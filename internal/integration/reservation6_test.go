@@ -153,7 +153,7 @@ func testSpellings6(fx *fixture, place kea.Target) {
 		{Name: "bootfile-url", Data: "http://boot.example/a,b.efi"},
 		{Name: "vendor-opts", Data: "4491"},
 		{Name: "vendor-opts", Data: "32473"},
-		{Code: new(int32(65000)), CSVFormat: new(false), Data: strings.Repeat("ab", 300)},
+		{Code: new(int32(32767)), CSVFormat: new(false), Data: strings.Repeat("ab", 300)},
 	}
 	fx.created6(r)
 	fx.awaitAddresses(place, hw, ip6("ab"), ip6("1a"))
@@ -207,6 +207,13 @@ func TestReservation6InDatabase(t *testing.T) {
 
 	t.Run("OtherSpellings", func(t *testing.T) { testSpellings6(fx.in(t), kea.TargetDatabase) })
 	t.Run("RefusedUpdate", func(t *testing.T) { testRefusedUpdate6(fx.in(t), proxy, kea.TargetDatabase) })
+
+	t.Run("OptionCodeTooHigh", func(t *testing.T) {
+		r := fx.reservation6("high-code", macOf(3), ip6("3"))
+		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData6{{Code: new(int32(32768)), CSVFormat: new(false), Data: "01"}}
+		fx.in(t).create(r)
+		fx.in(t).await(r, notReady(v1alpha1.ReasonRefused, "up to 32767")...)
+	})
 
 	t.Run("SameNameAndMAC", func(t *testing.T) {
 		fx, fx4, hw := fx.in(t), fx4.in(t), macOf(30)

@@ -74,11 +74,15 @@ func (e *RejectedError) Error() string {
 // whereInCommand matches the position in a command at which Kea found an error.
 var whereInCommand = regexp.MustCompile(` *\(<string>:\d+:\d+\)$`)
 
+// numberOutOfRange is PostgreSQL's error code for a number that does not fit its column, such as a
+// DHCPv6 option code above 32767.
+const numberOutOfRange = "sqlstate:[ 22003 ]"
+
 // IsInvalid reports whether Kea refused a command because of its content, such as an option that it
 // cannot parse. Retrying does not help until Kea's configuration changes.
 func IsInvalid(err error) bool {
 	rejected, ok := errors.AsType[*RejectedError](err)
-	return ok && whereInCommand.MatchString(rejected.Text)
+	return ok && (whereInCommand.MatchString(rejected.Text) || strings.Contains(rejected.Text, numberOutOfRange))
 }
 
 // UnauthorizedError means that the server rejected the credentials (HTTP 401), or forbids the

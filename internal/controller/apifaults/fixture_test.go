@@ -61,11 +61,11 @@ func newFixture(t *testing.T, of *kind, servers int) *fixture {
 		t.Fatal(err)
 	}
 	fx := &fixture{t: t, kind: of}
-	fx.api = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaSubnet{}).
+	fx.api = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}, &v1alpha1.KeaSubnet{}).
 		WithObjects(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}).Build()
 	for range servers {
-		k := keatest.NewOffline(t, keatest.Options{})
-		for _, r := range foreignReservations() {
+		k := keatest.NewOffline(t, keatest.Options{DHCPv6: of.family == kea.DHCPv6})
+		for _, r := range fx.foreignReservations() {
 			k.PutReservation(kea.TargetMemory, r)
 		}
 		k.KeepInFile()
@@ -76,12 +76,15 @@ func newFixture(t *testing.T, of *kind, servers int) *fixture {
 
 func ip(s string) netip.Addr { return netip.MustParseAddr(s) }
 
+// ip parses an IPv4 address, and translates it to the fixture's family.
+func (fx *fixture) ip(s string) netip.Addr { return ip(inFamily(fx.kind.family, s)) }
+
 // foreignReservations returns reservations that no resource of the test may change.
-func foreignReservations() []kea.Reservation {
+func (fx *fixture) foreignReservations() []kea.Reservation {
 	return []kea.Reservation{
-		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:01"), IPAddress: ip("10.123.0.90"), Hostname: "theirs"},
-		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:02"), IPAddress: ip("10.123.0.91"), UserContext: map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/a"}}},
-		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "0100021234567800"}, IPAddress: ip("10.123.0.92")},
+		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:01"), IPAddress: fx.ip("10.123.0.90"), Hostname: "theirs"},
+		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:02"), IPAddress: fx.ip("10.123.0.91"), UserContext: map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/a"}}},
+		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "00:03:00:01:" + mac}, IPAddress: fx.ip("10.123.0.92")},
 		{SubnetID: 0, Identifier: kea.HWAddress(mac), Hostname: "global"},
 	}
 }
@@ -183,6 +186,9 @@ func (fx *fixture) onKea(server int, use func(*kea.Client) error) {
 
 // subnets returns the subnets of the server with an index.
 func (fx *fixture) subnets(server int) (out []kea.SubnetConfig) {
+	if fx.kind.family == kea.DHCPv6 {
+		return nil // The provider never writes IPv6 subnets.
+	}
 	fx.onKea(server, func(c *kea.Client) error {
 		listed, err := c.Subnets(fx.t.Context())
 		for _, sub := range listed {

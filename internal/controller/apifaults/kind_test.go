@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -20,6 +21,7 @@ import (
 // A kind adapts one kind of managed resource to the fixture.
 type kind struct {
 	name    string
+	family  kea.Family
 	newList func() resource.ManagedList
 	// newController returns the parts of the kind's controller for one provider process.
 	newController func(client.Client, lifecycle.Options) (controller, error)

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var kinds = []*kind{&reservations, &subnets}
+var kinds = []*kind{&reservations, &reservations6, &subnets}
 
 const (
 	// sampleRate is the number of cases for each case that runs without -every-fault. It equals the
@@ -92,6 +92,7 @@ func (s script) play(t *testing.T, k *kind, servers int, f *fault, at int) resul
 
 // check compares Kea and the resources with the script's expectations.
 func (s script) check(fx *fixture) (problems []string) {
+	s.want = inFamily(fx.kind.family, s.want)
 	for i := range fx.keas {
 		if got := strings.Join(fx.kind.owned(fx, i), "; "); got != s.want {
 			problems = append(problems, fmt.Sprintf("kea%d has %q, want %q", i+1, got, s.want))

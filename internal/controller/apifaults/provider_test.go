@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -48,6 +49,9 @@ type item struct {
 // startProvider starts a provider with the settings that cmd/provider would use.
 func (fx *fixture) startProvider() {
 	p := &provider{sets: connection.NewSets(), queue: map[string]*item{}}
+	if fx.kind.family == kea.DHCPv6 {
+		p.sets = connection.NewFamilies().DHCP6
+	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
 	fx.provider = p
 	intercepted := interceptor.NewClient(fx.api, interceptor.Funcs{

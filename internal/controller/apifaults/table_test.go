@@ -26,7 +26,7 @@ const (
 const apiPart = apiHeading + `
 <!-- This part is made by: go test ./internal/controller/apifaults -run TestAPIFaults -update -->
 
-These tests inject each fault into each write that the reconcilers of KeaReservation and KeaSubnet make to the API server, with one Kea server and with two. ` + "`make test`" + ` runs one case in %d. To run all cases:
+These tests inject each fault into each write that the reconcilers of KeaReservation, KeaReservation6 and KeaSubnet make to the API server, with one Kea server and with two. ` + "`make test`" + ` runs one case in %d. To run all cases:
 
 ` + "```" + `sh
 go test ./internal/controller/apifaults -run TestAPIFaults -every-fault

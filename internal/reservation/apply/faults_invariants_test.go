@@ -178,11 +178,11 @@ func (fx *fixture) stands() []string {
 func (s script) check(got result, on setup) []string {
 	out := got.wrong
 	for server := range on.servers() {
-		if diff := cmp.Diff(s.hosts, got.ours[server]); diff != "" {
+		if diff := cmp.Diff(on.translate(s.hosts...), got.ours[server]); diff != "" {
 			out = append(out, fmt.Sprintf("kea%d, -want +got:\n%s", server+1, diff))
 		}
 	}
-	if diff := cmp.Diff(s.resources, got.resources); diff != "" {
+	if diff := cmp.Diff(on.translate(s.resources...), got.resources); diff != "" {
 		out = append(out, "resources, -want +got:\n"+diff)
 	}
 	return out

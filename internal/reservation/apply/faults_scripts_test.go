@@ -20,6 +20,8 @@ type setup struct {
 	bare bool
 	// saved means that Kea saves what is in its memory, some seconds after a change.
 	saved bool
+	// dhcpv6 means that the servers are kea-dhcp6.
+	dhcpv6 bool
 }
 
 var setups = []setup{
@@ -30,6 +32,9 @@ var setups = []setup{
 	{name: "pair, memory", what: "Two servers with reservations in memory.", config: "servers=2", store: kea.TargetMemory},
 	{name: "pair, a database each", what: "Two servers with separate hosts databases.", config: "servers=2 databases=2 dhcp4-only", store: kea.TargetDatabase},
 	{name: "pair, one database", what: "Two servers that share a hosts database.", config: "servers=2 database shared dhcp4-only", store: kea.TargetDatabase},
+	{name: "DHCPv6, memory", what: "One kea-dhcp6 server with reservations in memory.", store: kea.TargetMemory, dhcpv6: true},
+	{name: "DHCPv6, database", what: "One kea-dhcp6 server with a hosts database.", config: "database", store: kea.TargetDatabase, dhcpv6: true},
+	{name: "DHCPv6, pair", what: "Two kea-dhcp6 servers with reservations in memory.", config: "servers=2", store: kea.TargetMemory, dhcpv6: true},
 }
 
 func (s setup) servers() int {
@@ -65,7 +70,7 @@ const (
 	mac3 = "02:00:00:01:00:03"
 )
 
-var scripts = []script{
+var scripts = append([]script{
 	{
 		name: "Create", reads: true, what: "A reservation is created.",
 		act:   []string{"want vm01 " + mac + " 10.64.0.50 hostname=a"},
@@ -82,6 +87,8 @@ var scripts = []script{
 		file:  []string{mac + " 10.64.0.60 hostname=by-hand option=6:10.0.0.2 site=oslo"},
 		act:   []string{"want vm01 " + mac},
 		hosts: []string{mac + " 10.64.0.60 by-hand option 6=10.0.0.2 owner ns/vm01 site oslo"}, resources: []string{"vm01 Reserved 10.64.0.60"},
+		// kea-dhcp6 never marks a database row without the adopt annotation.
+		on: func(s setup) bool { return !s.dhcpv6 || s.store == kea.TargetMemory },
 	},
 	{
 		name: "AdoptAnnotated", what: "The adopt annotation takes over another cluster's reservation and changes its address.",
@@ -140,21 +147,30 @@ var scripts = []script{
 		hosts: []string{mac + " 10.64.0.50 b owner ns/vm01", mac3 + " 10.64.0.53 owner ns/vm03"}, resources: []string{"vm01 Reserved 10.64.0.50", "vm03 Reserved 10.64.0.53"},
 		on: func(s setup) bool { return s.servers() > 1 },
 	},
-}
+}, dhcpv6Scripts...)
 
 // begin creates the servers of a script, adds the reservations of other owners, and runs the steps
 // that precede the script. It returns those reservations.
 func (s script) begin(fx *fixture, on setup) (theirs []string) {
-	fx.step("config subnet=2:10.65.0.0/16 " + on.config)
+	if on.dhcpv6 {
+		fx.useDHCPv6()
+	}
+	fx.take(on, []string{"config subnet=2:10.65.0.0/16 " + on.config})
 	fx.startKeas()
 	for i, k := range fx.keas {
 		for _, r := range others(on, i) {
-			k.PutReservation(r.store, r.host)
+			supported := true
+			if on.dhcpv6 {
+				r.host, supported = inDHCPv6(r.host)
+			}
+			if supported {
+				k.PutReservation(r.store, r.host)
+			}
 		}
 	}
 	theirs = fx.holdings()
 	for i, k := range fx.keas {
-		for _, text := range s.file {
+		for _, text := range on.translate(s.file...) {
 			if i == 0 || !on.shared() {
 				k.PutReservation(on.store, fx.host(strings.Fields(text)))
 			}
@@ -171,7 +187,7 @@ func (s script) begin(fx *fixture, on setup) (theirs []string) {
 
 // take takes steps.
 func (fx *fixture) take(on setup, steps []string) {
-	for _, step := range steps {
+	for _, step := range on.translate(steps...) {
 		if lease, ok := strings.CutPrefix(step, "lease "); ok { // Servers of a pair exchange leases.
 			for _, k := range fx.keas {
 				k.AddLease(fx.lease(strings.Fields(lease)))

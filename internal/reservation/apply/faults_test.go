@@ -123,7 +123,7 @@ func (w *walk) places(want result) []place {
 	var out []place
 	for at, n := range want.counts {
 		most := mostOfAKind
-		if slices.Contains(routine, at.command) {
+		if isRoutineCommand(at.command) {
 			most = mostOfRoutine
 			if !w.script.reads {
 				continue

@@ -46,6 +46,7 @@ type fixture struct {
 	t testing.TB
 	// fail reports what must not be; it does not end the test.
 	fail    func(format string, args ...any)
+	family  kea.Family
 	options keatest.Options
 	config  servers.Config
 
@@ -90,6 +91,8 @@ type resource struct {
 	reserved bool
 	// begun is the annotation that a create was begun.
 	begun bool
+	// status is the reservation that was last published; see publish.
+	status *kea.Reservation
 	// address that it has or would have, and subnetIDs those that its subnet had on each server when it was
 	// last there.
 	address   netip.Addr
@@ -235,6 +238,9 @@ func (r *resource) topics() []mirror.Topic {
 	if prefix := r.desired.Subnet.Prefix; prefix.IsValid() {
 		out[2] = mirror.PrefixTopic(prefix)
 	}
+	for _, a := range r.desired.MoreAddresses {
+		out = append(out, mirror.AddressTopic(a))
+	}
 	for _, id := range r.subnetIDs {
 		out = append(out, mirror.SubnetIDTopic(id))
 	}
@@ -267,6 +273,7 @@ func (fx *fixture) reconcile(name string) {
 	before := *r
 	err := fx.reconcileOnce(name, r)
 	if fx.killed.Load() {
+		before.begun = before.begun || r.begun && fx.family == kea.DHCPv6 // The annotation precedes the write.
 		*r = before
 		return
 	}
@@ -283,6 +290,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 		return fx.release(ctx, name, r)
 	}
 	r.desired.WasReserved, r.desired.Begun = r.reserved, r.begun
+	r.readStatus()
 	if r.desired.Subnet.Prefix.IsValid() {
 		r.desired.SubnetIDs, r.desired.Subnet.Address = maps.Clone(r.subnetIDs), r.address
 	}
@@ -301,6 +309,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	r.desired.Accepted = accepted // As the status had it before this reconcile.
 	r.desired.LateInitialized = unpinned && r.desired.Address.IsValid()
 	r.begun = true // As crossplane-runtime notes before a create.
+	r.readStatus()
 	result, err := apply.Reserve(ctx, fx.set, r.desired)
 	for _, warning := range result.Warnings {
 		fx.printf("%s warning: %s", name, warning)
@@ -311,7 +320,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 		r.desired.Address, again = netip.Addr{}, blocked
 	}
 	r.desired.LateInitialized = false
-	if seen, serr := apply.Observe(fx.set, r.desired); serr == nil {
+	if seen, serr := apply.Observe(fx.set, r.desired); serr == nil && !result.Unconfirmed {
 		r.see(seen)
 	}
 	if again {
@@ -336,6 +345,7 @@ func observedWhileUnavailable(o apply.Observation) string {
 
 // see puts an observation into the resource, as the controller puts it into spec and status.
 func (r *resource) see(o apply.Observation) {
+	r.publish(o)
 	info := reservation.InfoOf(o.State)
 	if r.desired.Address == (netip.Addr{}) && (info.UpToDate || o.State == reservation.Pending) {
 		r.desired.Address = o.Address
@@ -409,7 +419,14 @@ func (fx *fixture) hosts(server int, place kea.Target) []string {
 
 // hostLine describes a host.
 func hostLine(r kea.Reservation) string {
-	words := []string{r.Identifier.Value, address(r.IPAddress), r.Hostname}
+	words := []string{r.Identifier.Value, address(r.IPAddress)}
+	for _, a := range r.MoreAddresses {
+		words = append(words, a.String())
+	}
+	for _, prefix := range r.DelegatedPrefixes() {
+		words = append(words, prefix.String())
+	}
+	words = append(words, r.Hostname)
 	if r.SubnetID != 1 {
 		words = append(words, fmt.Sprintf("in subnet %d", r.SubnetID))
 	}

@@ -121,9 +121,13 @@ func describeStatus(st servers.ServerStatus) []string {
 
 var routine = []string{"status-get", "list-commands", "version-get", "config-get", "subnet4-list", "subnet4-get", "reservation-get-page", "lease4-get-page", "statistic-get"}
 
+func isRoutineCommand(command string) bool {
+	return slices.Contains(routine, strings.Replace(command, "6", "4", 1))
+}
+
 func isRoutine(line string) bool {
 	command, _, _ := strings.Cut(line, " ")
-	return slices.Contains(routine, command) && (strings.HasSuffix(line, "-> 0") || strings.HasSuffix(line, "-> 3"))
+	return isRoutineCommand(command) && (strings.HasSuffix(line, "-> 0") || strings.HasSuffix(line, "-> 3"))
 }
 
 // stepRoutine: `routine` prints how often each command was sent to each server since the last time.
@@ -262,7 +266,7 @@ func (fx *fixture) stepProvider([]string) {
 func (fx *fixture) stepWant(words []string) {
 	name := words[0]
 	desired := reservation.Desired{
-		Resource: "ns/" + name, Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.0.0/16")},
+		Family: fx.family, Resource: "ns/" + name, Device: kea.HWAddress(words[1]), Subnet: kea.SubnetRef{Prefix: fx.prefix()},
 		Texts: map[string]*string{},
 	}
 	for _, word := range words[2:] {
@@ -311,7 +315,7 @@ func (fx *fixture) setDesired(desired *reservation.Desired, word string) {
 	case "option":
 		desired.OptionData = append(desired.OptionData, fx.option(value))
 	default:
-		desired.Address = netip.MustParseAddr(word)
+		desired.SetAddresses(append(desired.Addresses(), netip.MustParseAddr(word)))
 	}
 }
 
@@ -337,6 +341,9 @@ func (fx *fixture) option(s string) kea.OptionData {
 	code, rest, _ := strings.Cut(s, ":")
 	parts := strings.Split(rest, ",")
 	o := kea.OptionData{Data: strings.ReplaceAll(parts[0], ";", ",")}
+	if fx.family == kea.DHCPv6 {
+		o.Space = fx.family.Space()
+	}
 	if o.Code = uint16(number(code)); o.Code == 0 {
 		o.Name = code
 	}
@@ -391,6 +398,9 @@ func (fx *fixture) stepKea(k *keatest.Server, words []string) {
 		k.Restart()
 	case "put":
 		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+	case "keep": // The reservation survives a restart.
+		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+		k.KeepInFile()
 	case "refuse":
 		k.PutRefused(fx.host(rest))
 	case "garble":
@@ -439,7 +449,7 @@ func (fx *fixture) setSubnets(k *keatest.Server, words []string) {
 }
 
 // host reads MAC [IP] [hostname=…] [boot=…] [class=…] [option=…] [owner=[CLUSTER:][NAMESPACE/]NAME] [site=…]
-// [subnet=ID].
+// [subnet=ID] [prefix=DELEGATED].
 func (fx *fixture) host(words []string) kea.Reservation {
 	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(words[0])}
 	for _, word := range words[1:] {
@@ -463,11 +473,13 @@ func (fx *fixture) host(words []string) kea.Reservation {
 			if !strings.Contains(name, "/") {
 				name = "ns/" + name
 			}
-			fx.setContext(&r, "crossplane", map[string]any{"cluster": owner, "resource": name})
+			r.UserContext = ownership.WithMark(r.UserContext, ownership.Owner{Cluster: owner, Resource: name, Kind: ownership.KindOf(fx.family)}, nil)
+		case "prefix":
+			r.SetDelegatedPrefixes([]kea.DelegatedPrefix{{Prefix: value}})
 		case "site":
 			fx.setContext(&r, "site", value)
 		default:
-			r.IPAddress = netip.MustParseAddr(word)
+			r.SetAddresses(append(r.Addresses(), netip.MustParseAddr(word))...)
 		}
 	}
 	return r
@@ -492,6 +504,9 @@ func (fx *fixture) setContext(r *kea.Reservation, name string, v any) {
 func (fx *fixture) lease(words []string) kea.Lease {
 	ip := netip.MustParseAddr(words[1])
 	l := kea.Lease{HWAddress: kea.HWAddress(words[0]), IPAddress: ip, SubnetID: 1, CLTT: time.Now().Truncate(time.Second), ValidLifetime: time.Hour}
+	if ip.Is6() {
+		l.DUID = "00:03:00:01:" + words[0]
+	}
 	for _, word := range words[2:] {
 		name, value, _ := strings.Cut(word, "=")
 		switch name {

@@ -179,6 +179,8 @@ func optionAdvice(err error) string {
 		return ": Kea has no option of that name: use the name from Kea's manual, for example domain-name-servers, or define the option in Kea (option-def)"
 	case strings.Contains(text, "invalid option data field type"): // An option of type empty, such as option 43.
 		return ": the option does not accept comma-separated values: " + inBytes
+	case strings.Contains(text, "out of range for type smallint"):
+		return ": PostgreSQL stores only option codes up to 32767"
 	default:
 		return ""
 	}

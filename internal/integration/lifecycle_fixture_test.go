@@ -310,10 +310,16 @@ func (s *suite) awaitMetric(name, labels string, value int) {
 	})
 }
 
+func (s *suite) daemonLabel() string { return s.family.Name(`daemon="dhcp4"`) }
+
 // awaitOrphans waits for a number of orphans in the status and in the metric.
 func (s *suite) awaitOrphans(want int) {
 	s.t.Helper()
-	s.awaitMetric(s.kind.orphansMetric, "config=%q", want)
+	labels := "config=%q"
+	if s.kind.name != v1alpha1.KeaSubnetKind {
+		labels += "," + s.daemonLabel()
+	}
+	s.awaitMetric(s.kind.orphansMetric, labels, want)
 	testenv.Eventually(s.t, fmt.Sprintf("%d orphans in the status", want), func(ctx context.Context) error {
 		pc := s.clusterConfig()
 		err := s.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)

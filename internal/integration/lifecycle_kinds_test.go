@@ -142,7 +142,7 @@ func reservationKind(variant string, device kea.Identifier, p params) lifecycleK
 		},
 		writeCommands: []string{"reservation-add", "reservation-update"},
 		orphans:       func(s v1alpha1.ProviderConfigStatus) int64 { return s.Orphans },
-		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: device.String() + " 10.123.0.50 1 kea1 memory",
+		orphanHeader:  "HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE", orphanRow: device.ExternalName() + " 10.123.0.50 1 kea1 memory",
 		orphansMetric: "provider_kea_orphans", conditionsMetric: "provider_kea_keareservation_conditions",
 		objectsMetric: "provider_kea_reservations",
 	}

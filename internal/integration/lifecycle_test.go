@@ -405,5 +405,5 @@ func testMetrics(s *suite) {
 	s.awaitMetric(s.kind.conditionsMetric, `condition="Ready",config=%q,reason="`+string(first.GetCondition(xpv2.TypeReady).Reason)+`",status="True"`, 1)
 	s.awaitMetric(s.kind.conditionsMetric, `condition="Ready",config=%q,reason="OwnedByAnother",status="False"`, 1)
 	s.awaitMetric(s.kind.conditionsMetric, `condition="Synced",config=%q,reason="ReconcileSuccess",status="True"`, 2)
-	s.awaitMetric(s.kind.objectsMetric, `config=%q,server="kea1"`, s.kind.objectsInEmptyKea+1)
+	s.awaitMetric(s.kind.objectsMetric, `config=%q,`+s.daemonLabel()+`,server="kea1"`, s.kind.objectsInEmptyKea+1)
 }

@@ -109,7 +109,7 @@ func hasField(t reflect.Type, path []string) bool {
 
 // kinds are the types whose fields the pages mention.
 var kinds = []any{
-	v1alpha1.KeaReservation{}, v1alpha1.KeaSubnet{}, v1alpha1.ClusterProviderConfig{}, v1alpha1.ProviderConfig{}, vitistack.NetworkConfiguration{}, vitistack.NetworkNamespace{},
+	v1alpha1.KeaReservation{}, v1alpha1.KeaReservation6{}, v1alpha1.KeaSubnet{}, v1alpha1.ClusterProviderConfig{}, v1alpha1.ProviderConfig{}, vitistack.NetworkConfiguration{}, vitistack.NetworkNamespace{},
 }
 
 var (

@@ -82,6 +82,18 @@ func TestReservation6Leases(t *testing.T) {
 	})
 }
 
+// TestReservation6WithoutServers checks a provider configuration without spec.dhcp6.
+func TestReservation6WithoutServers(t *testing.T) {
+	t.Parallel()
+	fx := bareFixture(t, keatest.New(t, keatest.Options{}).URL)
+	fx.create(fx.config())
+	r := fx.reservation6("vm1", macOf(1), ip6("1"))
+	fx.create(r)
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "spec.dhcp6 is not set"})
+	fx.delete(r)
+	fx.awaitGone(r)
+}
+
 // TestReservation6InMemory covers the writes to kea-dhcp6's memory.
 func TestReservation6InMemory(t *testing.T) {
 	t.Parallel()

@@ -92,14 +92,17 @@ func summary(counts map[string]int) string {
 	return b.String()
 }
 
-// play plays one round: the history, the recovery, and the deletion of all resources. It returns
-// the violated checks, or "" if the round passed.
+// play plays one round: the history, the recovery, an outage of kea-dhcp6, and the deletion of all
+// resources. It returns the violated checks, or "" if the round passed.
 func (fx *fixture) play(h history) string {
 	if wrong := fx.live(h); wrong != "" {
 		return wrong
 	}
 	if wrong := fx.correctRefused(); wrong != "" {
 		return "after the correction of the refused KeaSubnets: " + wrong
+	}
+	if wrong := fx.withoutDHCP6(); wrong != "" {
+		return wrong
 	}
 	for _, s := range fx.fleet.liveSubnets() {
 		if err := fx.deleteSubnet(s, nil); err != nil {
@@ -111,7 +114,7 @@ func (fx *fixture) play(h history) string {
 			return err.Error()
 		}
 	}
-	if wrong := fx.await(); wrong != "" {
+	if wrong := fx.await(families...); wrong != "" {
 		return "after the deletion of everything: " + wrong
 	}
 	if err := fx.clear(); err != nil {
@@ -132,7 +135,7 @@ func (fx *fixture) correctRefused() string {
 			return err.Error()
 		}
 	}
-	return fx.await()
+	return fx.await(families...)
 }
 
 // live runs a history and waits for the recovery. It returns the violated checks.
@@ -154,10 +157,10 @@ func (fx *fixture) live(h history) (wrong string) {
 	if err := fx.run(h); err != nil {
 		return err.Error()
 	}
-	if err := fx.try(fx.settleLeases); err != nil {
+	if err := fx.settleLeases(families...); err != nil {
 		return err.Error()
 	}
-	return cmp.Or(fx.await(), fx.broken())
+	return cmp.Or(fx.await(families...), fx.broken())
 }
 
 // broken returns the first data race or panic in the logs of the replicas.
@@ -201,7 +204,7 @@ func (fx *fixture) restore() error {
 		l.mend()
 	}
 	// Start the databases first, because Kea needs them to start.
-	for _, name := range []string{"postgres", "mysql", "apiserver", "kea1", "kea2", "kea3", "kea4", "webhook", "provider1", "provider2"} {
+	for _, name := range slices.Concat([]string{"postgres", "mysql", "apiserver"}, keaNames, []string{"webhook"}, replicas) {
 		if f, ok := fx.targets[name].(freezer); ok {
 			f.thaw()
 		}
@@ -216,16 +219,16 @@ func (fx *fixture) restore() error {
 // leases that lease4-wipe removes from memory return from the lease file after a kill.
 func (fx *fixture) clear() error {
 	err := fx.try(func(ctx context.Context) error {
-		for device := range fx.fleet.leased {
-			for _, s := range fx.keas {
-				if err := s.release(ctx, addressOf(device)); err != nil {
+		for _, s := range fx.keas {
+			for device := range fx.fleet.leased[s.family] {
+				if err := s.release(ctx, addressIn(s.family, device)); err != nil {
 					return err
 				}
 			}
 		}
 		return nil
 	})
-	clear(fx.fleet.leased)
+	fx.fleet.leased = newFleet().leased
 	err = errors.Join(err, fx.clearRanges(), fx.deleteNetworkNamespaces())
 	for namespace, config := range firstConfigs() {
 		err = errors.Join(err, fx.move([]string{namespace, config}))

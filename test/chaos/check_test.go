@@ -26,46 +26,75 @@ import (
 // pinned is the reservation that a device must have in Kea.
 type pinned struct {
 	config, name string // of the provider configuration, and of the resource or the machine
-	id           kea.Identifier
+	id           identity
 	subnetID     uint32
-	address      netip.Addr // the zero value for none
+	addresses    []netip.Addr
 	hostname     string
-	state        string // the state of a resource without an address
+	state        string // the state of a resource without addresses
 }
 
-// pinned returns the expected reservations of all devices.
-func (f fleet) pinned(l *ledger) []pinned {
+// pinned returns the expected reservations of all devices in a family.
+func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 	var out []pinned
 	for name, m := range f.machines {
-		namespace, _, _ := strings.Cut(name, "/")
 		for _, d := range m.devices {
-			p := pinned{config: f.configs[namespace], name: name, id: byMAC(d).identifier(), subnetID: 1, state: string(v1alpha1.ReasonAwaitingLease)}
-			if f.leased[d] {
-				p.address = addressOf(d)
+			if p, ok := f.pinnedInMachine(family, name, d); ok {
+				out = append(out, p)
 			}
-			out = append(out, p)
 		}
 	}
 	for name, r := range f.reservations {
-		p := pinned{config: r.config, name: name, id: r.id.identifier(), subnetID: 1, address: addressOf(r.address), hostname: r.hostname}
+		if r.family != family {
+			continue
+		}
+		p := pinned{config: r.config, name: name, id: r.id, subnetID: 1, hostname: r.hostname}
+		for _, n := range r.addresses {
+			p.addresses = append(p.addresses, addressIn(family, n))
+		}
 		if r.rangeFirst != 0 {
-			p.address, p.state = l.allocation(f, name)
+			p.addresses, p.state = l.allocation(f, name)
+		} else if r.addresses == nil {
+			p.addresses, p.state = f.leasedTo(family, r.id)
 		}
 		out = append(out, p)
 	}
+	if family == kea.DHCPv6 {
+		return out
+	}
 	for _, s := range f.liveSubnets() {
 		for _, d := range slices.Concat(s.machines, s.reservations) {
-			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d).identifier(), subnetID: s.network.id(), address: s.network.addressOf(d)})
+			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d), subnetID: s.network.id(), addresses: []netip.Addr{s.network.addressOf(d)}})
 		}
 	}
 	return out
 }
 
+// pinnedInMachine returns the expected reservation of a machine's device, if the machine's provider
+// configuration serves the family.
+func (f fleet) pinnedInMachine(family kea.Family, name string, device int) (pinned, bool) {
+	namespace, _, _ := strings.Cut(name, "/")
+	p := pinned{config: f.configs[namespace], name: name, id: byMAC(device), subnetID: 1}
+	if duid := (identity{kea.TypeDUID, device}); family == kea.DHCPv6 && f.leased[kea.DHCPv4][device] == duid && f.leased[kea.DHCPv6][device] == duid {
+		p.id = duid
+	}
+	p.addresses, p.state = f.leasedTo(family, p.id)
+	return p, family == kea.DHCPv4 || slices.Contains(configs6, p.config)
+}
+
+// leasedTo returns the address of the lease that shows an identity, or else the state of a resource
+// that waits for that lease. Every DHCPv4 lease shows the hardware address.
+func (f fleet) leasedTo(family kea.Family, id identity) (addresses []netip.Addr, state string) {
+	if shown, found := f.leased[family][id.device]; found && (shown == id || family == kea.DHCPv4 && id.by == kea.TypeHWAddress) {
+		return []netip.Addr{addressIn(family, id.device)}, ""
+	}
+	return nil, string(v1alpha1.ReasonAwaitingLease)
+}
+
 // violations describes how the servers differ from the fleet, or returns "" if they match. Each Kea
 // server must have exactly the expected reservations and subnets, with the provider's marker, and
 // everything that the provider does not manage must be unchanged. Exactly the expected resources
-// must exist, and their status must report this state.
-func (fx *fixture) violations(ctx context.Context) string {
+// must exist, and their status must report this state. Only the given families are checked.
+func (fx *fixture) violations(ctx context.Context, families []kea.Family) string {
 	var out []string
 	compare := func(what string, want, got []string, err error) {
 		if err != nil {
@@ -74,21 +103,23 @@ func (fx *fixture) violations(ctx context.Context) string {
 			out = append(out, fmt.Sprintf("%s, -want +got:%s", what, diff))
 		}
 	}
-	all := fx.fleet.pinned(fx.ledger)
-	for _, s := range fx.keas {
-		got, err := s.hosts(ctx, all)
-		compare("the reservations of "+s.name, s.wanted(all), got, err)
-		got, err = s.subnets(ctx, fx.fleet)
-		compare("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
+	for _, family := range families {
+		all := fx.fleet.pinned(family, fx.ledger)
+		for _, s := range fx.serversIn(family) {
+			got, err := s.hosts(ctx, all)
+			compare("the reservations of "+s.name, s.wanted(all), got, err)
+			got, err = s.subnets(ctx, fx.fleet)
+			compare("the subnets of "+s.name, fx.fleet.wantedSubnets(s), got, err)
+		}
+		got, err := fx.resources(ctx, family)
+		compare(family.String()+" reservation resources", wantedResources(all), got, err)
+		want, got, err := fx.configurations(ctx, family)
+		compare("ClusterProviderConfigs", want, got, err)
 	}
-	got, err := fx.resources(ctx)
-	compare("KeaReservations", wantedResources(all), got, err)
-	got, err = fx.keaSubnets(ctx)
+	got, err := fx.keaSubnets(ctx)
 	compare("KeaSubnets", fx.fleet.wantedKeaSubnets(), got, err)
-	got, err = fx.networkConfigurations(ctx)
-	compare("NetworkConfigurations", fx.fleet.wantedMachines(), got, err)
-	got, err = fx.configurations(ctx)
-	compare("ClusterProviderConfigs", []string{mysqlConfig + " Healthy True", pairConfig + " Healthy True", postgresConfig + " Healthy True"}, got, err)
+	got, err = fx.networkConfigurations(ctx, families)
+	compare("NetworkConfigurations", fx.fleet.wantedMachines(families), got, err)
 	return strings.Join(out, "\n")
 }
 
@@ -115,8 +146,9 @@ func difference(want, got []string) string {
 func (s *server) wanted(all []pinned) []string {
 	out := slices.Clone(s.foreign)
 	for _, p := range all {
-		if p.config == s.config && p.address.IsValid() {
-			out = append(out, fmt.Sprintf("%s %d %s %s ours", p.id, p.subnetID, p.address, p.hostname))
+		// A hostname is written even before the device has an address.
+		if p.config == s.config && (p.addresses != nil || p.hostname != "") {
+			out = append(out, fmt.Sprintf("%s %d %s %s ours", p.id.identifier(), p.subnetID, p.addresses, p.hostname))
 		}
 	}
 	return out
@@ -126,7 +158,7 @@ func (s *server) wanted(all []pinned) []string {
 func (s *server) hosts(ctx context.Context, all []pinned) ([]string, error) {
 	managed := map[kea.Identifier]bool{}
 	for _, p := range all {
-		managed[p.id] = p.hostname != ""
+		managed[p.id.identifier()] = p.hostname != ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -155,43 +187,51 @@ func describe(r kea.Reservation, managesHostname bool) string {
 	if !managesHostname {
 		r.Hostname = ""
 	}
-	return fmt.Sprintf("%s %d %s %s ours", r.Identifier, r.SubnetID, r.IPAddress, r.Hostname)
+	return fmt.Sprintf("%s %d %s %s ours", r.Identifier, r.SubnetID, slices.SortedFunc(slices.Values(r.Addresses()), netip.Addr.Compare), r.Hostname)
 }
 
 func wantedResources(all []pinned) []string {
 	var out []string
 	for _, p := range all {
 		namespace, _, _ := strings.Cut(p.name, "/")
-		state := "Ready"
-		if !p.address.IsValid() {
-			state = p.state
-		}
-		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, p.id.ExternalName(), p.config, textOf(p.address), state))
+		out = append(out, fmt.Sprintf("%s %s %s %s %s", namespace, p.id.identifier().ExternalName(), p.config, p.addresses, cmp.Or(p.state, "Ready")))
 	}
 	return out
 }
 
-func (fx *fixture) resources(ctx context.Context) ([]string, error) {
+// resources describes each KeaReservation or each KeaReservation6 in one line.
+func (fx *fixture) resources(ctx context.Context, family kea.Family) (out []string, err error) {
+	if family == kea.DHCPv6 {
+		all := &v1alpha1.KeaReservation6List{}
+		err = fx.client.List(ctx, all)
+		for i := range all.Items {
+			r, p := &all.Items[i], all.Items[i].Spec.ForProvider
+			out = append(out, describeResource(r, externalNameOf(p.HWAddress, (*v1alpha1.Identifier)(p.Identifier)), p.IPAddresses...))
+		}
+		return out, err
+	}
 	all := &v1alpha1.KeaReservationList{}
-	if err := fx.client.List(ctx, all); err != nil {
-		return nil, err
-	}
-	var out []string
+	err = fx.client.List(ctx, all)
 	for i := range all.Items {
-		r := &all.Items[i]
-		out = append(out, fmt.Sprintf("%s %s %s %s %s", r.Namespace, externalNameOf(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier),
-			r.Spec.ProviderConfigReference.Name, r.Spec.ForProvider.IPAddress, state(r)))
+		r, p := &all.Items[i], all.Items[i].Spec.ForProvider
+		out = append(out, describeResource(r, externalNameOf(p.HWAddress, p.Identifier), p.IPAddress))
 	}
-	return out, nil
+	return out, err
 }
 
-// state returns "Ready", or the reason why a KeaReservation is not ready.
-func state(r *v1alpha1.KeaReservation) string {
-	wanted := []xpv2.ConditionType{xpv2.TypeSynced, xpv2.TypeReady}
-	if r.Spec.ProviderConfigReference.Name == pairConfig && r.Spec.ForProvider.IPAddress != "" {
+// describeResource formats a reservation resource, given the device and the addresses in its spec.
+func describeResource(r resource.ModernManaged, device string, inSpec ...string) string {
+	var addresses []netip.Addr
+	for _, text := range inSpec {
+		if a, err := netip.ParseAddr(text); err == nil {
+			addresses = append(addresses, a)
+		}
+	}
+	config, wanted := r.GetProviderConfigReference().Name, []xpv2.ConditionType{xpv2.TypeSynced, xpv2.TypeReady}
+	if config == pairConfig && addresses != nil {
 		wanted = append(wanted, v1alpha1.TypeReplicated)
 	}
-	return readiness(r, wanted...)
+	return fmt.Sprintf("%s %s %s %s %s", r.GetNamespace(), device, config, addresses, readiness(r, wanted...))
 }
 
 // readiness returns "Ready" if the wanted conditions are true, or else the first one that is not.
@@ -207,19 +247,21 @@ func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	return "Ready"
 }
 
-func (f fleet) wantedMachines() []string {
+func (f fleet) wantedMachines(families []kea.Family) []string {
 	var out []string
 	for name, m := range f.machines {
 		phase := vitistack.PhaseReady
 		var addresses []string
 		for _, d := range m.devices {
-			address := ""
-			if f.leased[d] {
-				address = addressOf(d).String()
-			} else {
-				phase = vitistack.PhaseReconciling
+			var own []string
+			for _, family := range families {
+				if p, ok := f.pinnedInMachine(family, name, d); ok && p.addresses != nil {
+					own = append(own, p.addresses[0].String())
+				} else if family == kea.DHCPv4 {
+					phase = vitistack.PhaseReconciling
+				}
 			}
-			addresses = append(addresses, macOf(d)+"="+address)
+			addresses = append(addresses, macOf(d)+"="+strings.Join(own, ","))
 		}
 		out = append(out, fmt.Sprintf("%s %s %s", name, phase, sortedList(addresses)))
 	}
@@ -231,7 +273,7 @@ func (f fleet) wantedMachines() []string {
 	return out
 }
 
-func (fx *fixture) networkConfigurations(ctx context.Context) ([]string, error) {
+func (fx *fixture) networkConfigurations(ctx context.Context, families []kea.Family) ([]string, error) {
 	all := &vitistack.NetworkConfigurationList{}
 	if err := fx.client.List(ctx, all); err != nil {
 		return nil, err
@@ -241,7 +283,11 @@ func (fx *fixture) networkConfigurations(ctx context.Context) ([]string, error) 
 		nc := &all.Items[i]
 		var addresses []string
 		for _, s := range nc.Status.NetworkInterfaces {
-			addresses = append(addresses, s.MacAddress+"="+strings.Join(s.IPv4Addresses, ","))
+			own := s.IPv4Addresses
+			if slices.Contains(families, kea.DHCPv6) {
+				own = slices.Concat(own, s.IPv6Addresses)
+			}
+			addresses = append(addresses, s.MacAddress+"="+strings.Join(own, ","))
 		}
 		phase := nc.Status.Phase
 		if phase != vitistack.PhaseReady && phase != vitistack.PhaseReconciling {
@@ -252,21 +298,20 @@ func (fx *fixture) networkConfigurations(ctx context.Context) ([]string, error) 
 	return out, nil
 }
 
-func (fx *fixture) configurations(ctx context.Context) ([]string, error) {
-	var out []string
-	for _, name := range configs {
+// configurations describes the wanted and the actual health of the provider configurations.
+func (fx *fixture) configurations(ctx context.Context, family kea.Family) (want, got []string, err error) {
+	names, healthy := configs, v1alpha1.TypeHealthy
+	if family == kea.DHCPv6 {
+		names, healthy = configs6, v1alpha1.TypeDHCP6Healthy
+	}
+	for _, name := range names {
 		c := &v1alpha1.ClusterProviderConfig{}
 		if err := fx.client.Get(ctx, types.NamespacedName{Name: name}, c); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		healthy := c.GetCondition(v1alpha1.TypeHealthy)
-		line := fmt.Sprintf("%s Healthy %s", name, healthy.Status)
-		if healthy.Status != corev1.ConditionTrue {
-			line += ": " + healthy.Message
-		}
-		out = append(out, line)
+		want, got = append(want, name+" Ready"), append(got, name+" "+readiness(c, healthy))
 	}
-	return out, nil
+	return want, got, nil
 }
 
 func sortedList(s []string) string {
@@ -286,7 +331,7 @@ const settled = 4 * time.Second
 
 // await waits until all checks pass and keep passing. It returns the violated checks if that does
 // not happen in time.
-func (fx *fixture) await() string {
+func (fx *fixture) await(families ...kea.Family) string {
 	var since time.Time
 	deadline := time.Now().Add(recovery)
 	tick := time.NewTicker(time.Second)
@@ -298,7 +343,7 @@ func (fx *fixture) await() string {
 			fx.syncLeases(s)
 		}
 		_ = fx.releaseEnded() // A server may still be starting.
-		wrong := fx.violations(fx.t.Context())
+		wrong := fx.violations(fx.t.Context(), families)
 		switch {
 		case wrong != "":
 			since = time.Time{}

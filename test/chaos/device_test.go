@@ -12,12 +12,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A number determines the hardware address of a device and an address in the fixed subnet. A device
-// leases the address with its own number.
+// A number determines the hardware address of a device and an address in each fixed subnet. A
+// device leases the addresses with its own number.
 
 func macOf(n int) string { return fmt.Sprintf("00:02:12:00:%02x:%02x", n>>8, n&255) }
 
 func addressOf(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 123, byte(n >> 8), byte(n)}) }
+
+func address6Of(n int) netip.Addr {
+	return netip.AddrFrom16([16]byte{0x20, 0x01, 0x0d, 0xb8, 0x01, 0x23, 13: byte(n >> 16), byte(n >> 8), byte(n)})
+}
+
+// families lists the DHCP versions.
+var families = []kea.Family{kea.DHCPv4, kea.DHCPv6}
+
+func addressIn(family kea.Family, n int) netip.Addr {
+	if family == kea.DHCPv6 {
+		return address6Of(n)
+	}
+	return addressOf(n)
+}
 
 // An identity is a device together with the type of identifier by which Kea knows the device. A
 // history writes "300" for the hardware address of device 300, and "duid=300" for its DUID.
@@ -30,6 +44,9 @@ func byMAC(device int) identity { return identity{kea.TypeHWAddress, device} }
 
 // identifierTypes lists the types of identifier in DHCPv4.
 var identifierTypes = []kea.IdentifierType{kea.TypeHWAddress, kea.TypeClientID, kea.TypeDUID, kea.TypeCircuitID, kea.TypeFlexID}
+
+// identifierTypes6 lists the types of identifier in DHCPv6.
+var identifierTypes6 = []kea.IdentifierType{kea.TypeHWAddress, kea.TypeDUID, kea.TypeFlexID}
 
 func parseIdentity(s string) (identity, error) {
 	name, number, found := strings.Cut(s, "=")
@@ -98,8 +115,14 @@ func externalNameOf(hwAddress string, identifier *v1alpha1.Identifier) string {
 	return string(identifier.Type) + "=" + identifier.Value
 }
 
-// inLease returns the members that identify the device in a DHCPv4 lease.
-func (i identity) inLease() map[string]any {
+// inLease returns the members that identify the device in a lease.
+func (i identity) inLease(family kea.Family) map[string]any {
+	switch {
+	case family == kea.DHCPv6 && i.by == kea.TypeDUID:
+		return map[string]any{"duid": i.value(), "iaid": 1} // Kea cannot derive a MAC from a DUID-EN.
+	case family == kea.DHCPv6:
+		return map[string]any{"duid": "00:03:00:01:" + macOf(i.device), "iaid": 1, "hw-address": macOf(i.device)}
+	}
 	out := map[string]any{"hw-address": macOf(i.device)}
 	switch i.by {
 	case kea.TypeClientID:

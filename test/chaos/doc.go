@@ -2,13 +2,13 @@
 
 // Package chaos checks that random, overlapping faults do not make the provider lose, steal or leak
 // a reservation or a subnet. Run it with `make chaos TIME=10m SEED=7`. All servers are real: an API
-// server, two provider replicas with leader election, a hot-standby pair of Kea servers with
-// reservations in memory, and two Kea servers with PostgreSQL and MariaDB.
+// server, two provider replicas with leader election, hot-standby pairs of kea-dhcp4 and kea-dhcp6
+// with reservations in memory, and Kea servers with PostgreSQL and MariaDB.
 //
 // A round begins and ends without resources. A seed determines its history, which contains three
 // types of steps:
 //
-//   - Users create, edit, move and delete NetworkConfigurations, KeaReservations and KeaSubnets.
+//   - Users create, edit, move and delete NetworkConfigurations, reservations and KeaSubnets.
 //   - Administrators change and delete reservations and subnets directly in Kea.
 //   - Faults kill or freeze a process, or interrupt a connection.
 //

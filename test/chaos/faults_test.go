@@ -67,8 +67,8 @@ type mysql struct {
 func (m *mysql) freeze() { m.server.Hang() }
 func (m *mysql) thaw()   { m.server.Resume() }
 
-// webhook is an admission webhook for all writes to KeaReservations and KeaSubnets, including those
-// of users. "Killing" it registers it with an unreachable address, so that every write is rejected.
+// webhook is an admission webhook for all writes to the managed resources, including those of
+// users. "Killing" it registers it with an unreachable address, so that every write is rejected.
 type webhook struct{ client client.Client }
 
 func (h *webhook) kill() {
@@ -82,7 +82,7 @@ func (h *webhook) kill() {
 			FailurePolicy: &fail, SideEffects: &none, AdmissionReviewVersions: []string{"v1"},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.OperationAll},
-				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keasubnets", "keasubnets/status"}},
+				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status"}},
 			}},
 		}},
 	}) // The API server may be unavailable.

@@ -4,9 +4,9 @@ package chaos
 
 import (
 	"fmt"
-	"maps"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,8 +39,16 @@ const (
 
 var configs = []string{pairConfig, postgresConfig, mysqlConfig}
 
-// serversOf lists the servers of each provider configuration.
-var serversOf = map[string][]string{pairConfig: {"kea1", "kea2"}, postgresConfig: {"kea3"}, mysqlConfig: {"kea4"}}
+// configs6 lists the provider configurations with spec.dhcp6.
+var configs6 = []string{pairConfig, postgresConfig}
+
+// serversOf and servers6Of list the kea-dhcp4 and kea-dhcp6 servers of each provider configuration.
+var (
+	serversOf  = map[string][]string{pairConfig: {"kea1", "kea2"}, postgresConfig: {"kea3"}, mysqlConfig: {"kea4"}}
+	servers6Of = map[string][]string{pairConfig: {"kea1v6", "kea2v6"}, postgresConfig: {"kea3v6"}}
+)
+
+var keaNames = []string{"kea1", "kea2", "kea3", "kea4", "kea1v6", "kea2v6", "kea3v6"}
 
 // replicas names the provider replicas.
 var replicas = []string{"provider1", "provider2"}
@@ -84,6 +92,7 @@ type server struct {
 	*testenv.Kea
 	t      testing.TB
 	name   string
+	family kea.Family
 	config string
 	store  kea.Target
 	client *kea.Client
@@ -135,58 +144,68 @@ var static = []map[string]any{
 	{"hw-address": "00:ff:00:00:00:04", "ip-address": addressOf(staticInPool).String()},
 }
 
+// static6 is like static, for kea-dhcp6.
+var static6 = []map[string]any{
+	{"duid": "00:03:00:01:00:ff:00:00:00:01", "ip-addresses": []string{"2001:db8:123::ff:1"}, "prefixes": []string{"2001:db8:9000::/56"}},
+}
+
+// keaOptions returns the settings that all servers of a family have in common.
+func keaOptions(family kea.Family) testenv.KeaOptions {
+	o, types := testenv.KeaOptions{PersistLeases: true, DHCPv6: family == kea.DHCPv6}, identifierTypes
+	if o.DHCPv6 {
+		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Reservations: static6}}, identifierTypes6
+	} else {
+		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
+		for _, n := range handMade {
+			o.Subnets = append(o.Subnets, n.inFile())
+		}
+	}
+	var names []string
+	for _, t := range types {
+		names = append(names, t.String())
+	}
+	o.Extra = map[string]any{"host-reservation-identifiers": names}
+	return o
+}
+
+// startKeas starts the databases and the Kea servers. kea3 and kea3v6 share one database.
 func (fx *fixture) startKeas() {
 	fx.t.Helper()
-	options := testenv.KeaOptions{
-		Subnets:       []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}},
-		Extra:         map[string]any{"host-reservation-identifiers": []string{"hw-address", "duid", "circuit-id", "client-id", "flex-id"}},
-		PersistLeases: true,
+	postgres := testenv.StartPostgres(fx.t)
+	fx.targets["postgres"] = &database{t: fx.t, begin: postgres.Start, end: postgres.Stop}
+	for _, family := range families {
+		o, suffix := keaOptions(family), map[kea.Family]string{kea.DHCPv6: "v6"}[family]
+		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, o, o, func(from, to, address string) string {
+			return fx.link(from+suffix+"-"+to+suffix, address).address()
+		})
+		fx.addServer(&server{Kea: pair[0], name: "kea1" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
+		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
+		o.Postgres, o.Extra["hosts-database"] = postgres, postgres.HostsDatabase(survives)
+		fx.addServer(&server{Kea: testenv.StartKea(fx.t, o), name: "kea3" + suffix, family: family, config: postgresConfig, store: kea.TargetDatabase})
 	}
-	for _, n := range handMade {
-		options.Subnets = append(options.Subnets, n.inFile())
-	}
-	pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, options, options, func(from, to, address string) string {
-		return fx.link(from+"-"+to, address).address()
-	})
-	for _, s := range []*server{
-		{Kea: pair[0], name: "kea1", config: pairConfig, store: kea.TargetMemory},
-		{Kea: pair[1], name: "kea2", config: pairConfig, store: kea.TargetMemory},
-		{Kea: fx.startWithPostgres(options), name: "kea3", config: postgresConfig, store: kea.TargetDatabase},
-		{Kea: fx.startWithMariaDB(options), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase},
-	} {
-		at, err := kea.NewClient(kea.Config{URL: s.URL})
-		if err != nil {
-			fx.t.Fatal(err)
-		}
-		fx.t.Cleanup(at.Close)
-		s.t, s.client = fx.t, at
-		fx.keas = append(fx.keas, s)
-		fx.targets[s.name] = s
-		fx.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
-	}
+	maria, o := testenv.StartMariaDB(fx.t), keaOptions(kea.DHCPv4)
+	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
+	o.MariaDB, o.Extra["hosts-database"] = maria, maria.HostsDatabase(survives)
+	fx.addServer(&server{Kea: testenv.StartKea(fx.t, o), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase})
 }
 
-func (fx *fixture) startWithPostgres(options testenv.KeaOptions) *testenv.Kea {
+// addServer makes a running Kea server a target of faults and checks.
+func (fx *fixture) addServer(s *server) {
 	fx.t.Helper()
-	db := testenv.StartPostgres(fx.t)
-	fx.targets["postgres"] = &database{t: fx.t, begin: db.Start, end: db.Stop}
-	options.Postgres, options.Extra = db, with(options.Extra, "hosts-database", db.HostsDatabase(survives))
-	return testenv.StartKea(fx.t, options)
+	direct, err := kea.NewClient(kea.Config{URL: s.URL, Family: s.family})
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	fx.t.Cleanup(direct.Close)
+	s.t, s.client = fx.t, direct
+	fx.keas = append(fx.keas, s)
+	fx.targets[s.name] = s
+	fx.link("provider-"+s.name, strings.TrimPrefix(s.URL, "http://"))
 }
 
-func (fx *fixture) startWithMariaDB(options testenv.KeaOptions) *testenv.Kea {
-	fx.t.Helper()
-	db := testenv.StartMariaDB(fx.t)
-	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: db.Start, end: db.Kill}, db}
-	options.MariaDB, options.Extra = db, with(options.Extra, "hosts-database", db.HostsDatabase(survives))
-	return testenv.StartKea(fx.t, options)
-}
-
-// with returns a copy of settings with one more member.
-func with(settings map[string]any, name string, value any) map[string]any {
-	out := map[string]any{name: value}
-	maps.Copy(out, settings)
-	return out
+// serversIn returns the Kea servers of a family.
+func (fx *fixture) serversIn(family kea.Family) []*server {
+	return slices.DeleteFunc(slices.Clone(fx.keas), func(s *server) bool { return s.family != family })
 }
 
 // survives keeps Kea running while its database is unavailable. By default, Kea exits.
@@ -201,7 +220,7 @@ func (fx *fixture) recordUnmanaged() {
 	for _, s := range fx.keas {
 		if s.store == kea.TargetDatabase {
 			err := s.client.AddReservation(fx.t.Context(), kea.TargetDatabase, kea.Reservation{
-				SubnetID: 1, Identifier: kea.HWAddress("00:ff:00:00:00:03"), IPAddress: addressOf(51203), Hostname: "printer",
+				SubnetID: 1, Identifier: kea.HWAddress("00:ff:00:00:00:03"), IPAddress: addressIn(s.family, 51203), Hostname: "printer",
 				UserContext: map[string]any{"owner": "office"},
 			})
 			if err != nil {
@@ -236,10 +255,9 @@ func (fx *fixture) createConfigs() {
 		c.Spec.SnapshotInterval, c.Spec.Timeout = metav1.Duration{Duration: time.Second}, metav1.Duration{Duration: 2 * time.Second}
 		c.Spec.Credentials.Source = xpv2.CredentialsSourceNone
 		c.Spec.Hosts = v1alpha1.Hosts{Storage: v1alpha1.HostStorageAuto, Persist: v1alpha1.HostPersistenceNever}
-		for _, s := range fx.keas {
-			if s.config == config {
-				c.Spec.Servers = append(c.Spec.Servers, v1alpha1.Server{Name: s.name, URL: "http://" + fx.links["provider-"+s.name].address()})
-			}
+		c.Spec.Servers = fx.throughLinks(serversOf[config])
+		if slices.Contains(configs6, config) {
+			c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: fx.throughLinks(servers6Of[config])}
 		}
 		fx.create(c)
 	}
@@ -250,6 +268,14 @@ func (fx *fixture) createConfigs() {
 			fx.t.Fatal(err)
 		}
 	}
+}
+
+// throughLinks returns the entries of a provider configuration for Kea servers.
+func (fx *fixture) throughLinks(names []string) (out []v1alpha1.Server) {
+	for _, name := range names {
+		out = append(out, v1alpha1.Server{Name: name, URL: "http://" + fx.links["provider-"+name].address()})
+	}
+	return out
 }
 
 func (fx *fixture) create(o client.Object) {

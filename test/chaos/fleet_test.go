@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -19,15 +20,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // fleet is the desired state. The servers are compared with it at the end of a round.
 type fleet struct {
-	configs      map[string]string    // the provider configuration of the machines of each namespace
-	machines     map[string]*machine  // NetworkConfigurations, by namespace/name
-	reservations map[string]*reserved // KeaReservations that users create, by namespace/name
-	leased       map[int]bool         // devices that have a lease
+	configs      map[string]string               // the provider configuration of the machines of each namespace
+	machines     map[string]*machine             // NetworkConfigurations, by namespace/name
+	reservations map[string]*reserved            // resources that users create, by namespace/name
+	leased       map[kea.Family]map[int]identity // the devices that have a lease, as the lease shows them
 	subnets      map[network]*managedSubnet
 }
 
@@ -36,18 +38,30 @@ type machine struct {
 	devices []int
 }
 
-// reserved is a KeaReservation that a user creates. It has either the number of an address, or the
-// first number of the range from which it allocates an address.
+// reserved is a KeaReservation or KeaReservation6 that a user creates.
 type reserved struct {
-	config              string
-	id                  identity
-	address, rangeFirst int
-	hostname            string
+	family kea.Family
+	config string
+	id     identity
+	// addresses contains the numbers of the specified addresses. Without them, the resource allocates
+	// from the range that begins at rangeFirst, or else waits for a lease.
+	addresses  []int
+	rangeFirst int
+	hostname   string
+}
+
+// object returns an empty resource of the right kind.
+func (r *reserved) object(name string) client.Object {
+	if r.family == kea.DHCPv6 {
+		return &v1alpha1.KeaReservation6{ObjectMeta: meta(name)}
+	}
+	return &v1alpha1.KeaReservation{ObjectMeta: meta(name)}
 }
 
 func newFleet() fleet {
 	return fleet{
-		configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{}, leased: map[int]bool{},
+		configs: firstConfigs(), machines: map[string]*machine{}, reservations: map[string]*reserved{},
+		leased:  map[kea.Family]map[int]identity{kea.DHCPv4: {}, kea.DHCPv6: {}},
 		subnets: map[network]*managedSubnet{},
 	}
 }
@@ -92,7 +106,8 @@ func newMachine(name string, devices []int) *vitistack.NetworkConfiguration {
 	return nc
 }
 
-// createNetworkNamespace creates a NetworkNamespace whose machines use a provider configuration.
+// createNetworkNamespace creates a NetworkNamespace whose machines use a provider configuration. A
+// network with the fixed subnet is dual-stack.
 func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 	nn := &crds.NetworkNamespace{ObjectMeta: meta(name)}
 	nn.Annotations = placedBy(config)
@@ -106,6 +121,9 @@ func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 			return err
 		}
 		nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
+		if prefix == subnet {
+			nn.Status.IPv6Prefix = subnet6
+		}
 		return fx.client.Status().Update(ctx, nn)
 	})
 }
@@ -138,62 +156,67 @@ func (fx *fixture) createReservation(args []string) error {
 	if err != nil {
 		return err
 	}
-	fx.fleet.reservations[args[0]] = &reserved{config: args[1], id: id, address: address}
+	fx.fleet.reservations[args[0]] = &reserved{config: args[1], id: id, addresses: []int{address}}
 	return fx.createObject(newReservation(args[0], args[1], subnet, id, addressOf(address)))
 }
 
 func newReservation(name, config, prefix string, id identity, address netip.Addr) *v1alpha1.KeaReservation {
 	r := &v1alpha1.KeaReservation{ObjectMeta: meta(name)}
-	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: prefix, IPAddress: textOf(address)}
+	r.Spec.ForProvider = v1alpha1.KeaReservationParameters{Subnet: prefix}
+	if address.IsValid() {
+		r.Spec.ForProvider.IPAddress = address.String()
+	}
 	r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier = id.inSpec()
 	r.Spec.ProviderConfigReference = referenceTo(config)
 	return r
-}
-
-// textOf returns "" for the zero Addr.
-func textOf(a netip.Addr) string {
-	if !a.IsValid() {
-		return ""
-	}
-	return a.String()
 }
 
 func referenceTo(config string) *xpv2.ProviderConfigReference {
 	return &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config}
 }
 
-// setAddress implements "readdress NAME ADDRESS". It changes the address of a KeaReservation.
+// setAddress implements "readdress NAME ADDRESSES". It changes the addresses of a reservation.
 func (fx *fixture) setAddress(args []string) error {
 	r, found := fx.fleet.reservations[args[0]]
 	if !found {
 		return nil
 	}
 	var err error
-	if r.address, err = strconv.Atoi(args[1]); err != nil {
+	if r.addresses, err = numbers(args[1]); err != nil {
 		return err
 	}
-	return edit(fx, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
-		kr.Spec.ForProvider.IPAddress = addressOf(r.address).String()
-	})
+	if r.family == kea.DHCPv6 {
+		return fx.setParameter(r.object(args[0]), "ipAddresses", expanded(r.addresses))
+	}
+	return fx.setParameter(r.object(args[0]), "ipAddress", addressOf(r.addresses[0]))
 }
 
-// setHostname implements "hostname NAME HOSTNAME". It changes the hostname of a KeaReservation.
+// setHostname implements "hostname NAME HOSTNAME". It changes the hostname of a reservation.
 func (fx *fixture) setHostname(args []string) error {
 	r, found := fx.fleet.reservations[args[0]]
 	if !found {
 		return nil
 	}
 	r.hostname = args[1]
-	return edit(fx, &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}, func(kr *v1alpha1.KeaReservation) {
-		kr.Spec.ForProvider.Hostname = &r.hostname
+	return fx.setParameter(r.object(args[0]), "hostname", r.hostname)
+}
+
+// setParameter sets a field of spec.forProvider.
+func (fx *fixture) setParameter(o client.Object, field string, value any) error {
+	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"forProvider": map[string]any{field: value}}})
+	if err != nil {
+		return err
+	}
+	return fx.try(func(ctx context.Context) error {
+		return fx.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, patch))
 	})
 }
 
-// deleteObject implements "delete NAME". It deletes a NetworkConfiguration or a KeaReservation.
+// deleteObject implements "delete NAME". It deletes a NetworkConfiguration or a reservation.
 func (fx *fixture) deleteObject(args []string) error {
-	var o client.Object = &v1alpha1.KeaReservation{ObjectMeta: meta(args[0])}
-	if _, found := fx.fleet.machines[args[0]]; found {
-		o = &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}
+	var o client.Object = &vitistack.NetworkConfiguration{ObjectMeta: meta(args[0])}
+	if r, found := fx.fleet.reservations[args[0]]; found {
+		o = r.object(args[0])
 	}
 	delete(fx.fleet.machines, args[0])
 	delete(fx.fleet.reservations, args[0])

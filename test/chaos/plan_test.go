@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // planner generates a history. It tracks the effect of each step, so that users only edit resources
@@ -76,6 +78,8 @@ const (
 	// addressOffset separates the addresses that KeaReservations specify from the leased addresses,
 	// which have their devices' numbers.
 	addressOffset = 100 * 256
+	// secondOffset does the same for the second address of a KeaReservation6.
+	secondOffset = 1 << 16
 )
 
 func (p *planner) add(at time.Duration, verb string, args ...string) {
@@ -124,11 +128,14 @@ func (p *planner) change(at time.Duration, of shape) {
 func (p *planner) create(at time.Duration) {
 	p.number++
 	name := fmt.Sprintf("%s/vm%d", pick(p, namespaces), p.number)
-	if p.rand.IntN(3) == 0 {
-		r := &reserved{config: pick(p, configs), id: identity{pick(p, identifierTypes), p.number}, address: p.number + addressOffset}
-		p.add(at, "reserve", name, r.config, r.id.String(), strconv.Itoa(r.address))
+	switch roll := p.rand.IntN(9); {
+	case roll < 2:
+		r := &reserved{config: pick(p, configs), id: identity{pick(p, identifierTypes), p.number}}
+		p.add(at, "reserve", name, r.config, r.id.String(), p.addresses(r.family))
 		p.fleet.reservations[name] = r
-	} else {
+	case roll < 4:
+		p.fleet.reservations[name] = p.reserve6(at, name)
+	default:
 		m := &machine{devices: p.devices(at, 1+p.rand.IntN(2))}
 		p.add(at, "machine", name, list(m.devices))
 		p.fleet.machines[name] = m
@@ -136,7 +143,35 @@ func (p *planner) create(at time.Duration) {
 	p.names = append(p.names, name)
 }
 
-// devices returns devices that no machine has. Most of them have a lease, or get one soon.
+// reserve6 adds a KeaReservation6. Half of those that can wait for a lease do so.
+func (p *planner) reserve6(at time.Duration, name string) *reserved {
+	r := &reserved{family: kea.DHCPv6, config: pick(p, configs6), id: identity{pick(p, identifierTypes6), p.number}}
+	addresses := p.addresses(r.family)
+	if r.id.by.InLeases() && p.rand.IntN(2) == 0 {
+		addresses = fromLease
+		p.lease(at, "lease6", r.id)
+	}
+	p.add(at, "reserve6", name, r.config, r.id.String(), addresses)
+	return r
+}
+
+// addresses returns the address that belongs to the last number. In DHCPv6, it may add a second one.
+func (p *planner) addresses(family kea.Family) string {
+	if family == kea.DHCPv6 && p.rand.IntN(2) == 0 {
+		return list([]int{p.number + addressOffset, p.number + secondOffset})
+	}
+	return strconv.Itoa(p.number + addressOffset)
+}
+
+// lease usually adds a lease, shortly before or after a time.
+func (p *planner) lease(at time.Duration, verb string, id identity) {
+	if p.rand.IntN(8) > 0 {
+		p.add(max(0, at+p.within(8*time.Second)-2*time.Second), verb, id.String())
+	}
+}
+
+// devices returns devices that no machine has. Most of them have leases, or get them soon. Some
+// of the DHCPv6 leases show only a DUID, which the device's DHCPv4 lease links to its MAC.
 func (p *planner) devices(at time.Duration, n int) []int {
 	var out []int
 	for range n {
@@ -147,9 +182,9 @@ func (p *planner) devices(at time.Duration, n int) []int {
 		}
 		p.number++
 		out = append(out, p.number)
-		if p.rand.IntN(8) > 0 {
-			p.add(max(0, at+p.within(8*time.Second)-2*time.Second), "lease", strconv.Itoa(p.number))
-		}
+		id := identity{pick(p, []kea.IdentifierType{kea.TypeHWAddress, kea.TypeHWAddress, kea.TypeDUID}), p.number}
+		p.lease(at, "lease", id)
+		p.lease(at, "lease6", id)
 	}
 	return out
 }
@@ -166,15 +201,18 @@ func (p *planner) delete(at time.Duration, name string) {
 
 // disturb adds a step in which an administrator changes or deletes a reservation in Kea.
 func (p *planner) disturb(at time.Duration, name string) {
-	var config string
+	var servers []string
 	var id identity
 	if m, found := p.fleet.machines[name]; found {
 		namespace, _, _ := strings.Cut(name, "/")
-		config, id = p.fleet.configs[namespace], byMAC(m.devices[0])
+		config := p.fleet.configs[namespace]
+		servers, id = slices.Concat(serversOf[config], servers6Of[config]), byMAC(m.devices[0])
+	} else if r := p.fleet.reservations[name]; r.family == kea.DHCPv6 {
+		servers, id = servers6Of[r.config], r.id
 	} else {
-		config, id = p.fleet.reservations[name].config, p.fleet.reservations[name].id
+		servers, id = serversOf[r.config], r.id
 	}
-	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, serversOf[config]), id.String())
+	p.add(at, pick(p, []string{"remove", "rename"}), pick(p, servers), id.String())
 }
 
 // move adds a step that moves the machines of a namespace to other servers.
@@ -185,13 +223,13 @@ func (p *planner) move(at time.Duration, namespace string) {
 	p.add(at, "move", namespace, to)
 }
 
-// edit adds a step that edits a machine or a KeaReservation.
+// edit adds a step that edits a machine or a reservation.
 func (p *planner) edit(at time.Duration, name string) {
 	m, isMachine := p.fleet.machines[name]
 	switch n := p.rand.IntN(2); {
 	case !isMachine && n == 0:
 		p.number++
-		p.add(at, "readdress", name, strconv.Itoa(p.number+addressOffset))
+		p.add(at, "readdress", name, p.addresses(p.fleet.reservations[name].family))
 	case !isMachine:
 		p.add(at, "hostname", name, fmt.Sprintf("host%d", p.rand.IntN(100)))
 	case len(m.devices) > 1:
@@ -210,13 +248,17 @@ type fault struct{ on, begin, end string }
 // allFaults returns every possible fault.
 func allFaults() []fault {
 	var out []fault
-	for _, target := range []string{"kea1", "kea2", "kea3", "kea4", "provider1", "provider2", "apiserver", "postgres", "mysql", "webhook"} {
+	for _, target := range slices.Concat(keaNames, replicas, []string{"apiserver", "postgres", "mysql", "webhook"}) {
 		out = append(out, fault{target, "kill", "start"})
 		if target != "postgres" && target != "webhook" {
 			out = append(out, fault{target, "freeze", "thaw"})
 		}
 	}
-	for _, link := range []string{"provider-kea1", "provider-kea2", "provider-kea3", "provider-kea4", "provider1-apiserver", "provider2-apiserver", "kea1-kea2", "kea2-kea1"} {
+	links := []string{"provider1-apiserver", "provider2-apiserver", "kea1-kea2", "kea2-kea1", "kea1v6-kea2v6", "kea2v6-kea1v6"}
+	for _, name := range keaNames {
+		links = append(links, "provider-"+name)
+	}
+	for _, link := range links {
 		out = append(out, fault{link, "cut", "mend"}, fault{link, "sever", "mend"})
 	}
 	return out

@@ -3,6 +3,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +71,7 @@ type ledger struct {
 	leases map[slot]identity
 	// ended contains the leases that must be deleted. Some servers may still have them.
 	ended map[slot]bool
-	// published contains the first address that each resource published, by namespace/name.
+	// published contains the address that each resource published, by namespace/name.
 	published map[string]netip.Addr
 }
 
@@ -160,22 +161,20 @@ func (fx *fixture) clearRanges() error {
 
 // watchRanges lists the KeaReservations of the ranges four times a second until ctx ends, and
 // returns the first violation. Users may act on a wrong address even if it is corrected later.
-func (fx *fixture) watchRanges(ctx context.Context) error {
+func (fx *fixture) watchRanges(ctx context.Context) (first error) {
 	tick := time.NewTicker(250 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return first
 		case <-tick.C:
 		}
 		all := &v1alpha1.KeaReservationList{}
 		if fx.client.List(ctx, all, client.InNamespace(rangeNamespace)) != nil {
 			continue // The API server may be unavailable.
 		}
-		if err := fx.ledger.record(all.Items); err != nil {
-			return err
-		}
+		first = cmp.Or(first, fx.ledger.record(all.Items))
 	}
 }
 
@@ -184,6 +183,7 @@ func (fx *fixture) watchRanges(ctx context.Context) error {
 func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	var wrong []error
 	holders := map[slot]string{}
 	for i := range all {
 		r, name := &all[i], nameOf(&all[i])
@@ -192,8 +192,8 @@ func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 			if err != nil {
 				continue
 			}
-			if first, found := l.published[name]; found && first != address {
-				return fmt.Errorf("%s published %s and then %s", name, first, address)
+			if earlier, found := l.published[name]; found && earlier != address {
+				wrong = append(wrong, fmt.Errorf("%s published %s and then %s", name, earlier, address))
 			}
 			l.published[name] = address
 		}
@@ -203,14 +203,12 @@ func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 		}
 		at := slot{r.Spec.ProviderConfigReference.Name, address}
 		if other, found := holders[at]; found {
-			return fmt.Errorf("%s and %s both had %s", other, name, address)
+			wrong = append(wrong, fmt.Errorf("%s and %s both had %s", other, name, address))
 		}
 		holders[at] = name
-		if err := l.checkLeases(r, at); err != nil {
-			return err
-		}
+		wrong = append(wrong, l.checkLeases(r, at))
 	}
-	return nil
+	return errors.Join(wrong...)
 }
 
 // checkLeases returns an error if a resource has another device's leased address, or an address
@@ -227,13 +225,13 @@ func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, has slot) error {
 
 // allocation returns the address that an allocating resource must have. If the resource has not
 // published an address of its range, it returns the state that the resource must report instead.
-func (l *ledger) allocation(f fleet, name string) (address netip.Addr, state string) {
+func (l *ledger) allocation(f fleet, name string) (addresses []netip.Addr, state string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := f.reservations[name]
 	in := addressRange{r.config, r.rangeFirst}
 	if in.contains(l.published[name]) {
-		return l.published[name], ""
+		return []netip.Addr{l.published[name]}, ""
 	}
 	taken := map[netip.Addr]bool{}
 	for other, o := range f.reservations {
@@ -244,8 +242,8 @@ func (l *ledger) allocation(f fleet, name string) (address netip.Addr, state str
 	for _, n := range in.usable() {
 		holder, isLeased := l.leases[slot{r.config, addressOf(n)}]
 		if !taken[addressOf(n)] && (!isLeased || holder == r.id) {
-			return netip.Addr{}, fmt.Sprintf("Ready with an address in %s, where %s is available", in, addressOf(n))
+			return nil, fmt.Sprintf("Ready with an address in %s, where %s is available", in, addressOf(n))
 		}
 	}
-	return netip.Addr{}, string(v1alpha1.ReasonNoFreeAddress)
+	return nil, string(v1alpha1.ReasonNoFreeAddress)
 }

@@ -30,7 +30,7 @@ func (f fleet) liveSubnets() (out []*managedSubnet) {
 // a spec is refused, the server may have any earlier form, but must have the subnet.
 func (f fleet) specifies(k *server, n network) bool {
 	s := f.subnets[n]
-	return s != nil && !s.deleted && !s.refused && s.config == k.config
+	return s != nil && !s.deleted && !s.refused && s.config == k.config && k.family == kea.DHCPv4
 }
 
 // wantedSubnets returns the lines that server.subnets must return.
@@ -38,7 +38,7 @@ func (f fleet) wantedSubnets(k *server) []string {
 	out := slices.Clone(k.subnetsInFile)
 	for _, s := range f.liveSubnets() {
 		n, p := s.network, s.parameters()
-		if s.config == k.config && !n.isHandMade() {
+		if s.config == k.config && k.family == kea.DHCPv4 && !n.isHandMade() {
 			out = append(out, fmt.Sprintf("%s has ID %d", n.prefix(), n.id()))
 		}
 		if f.specifies(k, n) {

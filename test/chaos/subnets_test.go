@@ -38,6 +38,9 @@ func (n network) prefix() netip.Prefix { return netip.PrefixFrom(n.host(0), 24) 
 
 // networkOf returns the network of a prefix, if the prefix belongs to one.
 func networkOf(prefix netip.Prefix) (network, bool) {
+	if !prefix.Addr().Is4() {
+		return 0, false
+	}
 	a := prefix.Addr().As4()
 	n := network(int(a[1])-128)<<8 | network(a[2])
 	return n, n > 0 && n.prefix() == prefix
@@ -246,9 +249,9 @@ func (fx *fixture) syncLeases(s *managedSubnet) {
 	})
 }
 
-// onServers calls do for each server of a provider configuration, with a short timeout.
+// onServers calls do for each kea-dhcp4 server of a provider configuration, with a short timeout.
 func (fx *fixture) onServers(config string, do func(context.Context, *server)) {
-	for _, k := range fx.keas {
+	for _, k := range fx.serversIn(kea.DHCPv4) {
 		if k.config == config {
 			ctx, cancel := context.WithTimeout(fx.t.Context(), requestTimeout)
 			do(ctx, k)

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
-	"strconv"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -31,10 +30,12 @@ func init() { // A variable initializer would be an initialization cycle.
 		"devices":   {2, false, (*fixture).setDevices},
 		"move":      {2, false, (*fixture).move},
 		"reserve":   {4, false, (*fixture).createReservation},
+		"reserve6":  {4, false, (*fixture).createReservation6},
 		"readdress": {2, false, (*fixture).setAddress},
 		"hostname":  {2, false, (*fixture).setHostname},
 		"delete":    {1, false, (*fixture).deleteObject},
-		"lease":     {1, false, (*fixture).lease},
+		"lease":     {1, false, leaseIn(kea.DHCPv4)},
+		"lease6":    {1, false, leaseIn(kea.DHCPv6)},
 		"remove":    {2, false, onReservation(remove)},
 		"rename":    {2, false, onReservation(rename)},
 
@@ -130,16 +131,21 @@ func onReservation(do func(ctx context.Context, s *server, id kea.Identifier)) f
 // requestTimeout limits a request to a server that may be unavailable.
 const requestTimeout = time.Second
 
-// lease implements "lease DEVICE". It adds the device's lease to every available Kea server.
-// settleLeases adds it to the other servers later.
-func (fx *fixture) lease(args []string) error {
-	device, err := strconv.Atoi(args[0])
+// leaseIn implements "lease IDENTITY" and "lease6 IDENTITY".
+func leaseIn(family kea.Family) func(*fixture, []string) error {
+	return func(fx *fixture, args []string) error { return fx.lease(family, args[0]) }
+}
+
+// lease adds a device's lease to every available Kea server of a family. settleLeases adds it to the
+// other servers later.
+func (fx *fixture) lease(family kea.Family, device string) error {
+	id, err := parseIdentity(device)
 	if err != nil {
 		return err
 	}
-	fx.fleet.leased[device] = true
-	for _, s := range fx.keas {
-		_ = s.lease(fx.t.Context(), 1, byMAC(device), addressOf(device))
+	fx.fleet.leased[family][id.device] = id
+	for _, s := range fx.serversIn(family) {
+		_ = s.lease(fx.t.Context(), 1, id, addressIn(family, id.device))
 	}
 	return nil
 }
@@ -166,11 +172,11 @@ func (s *server) lease(ctx context.Context, subnetID uint32, id identity, addres
 	if err != nil || result == 0 {
 		return err
 	}
-	lease := id.inLease()
+	lease := id.inLease(s.family)
 	lease["ip-address"], lease["subnet-id"], lease["valid-lft"] = ip, subnetID, 86400
 	result, err = s.command(ctx, "lease4-add", lease)
 	if err == nil && result != 0 {
-		err = fmt.Errorf("cannot add a lease: lease4-add: result %d", result)
+		err = fmt.Errorf("cannot add a lease: result %d", result)
 	}
 	return err
 }
@@ -179,28 +185,32 @@ func (s *server) lease(ctx context.Context, subnetID uint32, id identity, addres
 func (s *server) release(ctx context.Context, address netip.Addr) error {
 	result, err := s.command(ctx, "lease4-del", map[string]any{"ip-address": address.String()})
 	if err == nil && result != 0 && result != 3 { // Result 3 means that there is no lease.
-		err = fmt.Errorf("cannot delete a lease: lease4-del: result %d", result)
+		err = fmt.Errorf("cannot delete a lease: result %d", result)
 	}
 	return err
 }
 
-// settleLeases adds the missing leases of the fixed subnet to every Kea server.
-func (fx *fixture) settleLeases(ctx context.Context) error {
-	for device := range fx.fleet.leased {
-		for _, s := range fx.keas {
-			if err := s.lease(ctx, 1, byMAC(device), addressOf(device)); err != nil {
-				return fmt.Errorf("cannot lease %s on %s: %w", addressOf(device), s.name, err)
+// settleLeases adds the missing leases of the fixed subnets to every Kea server of some families.
+func (fx *fixture) settleLeases(families ...kea.Family) error {
+	return fx.try(func(ctx context.Context) error {
+		for _, family := range families {
+			for device, id := range fx.fleet.leased[family] {
+				for _, s := range fx.serversIn(family) {
+					if err := s.lease(ctx, 1, id, addressIn(family, device)); err != nil {
+						return fmt.Errorf("cannot lease %s on %s: %w", addressIn(family, device), s.name, err)
+					}
+				}
 			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
-// command sends a command that kea.Client does not offer.
+// command sends a command that kea.Client does not offer. It takes the command's DHCPv4 name.
 func (s *server) command(ctx context.Context, name string, arguments map[string]any) (result int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	body, err := json.Marshal(map[string]any{"command": name, "service": []string{"dhcp4"}, "arguments": arguments})
+	body, err := json.Marshal(map[string]any{"command": s.family.Name(name), "service": []string{s.family.Name("dhcp4")}, "arguments": arguments})
 	if err != nil {
 		return 0, err
 	}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package chaos
+
+import (
+	"errors"
+	"strconv"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// subnet6 is the only subnet of every kea-dhcp6 server, with ID 1.
+const subnet6 = "2001:db8:123::/64"
+
+// fromLease is the argument of a step that asks for the leased address.
+const fromLease = "lease"
+
+// createReservation6 implements "reserve6 NAME CONFIG IDENTITY ADDRESSES". It creates a
+// KeaReservation6. ADDRESSES is a list of numbers, or "lease".
+func (fx *fixture) createReservation6(args []string) error {
+	id, err := parseIdentity(args[2])
+	if err != nil {
+		return err
+	}
+	r := &reserved{family: kea.DHCPv6, config: args[1], id: id}
+	if args[3] != fromLease {
+		if r.addresses, err = numbers(args[3]); err != nil {
+			return err
+		}
+	}
+	fx.fleet.reservations[args[0]] = r
+	mg := &v1alpha1.KeaReservation6{ObjectMeta: meta(args[0])}
+	mg.Spec.ProviderConfigReference = referenceTo(r.config)
+	hwAddress, identifier := id.inSpec()
+	mg.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
+		Subnet: subnet6, HWAddress: hwAddress, Identifier: (*v1alpha1.Identifier6)(identifier), IPAddresses: expanded(r.addresses),
+	}
+	return fx.createObject(mg)
+}
+
+// expanded returns IPv6 addresses with all their zeros, which is not how Kea spells them.
+func expanded(numbers []int) (out []string) {
+	for _, n := range numbers {
+		out = append(out, address6Of(n).StringExpanded())
+	}
+	return out
+}
+
+// withoutDHCP6 kills all kea-dhcp6 servers, creates a machine in each namespace, and checks that
+// IPv4 is unaffected. It then restarts the servers, and returns the violated checks.
+func (fx *fixture) withoutDHCP6() string {
+	for _, s := range fx.serversIn(kea.DHCPv6) {
+		s.kill()
+	}
+	for i, namespace := range namespaces {
+		device := strconv.Itoa(firstDevice - i) // No history uses these numbers.
+		err := errors.Join(fx.lease(kea.DHCPv4, device), fx.lease(kea.DHCPv6, device), fx.createMachine([]string{namespace + "/vm" + device, device}))
+		if err != nil {
+			return err.Error()
+		}
+	}
+	if err := fx.settleLeases(kea.DHCPv4); err != nil {
+		return err.Error()
+	}
+	if wrong := fx.await(kea.DHCPv4); wrong != "" {
+		return "while kea-dhcp6 was down: " + wrong
+	}
+	if err := errors.Join(fx.restore(), fx.settleLeases(kea.DHCPv6)); err != nil {
+		return err.Error()
+	}
+	if wrong := fx.await(families...); wrong != "" {
+		return "after the restart of kea-dhcp6: " + wrong
+	}
+	return ""
+}

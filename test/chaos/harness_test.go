@@ -170,7 +170,9 @@ func TestShortest(t *testing.T) {
 func TestLedger(t *testing.T) {
 	const leased, leaseholder = poolFirst, 7
 	resource := func(device, address int) v1alpha1.KeaReservation {
-		return *newReservation("ranges/vm"+strconv.Itoa(device), pairConfig, subnet, identity{kea.TypeDUID, device}, addressOf(address))
+		r := newReservation("ranges/vm"+strconv.Itoa(device), pairConfig, subnet, identity{kea.TypeDUID, device}, addressOf(address))
+		r.CreationTimestamp = metav1.Now()
+		return *r
 	}
 	moved, deleted := resource(1, leased+1), resource(2, leased+1)
 	moved.Status.AtProvider.IPAddress, deleted.DeletionTimestamp = addressOf(leased+3).String(), new(metav1.Now())
@@ -187,7 +189,7 @@ func TestLedger(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger()
-			l.leases[slot{pairConfig, addressOf(leased)}] = identity{kea.TypeDUID, leaseholder}
+			l.leases[slot{pairConfig, addressOf(leased)}] = rangeLease{identity{kea.TypeDUID, leaseholder}, time.Now().Add(-time.Minute)}
 			if err := l.record(tc.resources); (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("record(...): %v, want %q", err, tc.want)
 			}

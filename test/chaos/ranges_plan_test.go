@@ -21,8 +21,9 @@ type rangePlanner struct {
 type plannedRange struct {
 	addressRange
 
-	resources []plannedResource
-	leased    []int // address numbers
+	resources    []plannedResource
+	leased       []int      // address numbers
+	leaseholders []identity // devices that have a lease and will get a resource
 }
 
 type plannedResource struct {
@@ -47,7 +48,6 @@ func (p *planner) ranges(of shape) {
 func (p *rangePlanner) open(at time.Duration, of addressRange) {
 	r := &plannedRange{addressRange: of}
 	p.ranges = append(p.ranges, r)
-	var leaseholders []identity
 	for _, address := range r.usable() {
 		switch p.rand.IntN(6) {
 		case 0:
@@ -57,13 +57,10 @@ func (p *rangePlanner) open(at time.Duration, of addressRange) {
 			id := p.nextIdentity()
 			p.add(at, "occupy", r.config, id.String(), strconv.Itoa(address))
 			r.leased = append(r.leased, address)
-			if id.by.InLeases() && p.rand.IntN(2) == 0 {
-				leaseholders = append(leaseholders, id)
+			if id.by.InLeases() {
+				r.leaseholders = append(r.leaseholders, id)
 			}
 		}
-	}
-	for _, id := range leaseholders {
-		p.allocate(at, r, id)
 	}
 	for range 1 + p.rand.IntN(4) {
 		p.allocate(at, r, p.nextIdentity())
@@ -85,6 +82,9 @@ func (p *rangePlanner) change(at time.Duration) {
 		i := p.rand.IntN(len(r.resources))
 		p.add(at, "delete", r.resources[i].name)
 		r.resources = slices.Delete(r.resources, i, i+1)
+	case roll < 16 && len(r.leaseholders) > 0:
+		p.allocate(at, r, r.leaseholders[0])
+		r.leaseholders = r.leaseholders[1:]
 	default:
 		p.allocate(at, r, p.nextIdentity())
 	}

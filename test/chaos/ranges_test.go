@@ -63,12 +63,22 @@ type slot struct {
 	address netip.Addr
 }
 
+// A rangeLease is the lease of an address in a range.
+type rangeLease struct {
+	id    identity
+	since time.Time
+}
+
+// freshLease is how long the provider relies on its last read of a device's leases. An allocation
+// may therefore overlook a newer lease of its own device, but never the lease of the chosen address.
+const freshLease = 2 * time.Second
+
 // ledger records the leases in the ranges and the addresses that KeaReservations have published.
 // The test cannot predict an allocated address, so it checks each address when it first appears.
 type ledger struct {
 	mu sync.Mutex // guards the fields below
 	// leases contains the leases that all servers of a provider configuration have.
-	leases map[slot]identity
+	leases map[slot]rangeLease
 	// ended contains the leases that must be deleted. Some servers may still have them.
 	ended map[slot]bool
 	// published contains the address that each resource published, by namespace/name.
@@ -76,7 +86,7 @@ type ledger struct {
 }
 
 func newLedger() *ledger {
-	return &ledger{leases: map[slot]identity{}, ended: map[slot]bool{}, published: map[string]netip.Addr{}}
+	return &ledger{leases: map[slot]rangeLease{}, ended: map[slot]bool{}, published: map[string]netip.Addr{}}
 }
 
 // allocate implements "allocate NAME CONFIG IDENTITY FIRST". It creates a KeaReservation that asks
@@ -110,7 +120,7 @@ func (fx *fixture) occupy(args []string) error {
 	}
 	fx.ledger.mu.Lock()
 	defer fx.ledger.mu.Unlock()
-	fx.ledger.leases[at] = id
+	fx.ledger.leases[at] = rangeLease{id, time.Now()}
 	return nil
 }
 
@@ -215,9 +225,11 @@ func (l *ledger) record(all []v1alpha1.KeaReservation) error {
 // other than the one that its own device has leased. All leases precede the allocations of a range.
 func (l *ledger) checkLeases(r *v1alpha1.KeaReservation, has slot) error {
 	device := externalNameOf(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier)
-	for at, id := range l.leases {
-		if isOwn := id.identifier().ExternalName() == device; isOwn != (at == has) {
-			return fmt.Errorf("%s published %s for %s while %s was leased to %s", nameOf(r), has.address, device, at.address, id.identifier().ExternalName())
+	for at, lease := range l.leases {
+		holder := lease.id.identifier().ExternalName()
+		isKnown := r.CreationTimestamp.Sub(lease.since) > freshLease
+		if holder != device && at == has || holder == device && at != has && isKnown {
+			return fmt.Errorf("%s published %s for %s while %s was leased to %s", nameOf(r), has.address, device, at.address, holder)
 		}
 	}
 	return nil
@@ -241,7 +253,7 @@ func (l *ledger) allocation(f fleet, name string) (addresses []netip.Addr, state
 	}
 	for _, n := range in.usable() {
 		holder, isLeased := l.leases[slot{r.config, addressOf(n)}]
-		if !taken[addressOf(n)] && (!isLeased || holder == r.id) {
+		if !taken[addressOf(n)] && (!isLeased || holder.id == r.id) {
 			return nil, fmt.Sprintf("Ready with an address in %s, where %s is available", in, addressOf(n))
 		}
 	}

@@ -157,6 +157,7 @@ func (fx *fixture) live(h history) (wrong string) {
 	if err := fx.run(h); err != nil {
 		return err.Error()
 	}
+	fx.fleet.finishMoves()
 	if err := fx.settleLeases(families...); err != nil {
 		return err.Error()
 	}

@@ -4,7 +4,9 @@ package chaos
 
 import (
 	"errors"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -45,6 +47,20 @@ func expanded(numbers []int) (out []string) {
 		out = append(out, address6Of(n).StringExpanded())
 	}
 	return out
+}
+
+// finishMoves gives a DHCPv4 lease to the devices that have only a DHCPv6 lease and whose provider
+// configuration has no spec.dhcp6. Until such a device has its IPv4 address, the provider keeps its
+// KeaReservation6 on the former servers, if there was time to pin the address before the move.
+func (f fleet) finishMoves() {
+	for name, m := range f.machines {
+		namespace, _, _ := strings.Cut(name, "/")
+		for _, d := range m.devices {
+			if id, found := f.leased[kea.DHCPv6][d]; found && !slices.Contains(configs6, f.configs[namespace]) {
+				f.leased[kea.DHCPv4][d] = id
+			}
+		}
+	}
 }
 
 // withoutDHCP6 kills all kea-dhcp6 servers, creates a machine in each namespace, and checks that

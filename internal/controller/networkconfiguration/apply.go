@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/gate"
@@ -82,7 +83,12 @@ func (r *reconciler) send(ctx context.Context, family kea.Family, u *unstructure
 		if err := r.addExpectedAddress(ctx, family, u); err != nil {
 			return err
 		}
-		return r.kube.Create(ctx, u, client.FieldOwner(fieldOwner))
+		err := r.kube.Create(ctx, u, client.FieldOwner(fieldOwner))
+		if err == nil && family == kea.DHCPv6 {
+			// The machine's new KeaReservation has usually enqueued the machine again by now.
+			cached.AwaitCreated(ctx, r.kube, client.ObjectKeyFromObject(u), compose.NewChild(family))
+		}
+		return err
 	}
 	return r.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(fieldOwner), client.ForceOwnership)
 }

@@ -65,7 +65,10 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 			return nil, err
 		}
 		plan, err := e.write(ctx)
-		if err == nil && plan.Withdraws() {
+		if plan.Withdraws() {
+			if err != nil {
+				return nil, err // Another round would fail in the same way.
+			}
 			e.accepted.steps = nil // The resource's net change is what follows.
 			continue
 		}
@@ -81,9 +84,10 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 	return nil, errContended
 }
 
-// write plans and executes the steps, and returns the last plan. The plan has no warnings unless its
-// steps succeeded.
+// write plans and executes the steps, and returns the last plan. If its steps failed, the plan contains
+// only those steps.
 func (e *executor) write(ctx context.Context) (_ reservation.Plan, err error) {
+	var steps []reservation.Step
 	for attempt := range attempts {
 		plan, failed := e.plan(ctx, attempt == 0)
 		if failed != nil {
@@ -92,7 +96,8 @@ func (e *executor) write(ctx context.Context) (_ reservation.Plan, err error) {
 		if len(plan.Steps) == 0 {
 			return plan, blocked(plan)
 		}
-		if err = e.execute(ctx, plan.Steps); err == nil {
+		steps = plan.Steps
+		if err = e.execute(ctx, steps); err == nil {
 			return plan, nil
 		}
 		// A server that does not answer is left out of the next plan.
@@ -100,7 +105,7 @@ func (e *executor) write(ctx context.Context) (_ reservation.Plan, err error) {
 			break
 		}
 	}
-	return reservation.Plan{}, err
+	return reservation.Plan{Steps: steps}, err
 }
 
 // blocked returns why a plan has no steps; nil if none are needed.

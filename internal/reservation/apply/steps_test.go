@@ -398,6 +398,8 @@ func (fx *fixture) stepKea(k *keatest.Server, words []string) {
 		k.Restart()
 	case "put":
 		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+	case "save":
+		k.KeepInFile()
 	case "keep": // The reservation survives a restart.
 		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
 		k.KeepInFile()

@@ -34,10 +34,10 @@ func DesiredReservation(mg resource.Managed) (reservation.Desired, error) {
 		Resource:      mg.GetNamespace() + "/" + mg.GetName(),
 	}
 	var err error
-	if desired.Subnet, err = subnetIn(p.KeaReservationParameters, family); err != nil {
+	if desired.Subnet, err = SubnetOf(mg); err != nil {
 		return reservation.Desired{}, err
 	}
-	if desired.Device, err = ReservationDevice(p.KeaReservationParameters); err != nil {
+	if desired.Device, err = DeviceOf(mg); err != nil {
 		return reservation.Desired{}, err
 	}
 	if desired.Allocation, err = allocationOf(p.Allocate); err != nil {
@@ -64,11 +64,7 @@ func DesiredReservation(mg resource.Managed) (reservation.Desired, error) {
 
 // DeviceOf returns the device that a KeaReservation or KeaReservation6 names.
 func DeviceOf(mg resource.Managed) (kea.Identifier, error) {
-	return ReservationDevice(SpecOf(mg).KeaReservationParameters)
-}
-
-// ReservationDevice returns the device that a spec names.
-func ReservationDevice(p v1alpha1.KeaReservationParameters) (kea.Identifier, error) {
+	p := SpecOf(mg)
 	field := "hwAddress"
 	id, err := kea.ParseHWAddress(p.HWAddress)
 	if p.Identifier != nil {
@@ -118,15 +114,7 @@ const noAddress = "0.0.0.0"
 
 // SubnetOf returns the subnet that a KeaReservation or KeaReservation6 names.
 func SubnetOf(mg resource.Managed) (kea.SubnetRef, error) {
-	return subnetIn(SpecOf(mg).KeaReservationParameters, FamilyOf(mg))
-}
-
-// ReservationSubnet returns the subnet that a spec names.
-func ReservationSubnet(p v1alpha1.KeaReservationParameters) (kea.SubnetRef, error) {
-	return subnetIn(p, kea.DHCPv4)
-}
-
-func subnetIn(p v1alpha1.KeaReservationParameters, family kea.Family) (kea.SubnetRef, error) {
+	p, family := SpecOf(mg), FamilyOf(mg)
 	switch {
 	case p.Subnet != "":
 		prefix, err := netip.ParsePrefix(p.Subnet)

@@ -40,7 +40,7 @@ func TestKeaReservation6(t *testing.T) {
 		"TwoIdentifiers":     {object: base + duid6, want: "set exactly one of hwAddress"},
 		"ClientID":           {object: subnet6 + `identifier: {type: client-id, value: "01:02"}`, want: "Unsupported value"},
 		"ShortDUID":          {object: subnet6 + `identifier: {type: duid, value: "01:02"}`, want: "at least 3 bytes"},
-		"FlexIDNeedsAddress": {object: subnet6 + `identifier: {type: flex-id, value: "01:02"}`, want: "set ipAddresses"},
+		"FlexIDNeedsAddress": {object: subnet6 + `identifier: {type: flex-id, value: "01:02:03"}`, want: "set ipAddresses"},
 		"NoAddresses":        {object: base + "ipAddresses: []", want: "must not be empty"},
 		"IPv4Address":        {object: base + `ipAddresses: ["2001:db8:66::1", 10.0.0.1]`, want: wantGlobal},
 		"MappedAddress":      {object: base + `ipAddresses: ["::ffff:10.0.0.1"]`, want: wantGlobal},

@@ -223,8 +223,15 @@ func (fx *fixture) deleteObject(args []string) error {
 	return fx.delete(o)
 }
 
+// delete deletes an object. Without a precondition, the API server ignores a finalizer that is added
+// while it handles the request (Store.Delete in k8s.io/apiserver), and no controller can clean up.
 func (fx *fixture) delete(o client.Object) error {
-	return fx.try(func(ctx context.Context) error { return client.IgnoreNotFound(fx.client.Delete(ctx, o)) })
+	return fx.try(func(ctx context.Context) error {
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return client.IgnoreNotFound(err)
+		}
+		return client.IgnoreNotFound(fx.client.Delete(ctx, o, client.Preconditions{ResourceVersion: new(o.GetResourceVersion())}))
+	})
 }
 
 // createObject creates an object. An earlier attempt may have succeeded despite its error.

@@ -95,19 +95,22 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 ##@ Test
 
 # Packages that start goroutines are tested with the race detector, which is several times slower. -short
-# skips the tests of internal/reservation/apply and internal/servers that test-others runs without the race
-# detector. The other packages use the provider's build flags to share Go's build cache. The slowest packages come first.
+# skips the exhaustive tests in BOTH, which test-others runs without the race detector. The other packages
+# use the provider's build flags to share Go's build cache. The slowest packages come first.
 # The API fault table runs one reconcile at a time, so it does not need the race detector.
 CONTROLLERS := $(addprefix ./internal/controller/,$(filter-out apifaults,$(notdir $(wildcard internal/controller/*))))
-CONCURRENT := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply ./internal/lifecycle $(CONTROLLERS) ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
-SLOW := ./internal/integration ./internal/kea
+BOTH := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply
+CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
+SLOW := ./internal/integration ./internal/kea ./cmd/provider ./test/targets
 
 # Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.
 TEST := test -count=1 -vet=off -timeout 30m
 
+# GOGC trades memory for less garbage collection in the tests and in the servers that they start.
 .PHONY: test
+test: export GOGC ?= 200
 test: servers ## Run all tests against real servers.
-	@CGO_ENABLED=1 go build -race -o /dev/null ./cmd/provider # Otherwise, three test packages would compile it at the same time.
+	@CGO_ENABLED=1 go run -race -buildvcs=false -exec true ./cmd/provider # Otherwise, several test packages would compile it at the same time.
 	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
 
 .PHONY: test-concurrent
@@ -118,7 +121,7 @@ test-concurrent:
 .PHONY: test-others
 test-others: export CGO_ENABLED = 0
 test-others:
-	go $(TEST) -p $$(($$(getconf _NPROCESSORS_ONLN) + 2)) -trimpath ./internal/reservation/apply ./internal/servers $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))")
+	go $(TEST) -p $$(($$(getconf _NPROCESSORS_ONLN) + 2)) -trimpath $$(go list $(SLOW) ./... | grep -vxF "$$(go list $(CONCURRENT))") $(BOTH)
 	go -C hack/xpkg $(TEST) -trimpath ./...
 
 .PHONY: e2e

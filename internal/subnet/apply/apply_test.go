@@ -250,6 +250,9 @@ func TestServerFails(t *testing.T) {
 // TestEveryFault: any change of the subnet on any server meets any fault. No server serves a subnet that its partner lacks at the
 // end, but a standby, which serves nobody. When the provider tries again, both are as wanted.
 func TestEveryFault(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test is slow with the race detector, so it runs only without -short")
+	}
 	bad := map[string][]string{hotStandby: {"a none", "b none"}, loadBalancing: {"a none", "none a", "b none", "none b"}}
 	steps := map[string]struct {
 		do   func(*pair)

@@ -33,8 +33,8 @@ type Configuration struct {
 	Backend bool
 	// VolatileLeases is whether Kea keeps its leases only in memory (memfile with persist: false).
 	VolatileLeases bool
-	// ServerAddresses contains the addresses that Kea is configured to listen on, and the global
-	// next-server.
+	// ServerAddresses contains the addresses that Kea is configured to listen on, and the routers and
+	// servers that the global level, the shared networks and the client classes name. It is sorted.
 	ServerAddresses []netip.Addr
 	Globals         Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
@@ -240,9 +240,10 @@ type wireNetwork struct {
 	wireDefaults
 	wireClassLists
 
-	Name     string       `json:"name"`
-	Subnets  []wireSubnet `json:"subnet4"`
-	Subnets6 []wireSubnet `json:"subnet6"`
+	Name       string       `json:"name"`
+	NextServer string       `json:"next-server"`
+	Subnets    []wireSubnet `json:"subnet4"`
+	Subnets6   []wireSubnet `json:"subnet6"`
 }
 
 type wireSubnet struct {

@@ -22,6 +22,15 @@ type Layout struct {
 // ntp-servers and dhcp-server-identifier (RFC 2132).
 var infrastructureCodes = []uint16{codeRouters, codeDNSServers, 42, 54}
 
+// infrastructure returns the routers or servers that an option names.
+func (o OptionData) infrastructure() []netip.Addr {
+	var out Layout
+	if o.Space == DefaultSpace && slices.Contains(infrastructureCodes, o.Code) {
+		out.add(o.addresses())
+	}
+	return out.Infrastructure
+}
+
 // Layout returns the subnet's layout, without the values that it inherits.
 func (s SubnetConfig) Layout() Layout {
 	out := Layout{Pools: s.Outline().Pools, Infrastructure: slices.Clone(s.RelayAddresses), OutOfPool: s.ReservationsOutOfPool}
@@ -30,9 +39,7 @@ func (s SubnetConfig) Layout() Layout {
 		options = append(options, p.OptionData...)
 	}
 	for _, o := range options {
-		if o.Space == DefaultSpace && slices.Contains(infrastructureCodes, o.Code) {
-			out.add(o.addresses())
-		}
+		out.Infrastructure = append(out.Infrastructure, o.infrastructure()...)
 	}
 	if a, err := netip.ParseAddr(s.NextServer); err == nil {
 		out.Infrastructure = append(out.Infrastructure, a)
@@ -50,10 +57,10 @@ func (l *Layout) add(addresses [][4]byte) {
 // configuration contains the subnet.
 func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
 	policy, ok := c.Subnets[subnetID]
-	out := Layout{Infrastructure: slices.Clone(c.ServerAddresses)}
 	if !ok {
-		return out, false
+		return Layout{Infrastructure: slices.Clone(c.ServerAddresses)}, false
 	}
+	out := Layout{Infrastructure: slices.Clone(Within(policy.Prefix, c.ServerAddresses))}
 	out.Pools, out.OutOfPool = c.Outlines[subnetID].Pools, &policy.ReservationsOutOfPool
 	out.Infrastructure = append(out.Infrastructure, c.Selectors[subnetID].Relays...)
 	out.add(policy.Options.Routers)
@@ -61,14 +68,31 @@ func (c *Configuration) Layout(subnetID uint32) (Layout, bool) {
 	return out, true
 }
 
-// serverAddresses returns the global next-server, and the addresses in interfaces such as
-// "eth0/10.0.0.1".
+// Within returns the part of a sorted list that lies in a subnet.
+func Within(subnet netip.Prefix, sorted []netip.Addr) []netip.Addr {
+	from, _ := slices.BinarySearchFunc(sorted, subnet.Masked().Addr(), netip.Addr.Compare)
+	to := from
+	for to < len(sorted) && subnet.Contains(sorted[to]) {
+		to++
+	}
+	return sorted[from:to]
+}
+
+// serverAddresses returns Configuration.ServerAddresses. An interface has the form "eth0/10.0.0.1".
+// A server occupies its address even if only the clients of another subnet or of one class use it.
 func (w *wireConfiguration) serverAddresses() []netip.Addr {
-	var out []netip.Addr
-	for _, text := range append(slices.Clone(w.Listens.Interfaces), w.NextServer) {
+	out, texts := slices.Clone(w.Options.servers), append(slices.Clone(w.Listens.Interfaces), w.NextServer)
+	for i := range w.Networks {
+		out, texts = append(out, w.Networks[i].Options.servers...), append(texts, w.Networks[i].NextServer)
+	}
+	for i := range w.Classes {
+		out, texts = append(out, w.Classes[i].Options.servers...), append(texts, w.Classes[i].NextServer)
+	}
+	for _, text := range texts {
 		if a, err := netip.ParseAddr(text[strings.LastIndexByte(text, '/')+1:]); err == nil && !a.IsUnspecified() {
 			out = append(out, a)
 		}
 	}
-	return out
+	slices.SortFunc(out, netip.Addr.Compare)
+	return slices.Compact(out)
 }

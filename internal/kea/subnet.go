@@ -197,6 +197,8 @@ func Routers(options []OptionData) []netip.Addr {
 // as a subnet or a shared network.
 type levelOptions struct {
 	routers, dnsServers *OptionData
+	// servers contains the addresses in the options that name routers and servers.
+	servers []netip.Addr
 	// boots is whether an option names a boot server or a boot file.
 	boots bool
 	// opaque holds up to maxOpaque options whose data Kea does not return.
@@ -221,6 +223,9 @@ func (l *levelOptions) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 func (l *levelOptions) add(o OptionData) {
 	if o.Opaque() && len(l.opaque) < maxOpaque {
 		l.opaque = append(l.opaque, o)
+	}
+	if len(l.servers) < maxAddresses {
+		l.servers = append(l.servers, o.infrastructure()...)
 	}
 	l.boots = l.boots || o.Space == DefaultSpace && (o.Code == codeBootServer || o.Code == codeBootFile)
 	switch {

@@ -44,8 +44,8 @@ func (m *Mirror) Usage(names []string, infrastructure []netip.Addr, now time.Tim
 			if layout, known := m.Layout(at.server.name, at.subnetID); known {
 				layouts = append(layouts, layout)
 			}
-			reserved = slices.Concat(reserved, at.server.reserved[at.subnetID], within(prefix, at.server.reserved[GlobalSubnetID]))
-			leased = append(leased, within(prefix, at.server.leased)...)
+			reserved = slices.Concat(reserved, at.server.reserved[at.subnetID], kea.Within(prefix, at.server.reserved[GlobalSubnetID]))
+			leased = append(leased, kea.Within(prefix, at.server.leased)...)
 			leasesKnown = leasesKnown && at.server.leasesKnown
 		}
 		if len(layouts) == 0 || !leasesKnown {
@@ -101,16 +101,6 @@ func (m *Mirror) usedAddresses(name string, now time.Time) *usedAddresses {
 		}
 	}
 	return out
-}
-
-// within returns the part of a sorted list that lies in a subnet.
-func within(subnet netip.Prefix, sorted []netip.Addr) []netip.Addr {
-	from, _ := slices.BinarySearchFunc(sorted, subnet.Masked().Addr(), netip.Addr.Compare)
-	to := from
-	for to < len(sorted) && subnet.Contains(sorted[to]) {
-		to++
-	}
-	return sorted[from:to]
 }
 
 // LayoutsToRead returns the IDs of a server's subnets whose layout is outdated. If unread is set, it

@@ -39,9 +39,9 @@ func NeedsAllocation(views []View, desired Desired) bool {
 // OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.
 func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
 	wanted, named := desired.Allocation.Range, desired.Allocation.Named
-	where := "the pools of " + subnet.String()
+	where, remedy := "the pools of "+subnet.String(), "free an address, add a pool, or set a range outside the pools in "
 	if wanted != (kea.Pool{}) {
-		where = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last)
+		where, remedy = fmt.Sprintf("the range %s-%s", wanted.First, wanted.Last), "free an address, or set a larger range in "
 		if !subnet.Contains(wanted.First) || !subnet.Contains(wanted.Last) {
 			return Offer{State: NoFreeAddress, Message: fmt.Sprintf("%s is not inside %s: correct %s", where, subnet, rangeFields)}
 		}
@@ -63,8 +63,23 @@ func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr
 		return Offer{Address: address}
 	}
 	return Offer{State: NoFreeAddress, Message: fmt.Sprintf(
-		"all %d usable addresses in %s are in use%s%d reserved, %d leased or declined): "+
-			"free an address, add a pool, or set a larger range in %s", usage.Total, where, countsBegin, usage.Reserved, usage.Leased, rangeFields)}
+		"all %d usable addresses in %s are in use%s%d reserved, %d leased or declined): %s",
+		usage.Total, where, countsBegin, usage.Reserved, usage.Leased, remedy+rangeFields)}
+}
+
+// OfferGlobal offers the address of the device's global reservation, unless another device may use
+// that address. Kea prefers a reservation in the subnet to a global reservation, so any other address
+// would renumber the device. The views must contain the holders and leases of the address.
+func OfferGlobal(subnet netip.Prefix, address netip.Addr, views []View, desired Desired) Offer {
+	isLease := func(l kea.Lease) bool { return l.IPAddress == address }
+	inUse := slices.ContainsFunc(views, func(v View) bool {
+		return v.holder(address) != nil || slices.ContainsFunc(v.Occupants, isLease) || slices.ContainsFunc(v.Unattributed, isLease)
+	})
+	if named := desired.Allocation.Named; inUse || named != nil && named(subnet, address) {
+		return Offer{State: NoFreeAddress, Message: fmt.Sprintf("%s has a global reservation for %s, but another device may be using that address: "+
+			"set spec.forProvider.ipAddress to that address to keep it, or to another address to override the global reservation", desired.Device, address)}
+	}
+	return Offer{Address: address}
 }
 
 const (
@@ -86,11 +101,26 @@ func whyEmpty(subnet netip.Prefix, where string, layouts []kea.Layout, wanted ke
 	switch hasRange := wanted != (kea.Pool{}); {
 	case !hasRange && len(layouts[0].Pools) == 0:
 		return fmt.Sprintf("%s has no pool to allocate from", subnet) + remedy + " in the subnet"
+	case allocation.SpaceOf(subnet, wanted, unrestricted(layouts)...).Size() == 0:
+		return "every address in " + where + " is the network or broadcast address, or belongs to a router, relay or server" + remedy + " of other addresses"
 	case slices.ContainsFunc(layouts, allocation.OutOfPool):
 		return fmt.Sprintf("reservations-out-of-pool is true for %s, so Kea ignores reservations inside its pools", subnet) + remedy + " outside the pools"
 	default:
-		return "every address in " + where + " is restricted to a client class or belongs to the network itself" + remedy + " of other addresses"
+		return "every usable address in " + where + " is restricted to a client class" + remedy + " outside the restricted pools"
 	}
+}
+
+// unrestricted returns layouts in which neither client classes nor reservations-out-of-pool exclude a
+// pool.
+func unrestricted(layouts []kea.Layout) []kea.Layout {
+	out := make([]kea.Layout, len(layouts))
+	for i, l := range layouts {
+		out[i].Infrastructure = l.Infrastructure
+		for _, p := range l.Pools {
+			out[i].Pools = append(out[i].Pools, kea.PoolOutline{Range: p.Range})
+		}
+	}
+	return out
 }
 
 // checkOffer finds that no address can be allocated. Nothing is written then, because a device

@@ -37,13 +37,17 @@ func TestOfferFrom(t *testing.T) {
 			message: "all 2 usable addresses in the pools of 10.123.0.0/24 are in use (1 reserved, 1 leased or declined)",
 		},
 		"RangeOutsideSubnet": {wanted: kea.Pool{First: ip(10), Last: netip.MustParseAddr("10.123.1.1")}, message: "is not inside 10.123.0.0/24"},
-		"OnlyBroadcast":      {wanted: kea.Pool{First: ip(255), Last: ip(255)}, message: "belongs to the network itself"},
+		"OnlyBroadcast":      {wanted: kea.Pool{First: ip(255), Last: ip(255)}, message: "is the network or broadcast address"},
+		"OnlyRestricted":     {wanted: kea.Pool{First: ip(20), Last: ip(21)}, message: "is restricted to a client class"},
+		"FullRange":          {wanted: kea.Pool{First: ip(30), Last: ip(30)}, named: ip(30), message: "free an address, or set a larger range"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			desired := in(none)
 			desired.Allocation = &reservation.Allocation{Range: c.wanted, Named: func(_ netip.Prefix, a netip.Addr) bool { return a == c.named }}
 			layouts := []kea.Layout{{Pools: []kea.PoolOutline{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
+			layouts[0].Pools = append(layouts[0].Pools, kea.PoolOutline{Range: kea.Pool{First: ip(20), Last: ip(21)}})
+			layouts[0].Pools[1].Admitted = []string{"phones"}
 			got := reservation.OfferFrom(subnet.Prefix, layouts, []func(netip.Addr) allocation.Use{
 				func(a netip.Addr) allocation.Use { return c.kea1[a] },
 				func(a netip.Addr) allocation.Use { return c.kea2[a] },

@@ -180,3 +180,47 @@ func TestAllocationWithoutHook(t *testing.T) {
 		})
 	}
 }
+
+// A reservation in the subnet overrides a global reservation, so it must have the same address.
+func TestAllocationKeepsGlobalAddress(t *testing.T) {
+	const pool, global = "10.64.0.10", "10.64.0.77"
+	for name, c := range map[string]struct {
+		global, want    string
+		ignored, leased bool
+	}{
+		"InSubnet":        {global: global, want: global},
+		"InOtherSubnet":   {global: "10.99.0.77", want: pool},
+		"IgnoredByKea":    {global: global, ignored: true, want: pool},
+		"LeasedToAnother": {global: global, leased: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx, device := newFixture(t), kea.HWAddress("02:00:00:00:00:01")
+				fx.options.Global.ReservationsGlobal = new(!c.ignored)
+				fx.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr(pool), Last: netip.MustParseAddr(pool)}}
+				fx.startKeas()
+				fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{Identifier: device, IPAddress: netip.MustParseAddr(c.global)})
+				fx.start()
+				defer fx.stop()
+				if c.leased {
+					fx.kea.AddLease(kea.Lease{
+						SubnetID: 1, HWAddress: kea.HWAddress("02:00:00:00:00:02"), IPAddress: netip.MustParseAddr(global), CLTT: time.Now(), ValidLifetime: time.Hour,
+					})
+				}
+				_, err := apply.Reserve(fx.ctx, fx.set, reservation.Desired{
+					Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &reservation.Allocation{},
+				})
+				var got string
+				for _, r := range fx.kea.Reservations(kea.TargetMemory) {
+					if r.SubnetID == 1 {
+						got = r.IPAddress.String()
+					}
+				}
+				blocked := err != nil && strings.Contains(err.Error(), "has a global reservation for "+global)
+				if got != c.want || blocked != c.leased {
+					t.Errorf("Reserve(...) = %v and reserved %q, want %q", err, got, c.want)
+				}
+			})
+		})
+	}
+}

@@ -85,6 +85,16 @@ func TestDecideHonored(t *testing.T) {
 				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create a new one with the device's real hardware address",
 			},
 		},
+		"Multicast": {
+			reason:  "The address looks valid, so the message explains why no device has it.",
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("bb:00:00:00:00:01") })))},
+			desired: in(ip(50), func(i *reservation.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
+			want: plan{
+				State: reservation.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				Message: "no device has the hardware address bb:00:00:00:00:01, because an odd first byte makes it a multicast address: " +
+					"delete this KeaReservation, and create a new one with the device's real hardware address",
+			},
+		},
 		"OnOneOfTwo": {
 			reason: "The server that ignores it is named.",
 			views: []reservation.View{

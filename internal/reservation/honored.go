@@ -20,7 +20,11 @@ func checkDevice(s *situation) *finding {
 	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
 		return nil
 	}
-	return &finding{state: IgnoredByKea, message: fmt.Sprintf("no device has the hardware address %s: ", d) +
+	problem := fmt.Sprintf("no device has the hardware address %s", d)
+	if d.IsGroup() {
+		problem += ", because an odd first byte makes it a multicast address"
+	}
+	return &finding{state: IgnoredByKea, message: problem + ": " +
 		s.desired.text("delete this KeaReservation, and create a new one with the device's real hardware address")}
 }
 

@@ -286,6 +286,9 @@ func remedy(mg lifecycle.Resource, s reservation.State) string {
 	if c := metav1.GetControllerOf(mg); s == reservation.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
 		return reservation.InFamily(family, "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace")
 	}
+	if s == reservation.AwaitingLease && lifecycle.ObserveOnly(mg) {
+		return "this resource only observes Kea, so it neither reserves nor allocates an address: to reserve an address, remove spec.managementPolicies"
+	}
 	return reservation.Remedy(s, family)
 }
 

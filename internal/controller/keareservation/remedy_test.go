@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"strings"
+	"testing"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/internal/reservation"
+)
+
+// Neither a lease nor allocate gives an observe-only resource an address.
+func TestRemedyForObserveOnly(t *testing.T) {
+	t.Parallel()
+	got := remedy(wanted(policies(xpv2.ManagementActionObserve)), reservation.AwaitingLease)
+	if !strings.Contains(got, "spec.managementPolicies") {
+		t.Errorf("remedy(...) = %q, want a remedy that names spec.managementPolicies", got)
+	}
+}

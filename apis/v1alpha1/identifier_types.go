@@ -23,7 +23,7 @@ const (
 
 // An Identifier identifies a client by something other than its hardware address.
 //
-// +kubebuilder:validation:XValidation:rule="self.type == oldSelf.type && self.value == oldSelf.value",message="identifier is immutable: for a different client, create another resource"
+// +kubebuilder:validation:XValidation:rule="self.type == oldSelf.type && self.value == oldSelf.value",message="identifier is immutable, including its spelling: restore the value, or for a different client create another resource"
 // +kubebuilder:validation:XValidation:rule="!(self.type in ['duid', 'flex-id']) || (self.value.startsWith('\\x27') ? size(self.value) - 2 : size(self.value.replace('0x', \"\").replace(':', \"\")) / 2) >= 3",message="a duid or flex-id must have at least 3 bytes: use the whole identifier, such as 00:03:00:01:52:54:00:00:00:10",fieldPath=".value"
 // +kubebuilder:validation:XValidation:rule="(self.value.startsWith('\\x27') ? size(self.value) - 2 : size(self.value.replace('0x', \"\").replace(':', \"\")) / 2) <= (self.type == 'client-id' ? 255 : self.type == 'duid' ? 130 : 128)",message="value is too long: Kea accepts 255 bytes for a client-id, 130 for a duid and 128 for other types",fieldPath=".value"
 type Identifier struct {

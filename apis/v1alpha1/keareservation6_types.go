@@ -78,7 +78,7 @@ type OptionData6 struct {
 
 // An Identifier6 identifies a DHCPv6 client by something other than its hardware address.
 //
-// +kubebuilder:validation:XValidation:rule="self.type == oldSelf.type && self.value == oldSelf.value",message="identifier is immutable: for a different client, create another KeaReservation6"
+// +kubebuilder:validation:XValidation:rule="self.type == oldSelf.type && self.value == oldSelf.value",message="identifier is immutable, including its spelling: restore the value, or for a different client create another KeaReservation6"
 // +kubebuilder:validation:XValidation:rule="(self.value.startsWith('\\x27') ? size(self.value) - 2 : size(self.value.replace('0x', \"\").replace(':', \"\")) / 2) >= 3",message="a duid or flex-id must have at least 3 bytes: use the whole identifier, such as 00:03:00:01:52:54:00:00:00:10",fieldPath=".value"
 // +kubebuilder:validation:XValidation:rule="(self.value.startsWith('\\x27') ? size(self.value) - 2 : size(self.value.replace('0x', \"\").replace(':', \"\")) / 2) <= (self.type == 'duid' ? 130 : 128)",message="value is too long: Kea accepts 130 bytes for a duid and 128 for a flex-id",fieldPath=".value"
 type Identifier6 struct {

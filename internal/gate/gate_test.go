@@ -13,7 +13,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/google/go-cmp/cmp"
 	authv1 "k8s.io/api/authorization/v1"
-	"k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/fake"
 	extfake "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/fake"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -197,7 +196,7 @@ func TestLacks(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			g := &Gate{granted: tc.granted}
-			g.crds = newCRDWatch(fake.NewClientset(tc.crds...), logging.NewNopLogger(), []Need{{CRDs: []CRD{machines}}}, func() {})
+			g.crds = newCRDWatch(extfake.NewClientset(tc.crds...), logging.NewNopLogger(), []Need{{CRDs: []CRD{machines}}}, func() {})
 			ctx, cancel := context.WithCancel(t.Context())
 			var all sync.WaitGroup
 			defer all.Wait()

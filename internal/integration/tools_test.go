@@ -63,11 +63,6 @@ func (fx *fixture) awaitUsable() {
 	fx.await(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.namespace}}, isReady)
 }
 
-// marked is a user-context that says a reservation is another cluster's.
-func marked(resource string) map[string]any {
-	return map[string]any{"crossplane": map[string]any{"cluster": "c0ffee00-0000-0000-0000-000000000000", "resource": resource}}
-}
-
 // remove deletes a reservation behind the provider's back.
 func (fx *fixture) remove(hw string) {
 	fx.t.Helper()

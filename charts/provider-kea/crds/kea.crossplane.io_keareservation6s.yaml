@@ -158,8 +158,8 @@ spec:
                     - value
                     type: object
                     x-kubernetes-validations:
-                    - message: 'identifier is immutable: for a different client, create
-                        another KeaReservation6'
+                    - message: 'identifier is immutable, including its spelling: restore
+                        the value, or for a different client create another KeaReservation6'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
                       message: 'a duid or flex-id must have at least 3 bytes: use

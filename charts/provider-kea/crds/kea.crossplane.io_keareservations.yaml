@@ -206,8 +206,8 @@ spec:
                     - value
                     type: object
                     x-kubernetes-validations:
-                    - message: 'identifier is immutable: for a different client, create
-                        another resource'
+                    - message: 'identifier is immutable, including its spelling: restore
+                        the value, or for a different client create another resource'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
                       message: 'a duid or flex-id must have at least 3 bytes: use

@@ -90,7 +90,7 @@ func checkPools(s *Server) []Finding {
 			exhausted = append(exhausted, p.text)
 		}
 	}
-	const remedy = "enlarge the pool, add a pool, or shorten valid-lifetime"
+	const remedy = "enlarge the pool or add a pool; if leases fill the pool, you can also shorten valid-lifetime"
 	return slices.Concat(
 		listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
 		listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", FullPercent), Remedy: remedy}),

@@ -99,8 +99,8 @@ const (
 	// another address, or remove that reservation. To swap two addresses, first move one of the
 	// two hosts to a free address.
 	ReasonAddressConflict xpv2.ConditionReason = "AddressConflict"
-	// ReasonAddressNotInSubnet means that the address is outside the subnet, or is its network
-	// or broadcast address. Correct spec.forProvider.ipAddress.
+	// ReasonAddressNotInSubnet means that the address is outside the subnet, or is its network,
+	// broadcast or Subnet-Router anycast address. Correct spec.forProvider.ipAddress or ipAddresses.
 	ReasonAddressNotInSubnet xpv2.ConditionReason = "AddressNotInSubnet"
 	// ReasonOwnedByAnother means that the object in Kea belongs to another resource. If that
 	// resource is in the same namespace, delete it, and this resource inherits the object.

@@ -12,7 +12,7 @@ import (
 const (
 	wantOneSubnet = "set exactly one of subnet (such as 10.123.0.0/24) and subnetId (such as 1)"
 	wantMAC       = "hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
-	wantPrefix    = "subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24"
+	wantPrefix    = "subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24: use a KeaReservation6 for IPv6"
 	wantHostname  = "hostname must be a DNS name such as vm01.example.com: use labels of up to 63 bytes of letters, digits, hyphens and underscores, separated by dots"
 	wantServer    = "nextServer must be an IPv4 address, such as 10.0.0.5"
 	wantOption    = "an option needs a name or a code, such as name: domain-name-servers or code: 6"

@@ -106,7 +106,7 @@ type KeaReservationParameters struct {
 	// subnet. The new prefix must contain either the old prefix or the reserved address.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24"
+	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.123.0.0/24: use a KeaReservation6 for IPv6"
 	Subnet string `json:"subnet,omitempty"`
 
 	// SubnetID is Kea's ID of the subnet, for example 1. Prefer subnet, because the same prefix can

@@ -2328,8 +2328,8 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.123.0.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24: use a KeaReservation6 for IPv6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                   subnetId:
                     description: |-
@@ -3383,8 +3383,9 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.64.3.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.64.3.0/24: define IPv6 subnets in the configuration
+                        of kea-dhcp6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
                         the current prefix: for a different network, create another

@@ -21,8 +21,13 @@ func unusable(subnet netip.Prefix, address netip.Addr) string {
 		return ""
 	case !subnet.Contains(address):
 		return fmt.Sprintf("%s is not inside %s", address, subnet)
-	case address.Is6(), subnet.Bits() > 30:
-		// IPv6 subnets, a /31 and a /32 have neither network nor broadcast address (RFC 3021).
+	case subnet.Bits() >= address.BitLen()-1:
+		// Every address of a point-to-point link is usable (RFC 3021, RFC 6164).
+		return ""
+	case address.Is6() && address == subnet.Masked().Addr():
+		// Every router on the link answers to this address (RFC 4291, section 2.6.1).
+		return fmt.Sprintf("%s is the Subnet-Router anycast address of %s", address, subnet)
+	case address.Is6():
 		return ""
 	case address == subnet.Masked().Addr():
 		return fmt.Sprintf("%s is the network address of %s", address, subnet)

@@ -123,11 +123,13 @@ func checkSubnet(s *situation) *finding {
 	}
 	for _, v := range s.views {
 		if v.Primary && v.SubnetsKnown {
-			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; its subnets are: %s", v.Server, s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
+			return &finding{state: SubnetNotFound, message: fmt.Sprintf("server %s has no %s; its subnets are: %s",
+				ServerLabel(s.desired.Family, v.Server), s.desired.Subnet, prefixes(v.Subnets, s.desired.Grant))}
 		}
 	}
 	return &finding{state: HookMissing, message: fmt.Sprintf("server %s does not load %s, so %s cannot be looked up: "+
-		"add the library to hooks-libraries, or identify the subnet by subnetId", firstServer(s.views), kea.HookSubnetCmds, s.desired.Subnet)}
+		"add the library to hooks-libraries, or identify the subnet by subnetId",
+		ServerLabel(s.desired.Family, firstServer(s.views)), kea.HookSubnetCmds, s.desired.Subnet)}
 }
 
 // checkSharedSubnet finds servers that share a database but use different ids for the subnet. The

@@ -49,6 +49,7 @@ func TestDecideDHCPv6(t *testing.T) {
 	}{
 		"SecondAddressTaken":        {spec: "1 2", taken: "9 2", want: reservation.AddressConflict},
 		"SecondAddressOutside":      {spec: "1 1:0:0:0:2", want: reservation.AddressNotInSubnet},
+		"SubnetRouterAnycast":       {spec: "1 0", want: reservation.AddressNotInSubnet},
 		"NoBroadcastAddress":        {spec: "ffff:ffff:ffff:ffff", want: reservation.Pending, steps: "add [2001:db8::ffff:ffff:ffff:ffff] []"},
 		"OrderChanges":              {spec: "2 1", published: "1 2", host: markedBy(owner, "1 2"), want: reservation.Pending, steps: "update [2001:db8::2 2001:db8::1] []"},
 		"AdoptionWouldDropAddress":  {spec: "1", host: unmarked("1 2"), want: reservation.AddressDiffers},
@@ -82,6 +83,16 @@ func TestDecideDHCPv6(t *testing.T) {
 				t.Errorf("got %s (%s) with the steps %q, want %s with %q", p.State, p.Message, got, tc.want, tc.steps)
 			}
 		})
+	}
+}
+
+func TestMissingSubnetNamesTheDaemon(t *testing.T) {
+	t.Parallel()
+	desired := reservation.Desired{Family: kea.DHCPv6, Subnet: kea.SubnetRef{ID: 7}, Device: otherMAC}
+	views := []reservation.View{{Server: "kea1", Primary: true, SubnetsKnown: true}}
+	p := reservation.Decide(views, desired, ownership.Owner{})
+	if want := "server kea1 (kea-dhcp6) has no subnet-id 7"; !strings.Contains(p.Message, want) {
+		t.Errorf("got %s (%s), want %q", p.State, p.Message, want)
 	}
 }
 

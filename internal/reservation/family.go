@@ -10,6 +10,7 @@ import (
 
 // dhcpv6Names replaces the names of the DHCPv4 API with their DHCPv6 counterparts.
 var dhcpv6Names = strings.NewReplacer(
+	"another spec.forProvider.ipAddress", "another address in spec.forProvider.ipAddresses",
 	"KeaReservation", "KeaReservation6", "ipAddress", "ipAddresses", "ipv4Prefix", "ipv6Prefix",
 	"spec.servers", "spec.dhcp6.servers", "spec.hosts", "spec.dhcp6.hosts", "domain-name-servers", "dns-servers",
 )
@@ -21,6 +22,15 @@ func InFamily(f kea.Family, text string) string {
 		return dhcpv6Names.Replace(text)
 	}
 	return text
+}
+
+// ServerLabel qualifies the name of a server in a message. The two daemons of a machine usually have
+// the same name, so a DHCPv6 server is named with its daemon.
+func ServerLabel(f kea.Family, name string) string {
+	if f == kea.DHCPv6 {
+		return name + " (" + f.Daemon() + ")"
+	}
+	return name
 }
 
 // dhcpv6Remedies contains the remedies that differ in more than names.

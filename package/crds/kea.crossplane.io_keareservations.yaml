@@ -374,8 +374,8 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.123.0.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24: use a KeaReservation6 for IPv6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                   subnetId:
                     description: |-

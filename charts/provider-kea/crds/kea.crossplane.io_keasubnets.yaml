@@ -675,8 +675,9 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.64.3.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.64.3.0/24: define IPv6 subnets in the configuration
+                        of kea-dhcp6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
                         the current prefix: for a different network, create another

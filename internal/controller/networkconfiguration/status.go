@@ -340,11 +340,10 @@ func reservationReport(s *compose.Situation, r compose.Child, mac kea.Identifier
 	switch {
 	case compose.IsReady(r) && len(in.Reserved) > 0:
 		out.allReserved, out.waiting = in.Reserved, ""
+	case ready.Reason == v1alpha1.ReasonAwaitingLease && s.IPv6 != nil:
+		out.waiting = awaitingIPv6Lease(s.Machine, r, mac)
 	case ready.Reason == v1alpha1.ReasonAwaitingLease:
-		// The message of a KeaReservation6 is kept, because it names the remedies.
-		if s.IPv6 == nil {
-			out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
-		}
+		out.waiting = fmt.Sprintf("%s is waiting for a DHCP lease", mac)
 	case ready.Reason == v1alpha1.ReasonOwnedByAnother && compose.IdentifierOf(r) != mac:
 		// Cloned machines can share a DUID, so the lease may belong to the other machine.
 		out.lease = ""

@@ -103,6 +103,19 @@ func ipv6Condition(s *compose.Situation, a compose.Assignment, reports []deviceR
 	return out
 }
 
+// awaitingIPv6Lease returns the message for an interface whose KeaReservation6 waits for a lease.
+// The KeaReservation6's own message omits the label and the annotation, without which the
+// NetworkConfiguration ignores a KeaReservation6 that the user creates.
+func awaitingIPv6Lease(nc *vitistack.NetworkConfiguration, r compose.Child, mac kea.Identifier) string {
+	if id := compose.IdentifierOf(r); id != mac {
+		return fmt.Sprintf("%s is waiting for a DHCPv6 lease for %s", mac, id)
+	}
+	return fmt.Sprintf("%s is waiting for a DHCPv6 lease that shows its MAC address: if the machine already has a lease, "+
+		"give the machine a link-layer DUID, enable option 79 on the relay, or create a KeaReservation6 "+
+		"with the DUID in spec.forProvider.identifier, the label %s=%s and the annotation %s=%s",
+		mac, compose.LabelNetworkConfiguration, compose.LabelValue(nc.Name), compose.AnnotationMACAddress, mac)
+}
+
 // waitingReason returns the reason of IPv6Reserved for the first interface that waits for a lease or
 // a subnet, or "".
 func waitingReason(reports []deviceReport) string {

@@ -28,6 +28,7 @@ func TestIPv6Status(t *testing.T) {
 	unsynced := func(r *v1alpha1.KeaReservation) {
 		r.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("connection refused")))
 	}
+	awaiting := Unready(v1alpha1.ReasonAwaitingLease, "no active lease")
 	twoAddresses := child("", Holding, Leased(leased))
 	twoAddresses.Status.AtProvider.IPAddresses = []string{reserved, leased}
 	const found = compose.SubnetFound
@@ -48,7 +49,8 @@ func TestIPv6Status(t *testing.T) {
 		"TwoAddresses":    {subnet: found, child: twoAddresses, condition: "True Reserved", addresses: []string{reserved, leased}},
 		"OtherLease":      {subnet: found, child: child("", Holding, Leased(leased)), condition: "True Reserved", message: "KeaReservation6's LeaseConfirmed", addresses: []string{leased}},
 		"ChangedDUID":     {subnet: found, child: child("", Holding), leasedAs: duid, condition: "True Reserved", message: "lease is for duid=" + duid, addresses: []string{reserved}},
-		"AwaitingLease":   {subnet: found, child: child("", Unready(v1alpha1.ReasonAwaitingLease, "the remedies")), shown: reserved, condition: "False AwaitingLease", message: "eth0: " + MAC1 + ": the remedies"},
+		"AwaitingLease":   {subnet: found, child: child("", awaiting), shown: reserved, condition: "False AwaitingLease", message: "label kea.crossplane.io/network-configuration=vm and the annotation kea.crossplane.io/mac-address=" + MAC1},
+		"AwaitingDUID":    {subnet: found, child: child(duid, awaiting), condition: "False AwaitingLease", message: "eth0: " + MAC1 + " is waiting for a DHCPv6 lease for duid " + duid},
 		"ClonedDUID":      {subnet: found, child: child(duid, Leased(leased), Unready(v1alpha1.ReasonOwnedByAnother, "owned by vm2")), condition: "False NotReserved", message: "owned by vm2"},
 		"BeingCreated":    {subnet: found},
 		"CannotCreate":    {subnet: found, failed: errors.New("exceeded quota"), condition: "False NotReserved", message: "exceeded quota"},

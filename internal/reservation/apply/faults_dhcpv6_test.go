@@ -74,7 +74,7 @@ func (r *resource) readStatus() {
 
 func onOneDHCPv6Server(s setup) bool { return s.dhcpv6 && s.servers() == 1 }
 
-const conflict51 = "vm01 AddressConflict 10.64.0.50: 10.64.0.51 is reserved for " + mac3 + ": choose another spec.forProvider.ipAddresses, or remove that reservation"
+const conflict51 = "vm01 AddressConflict 10.64.0.50: 10.64.0.51 is reserved for " + mac3 + ": choose another address in spec.forProvider.ipAddresses, or remove that reservation"
 
 // dhcpv6Scripts cover the behavior that only kea-dhcp6 has.
 var dhcpv6Scripts = []script{

@@ -30,7 +30,8 @@ type WaitingError struct {
 func (e *WaitingError) Error() string {
 	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
 		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
-		"or take the server out of %s", strings.Join(e.Servers, ", "), strings.Join(e.Servers, ","), reservation.InFamily(e.Family, "spec.servers"))
+		"or take the server out of %s",
+		reservation.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), reservation.InFamily(e.Family, "spec.servers"))
 }
 
 // Remains reports whether Release has work to do. It is true until every server has confirmed that

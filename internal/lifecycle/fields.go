@@ -36,3 +36,14 @@ func deepCopy(r Resource) Resource { return r.DeepCopyObject().(Resource) }
 func deepCopyInto(from Resource, into client.Object) {
 	reflect.ValueOf(into).Elem().Set(reflect.ValueOf(deepCopy(from)).Elem())
 }
+
+// patchable returns a shallow copy of the metadata and the spec, without the managed fields. The
+// omitted parts are most of a resource's JSON, and a patch never changes them.
+func patchable(r Resource) Resource {
+	out := reflect.New(reflect.TypeOf(r).Elem()).Interface().(Resource)
+	for _, name := range []string{"ObjectMeta", "Spec"} {
+		fieldOf(out, name).Set(fieldOf(r, name))
+	}
+	out.SetManagedFields(nil)
+	return out
+}

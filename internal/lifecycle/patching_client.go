@@ -86,16 +86,13 @@ func (c *patchingClient) save(ctx context.Context, mg Resource) error {
 // if there are none. A full update would rewrite the user's fields, for example by dropping empty
 // values, and the user's next server-side apply would conflict with the provider.
 func mergePatch(before, now Resource) (client.Patch, error) {
-	raw, err := client.MergeFrom(before).Data(now)
+	raw, err := client.MergeFrom(patchable(before)).Data(patchable(now))
 	if err != nil {
 		return nil, fmt.Errorf("cannot compare two versions of a resource: %w", err)
 	}
 	fields := map[string]any{}
 	if err := json.Unmarshal(raw, &fields); err != nil {
 		return nil, fmt.Errorf("cannot read a patch: %w", err)
-	}
-	for _, name := range []string{"status", "kind", "apiVersion"} {
-		delete(fields, name)
 	}
 	if len(fields) == 0 {
 		return nil, nil // No patch and no error: there is nothing to write.

@@ -129,7 +129,7 @@ type KeaReservation6Parameters struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[[:ascii:]]*$')",message="hwAddress contains non-ASCII characters, such as dashes copied from a web page: retype the address"
 	// +kubebuilder:validation:XValidation:rule="!self.matches('^[[:ascii:]]*$') || self.matches('^\\\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\\\s*$')",message="hwAddress must be six hexadecimal bytes, such as 00:02:12:34:56:78"
-	// +kubebuilder:validation:XValidation:rule="self.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim()",message="hwAddress is immutable: for a different client, create another KeaReservation6"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf || self.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':', '').replace('.', '').trim()",message="hwAddress is immutable: for a different client, create another KeaReservation6"
 	HWAddress string `json:"hwAddress,omitempty"`
 
 	// Identifier identifies a client that Kea does not know by its hardware address. Set either

@@ -1416,9 +1416,9 @@ spec:
                       rule: '!self.matches(''^[[:ascii:]]*$'') || self.matches(''^\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\s*$'')'
                     - message: 'hwAddress is immutable: for a different client, create
                         another KeaReservation6'
-                      rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
-                        '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
-                        '').replace('.', '').trim()
+                      rule: self == oldSelf || self.lowerAscii().replace('-', '').replace(':',
+                        '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-',
+                        '').replace(':', '').replace('.', '').trim()
                   identifier:
                     description: |-
                       Identifier identifies a client that Kea does not know by its hardware address. Set either
@@ -2126,9 +2126,9 @@ spec:
                       rule: '!self.matches(''^[[:ascii:]]*$'') || self.matches(''^\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\s*$'')'
                     - message: 'hwAddress is immutable: for a different client, create
                         another KeaReservation'
-                      rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
-                        '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
-                        '').replace('.', '').trim()
+                      rule: self == oldSelf || self.lowerAscii().replace('-', '').replace(':',
+                        '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-',
+                        '').replace(':', '').replace('.', '').trim()
                   identifier:
                     description: |-
                       Identifier identifies a client that Kea does not know by its hardware address. Set either
@@ -2375,19 +2375,21 @@ spec:
                     || self.subnetId == oldSelf.subnetId)
                 - message: 'ipAddress must be inside the subnet: choose another address,
                     or omit ipAddress to reserve the address of the client''s lease'
-                  rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
-                    || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
-                    cidr(self.subnet).ip().family() != 4 || cidr(self.subnet).containsIP(self.ipAddress)'
+                  rule: '!has(self.ipAddress) || cidr(self.subnet).containsIP(self.ipAddress)
+                    || !has(self.subnet) || !isCIDR(self.subnet) || !isIP(self.ipAddress)
+                    || ip(self.ipAddress).family() != 4 || cidr(self.subnet).ip().family()
+                    != 4'
                 - message: 'ipAddress must not be the network address of the subnet:
                     choose a host address'
-                  rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
-                    || !isIP(self.ipAddress) || cidr(self.subnet).prefixLength() >
-                    30 || self.ipAddress != string(cidr(self.subnet).masked().ip())'
+                  rule: '!has(self.ipAddress) || self.ipAddress != string(cidr(self.subnet).masked().ip())
+                    || !has(self.subnet) || !isCIDR(self.subnet) || !isIP(self.ipAddress)
+                    || cidr(self.subnet).prefixLength() > 30'
                 - message: 'ipAddress must not be the broadcast address of the subnet:
                     choose a host address'
-                  rule: '!has(self.subnet) || !has(self.ipAddress) || !isCIDR(self.subnet)
-                    || !isIP(self.ipAddress) || ip(self.ipAddress).family() != 4 ||
-                    !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength()
+                  rule: '!has(self.ipAddress) || (!self.ipAddress.endsWith(''.255'')
+                    && cidr(self.subnet).prefixLength() <= 24) || !has(self.subnet)
+                    || !isCIDR(self.subnet) || !isIP(self.ipAddress) || ip(self.ipAddress).family()
+                    != 4 || !cidr(self.subnet).containsIP(self.ipAddress) || cidr(self.subnet).prefixLength()
                     > 30 || (((int(self.ipAddress.split(''.'')[0]) * 256 + int(self.ipAddress.split(''.'')[1]))
                     * 256 + int(self.ipAddress.split(''.'')[2])) * 256 + int(self.ipAddress.split(''.'')[3])
                     + 1) % [4294967296, 2147483648, 1073741824, 536870912, 268435456,

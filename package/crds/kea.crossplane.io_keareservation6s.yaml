@@ -126,9 +126,9 @@ spec:
                       rule: '!self.matches(''^[[:ascii:]]*$'') || self.matches(''^\\s*([0-9A-Fa-f]{2}((:[0-9A-Fa-f]{2}){5}|(-[0-9A-Fa-f]{2}){5}|([.][0-9A-Fa-f]{2}){5})|[0-9A-Fa-f]{4}((:[0-9A-Fa-f]{4}){2}|(-[0-9A-Fa-f]{4}){2}|([.][0-9A-Fa-f]{4}){2})|[0-9A-Fa-f]{6}[:.-]?[0-9A-Fa-f]{6})\\s*$'')'
                     - message: 'hwAddress is immutable: for a different client, create
                         another KeaReservation6'
-                      rule: self.lowerAscii().replace('-', '').replace(':', '').replace('.',
-                        '').trim() == oldSelf.lowerAscii().replace('-', '').replace(':',
-                        '').replace('.', '').trim()
+                      rule: self == oldSelf || self.lowerAscii().replace('-', '').replace(':',
+                        '').replace('.', '').trim() == oldSelf.lowerAscii().replace('-',
+                        '').replace(':', '').replace('.', '').trim()
                   identifier:
                     description: |-
                       Identifier identifies a client that Kea does not know by its hardware address. Set either

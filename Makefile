@@ -103,6 +103,10 @@ BOTH := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply
 CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
 SLOW := ./internal/integration ./internal/kea ./cmd/provider ./test/targets
 
+# These integration tests run a second time, in parallel against one provider with the race detector.
+# Together they use every controller, both daemons, a pair, an outage and a change of credentials.
+RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
+
 # Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.
 TEST := test -count=1 -vet=off -timeout 30m
 
@@ -110,11 +114,11 @@ TEST := test -count=1 -vet=off -timeout 30m
 .PHONY: test
 test: export GOGC ?= 200
 test: servers ## Run all tests against real servers.
-	@CGO_ENABLED=1 go run -race -buildvcs=false -exec true ./cmd/provider # Otherwise, several test packages would compile it at the same time.
 	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
 
 .PHONY: test-concurrent
 test-concurrent:
+	CGO_ENABLED=0 go $(TEST) -trimpath ./internal/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 	CGO_ENABLED=1 go $(TEST) -race -short $(CONCURRENT)
 
 # Many of these packages wait for servers, so more of them run at once than there are cores.

@@ -48,6 +48,10 @@ var shared struct {
 	changes *changeLog
 }
 
+// raceProvider is off by default, because the race detector makes the provider several times slower.
+// make test sets it for the tests with the most concurrency.
+var raceProvider = flag.Bool("race-provider", false, "build the provider with the race detector")
+
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(klog.NewKlogr())
 	code, err := run(m)
@@ -59,11 +63,16 @@ func TestMain(m *testing.M) {
 }
 
 func run(m *testing.M) (int, error) {
-	crds, err := testenv.VitiStackCRDs()
+	// Tests wait far more than they compute.
+	if err := flag.Set("test.parallel", "16"); err != nil {
+		return 1, err
+	}
+	flag.Parse()
+	theirs, err := vitiStackCRDs()
 	if err != nil {
 		return 1, err
 	}
-	plane, stop, err := testenv.NewControlPlane(filepath.Join(testenv.Root(), "package", "crds"), crds)
+	plane, stop, err := testenv.NewControlPlane(append(theirs, filepath.Join(testenv.Root(), "package", "crds"))...)
 	if err != nil {
 		return 1, err
 	}
@@ -77,7 +86,7 @@ func run(m *testing.M) (int, error) {
 		return 1, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	if shared.program, err = testenv.BuildProvider(dir, true); err != nil {
+	if shared.program, err = testenv.BuildProvider(dir, *raceProvider); err != nil {
 		return 1, err
 	}
 	socket := filepath.Join(dir, "changelogs.sock")
@@ -97,10 +106,6 @@ func run(m *testing.M) (int, error) {
 	}
 	defer shared.provider.stop()
 	defer stopPostgres()
-	// Tests wait far more than they compute.
-	if err := flag.Set("test.parallel", "16"); err != nil {
-		return 1, err
-	}
 	code := m.Run()
 	if races := strings.Count(shared.provider.log(), "WARNING: DATA RACE"); races > 0 {
 		return 1, fmt.Errorf("the provider has %d data races:\n%s", races, shared.provider.log())
@@ -109,6 +114,18 @@ func run(m *testing.M) (int, error) {
 		fmt.Fprintf(os.Stderr, "the provider's log ends:\n%s\n", tail(shared.provider.log(), 60))
 	}
 	return code, nil
+}
+
+// vitiStackCRDs returns the files of the two VitiStack CRDs that the provider uses.
+func vitiStackCRDs() ([]string, error) {
+	dir, err := testenv.VitiStackCRDs()
+	if err != nil {
+		return nil, err
+	}
+	return []string{
+		filepath.Join(dir, "vitistack.io_networkconfigurations.yaml"),
+		filepath.Join(dir, "vitistack.io_networknamespaces.yaml"),
+	}, nil
 }
 
 func newClient(plane *testenv.ControlPlane) (client.WithWatch, error) {

@@ -19,7 +19,7 @@ type lastScrape struct {
 }
 
 // scrape returns metrics that were collected after the call began. Concurrent calls share a request,
-// because collecting the metrics of all tests is expensive with the race detector.
+// because collecting the metrics of all tests is expensive.
 func (p *provider) scrape(ctx context.Context) (string, error) {
 	called, last := time.Now(), &p.lastScrape
 	last.mu.Lock()

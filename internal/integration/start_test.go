@@ -114,11 +114,11 @@ func newCluster(t *testing.T, crds ...string) *cluster {
 // newEmptyCluster is newCluster without starting the provider.
 func newEmptyCluster(t *testing.T, crds ...string) *cluster {
 	t.Helper()
-	theirs, err := testenv.VitiStackCRDs()
+	theirs, err := vitiStackCRDs()
 	if err != nil {
 		t.Fatal(err)
 	}
-	plane, stop, err := testenv.NewControlPlane(append(crdFiles(crds), theirs)...)
+	plane, stop, err := testenv.NewControlPlane(append(crdFiles(crds), theirs...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -164,6 +165,8 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+	// The help texts describe both daemons.
+	metrics = regexp.MustCompile(`(?m)^# HELP .*$`).ReplaceAllString(metrics, "")
 	for name, text := range map[string]string{
 		"the log": c.provider.log(), "the metrics": metrics, "the conditions": fmt.Sprint(config.Status.Conditions),
 	} {

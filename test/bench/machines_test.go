@@ -121,7 +121,7 @@ type tracker struct {
 	reported map[string]bool // machines that have a phase
 }
 
-// track watches the objects that stand for machines: NetworkConfigurations or KeaReservations.
+// track watches NetworkConfigurations, KeaReservations or KeaSubnets.
 func track(b *testing.B, cfg *rest.Config, kind client.Object) *tracker {
 	b.Helper()
 	t := &tracker{ready: map[string]time.Time{}, reported: map[string]bool{}}
@@ -163,6 +163,8 @@ func (t *tracker) see(o any) {
 		}
 		name, reported, ready = o.Name, o.Status.Phase != "", o.Status.Phase == vitistack.PhaseReady
 	case *v1alpha1.KeaReservation:
+		name, ready = o.Name, o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+	case *v1alpha1.KeaSubnet:
 		name, ready = o.Name, o.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	}
 	t.mu.Lock()

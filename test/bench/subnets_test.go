@@ -4,14 +4,16 @@ package bench
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
+	"testing"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -22,7 +24,7 @@ import (
 const subnetsName = "subnets"
 
 func keaSubnet(i int) *v1alpha1.KeaSubnet {
-	out := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("net%06d", i)}}
+	out := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: nameOf(i)}}
 	out.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: subnetsName}
 	first := fmt.Sprintf("10.%d.%d.", i>>8, i&255)
 	out.Spec.ForProvider = v1alpha1.KeaSubnetParameters{
@@ -33,19 +35,36 @@ func keaSubnet(i int) *v1alpha1.KeaSubnet {
 	return out
 }
 
-// subnets makes n KeaSubnets at once, and restarts their Kea, whose configuration file does not have them.
+// BenchmarkSubnets runs only the KeaSubnet step of BenchmarkFleet. It updates no table.
+func BenchmarkSubnets(b *testing.B) { measure(b, onlySubnets) }
+
+func onlySubnets(b *testing.B, n int) *report {
+	b.Helper()
+	began := time.Now()
+	n = min(n, 1000)
+	w := newWorld(b, 0)
+	r := &report{section: "KeaSubnets", machines: n, about: w.about()}
+	w.startProvider()
+	r.step("subnets", w.subnets(n))
+	r.took = time.Since(began)
+	return r
+}
+
+// subnets creates n KeaSubnets at once, and restarts their Kea, whose configuration file lacks them.
+// It must be the last step, because it replaces the Kea under measurement and stops the provider.
 func (w *world) subnets(n int) []row {
 	w.b.Helper()
 	w.keaPort = freeUDP(w.b) // From now on, offers asks the Kea of the subnets.
 	k := testenv.StartKea(w.b, w.keaOptions())
+	w.kea, w.machines = k, track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
 	w.create(providerConfig(subnetsName, k.URL))
 	w.quiet()
-	defer w.profile("subnets")()
+	stopProfile := w.profile("subnets")
 	before, start := w.cost(), time.Now()
 	w.parallel(n, 2*workers, func(ctx context.Context, i int) error { return w.client.Create(ctx, keaSubnet(i)) })
-	w.await("KeaSubnets to be Ready", seldom, w.checkSubnetsReady)
-	took := time.Since(start)
-	spent := w.spentSince(before)
+	w.awaitReady(0, n)
+	took, ready := time.Since(start), w.cost()
+	cpu, spent := ready.since(before).cpu, w.spentSince(before)
 
 	before = w.cost()
 	w.awaitHeartbeat(k) // By the next one, which notices the restart, clients ask for offers.
@@ -53,8 +72,14 @@ func (w *world) subnets(n int) []row {
 	meanwhile := w.offers()
 	restart := w.spentSince(before)
 	noticed, disabled, enabled := w.received(k, "status-get"), w.received(k, "dhcp-disable"), w.received(k, "dhcp-enable")
+	stopProfile()
+	w.stopProvider()
+	bare, bareCPU := w.bareSubnets(n)
 	return []row{
 		{what: "KeaSubnets: time until all are Ready", got: seconds(took), aim: "15 s"},
+		{what: "KeaSubnets: CPU seconds until all are Ready", got: each(cpu, 1)},
+		{what: "KeaSubnets: time for the same writes without the provider", got: seconds(bare)},
+		{what: "KeaSubnets: CPU seconds for the same writes without the provider", got: each(bareCPU, 1)},
 		{what: "KeaSubnets: API writes per subnet", got: each(spent.writes, n), aim: "2"},
 		{what: "KeaSubnets: Kea commands per subnet", got: each(spent.commands, n), aim: "4"},
 		{what: "KeaSubnets: time to restore all after a Kea restart", got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds()), aim: "0.3 s"},
@@ -64,17 +89,43 @@ func (w *world) subnets(n int) []row {
 	}
 }
 
-func (w *world) checkSubnetsReady(ctx context.Context) error {
-	list := &v1alpha1.KeaSubnetList{}
-	if err := w.client.List(ctx, list, client.InNamespace(namespace)); err != nil {
-		return err
+// bareSubnets measures the baseline: the three API writes and the subnet4-add of n more subnets,
+// without any check, on an empty Kea. It returns the duration and the CPU seconds of each server.
+func (w *world) bareSubnets(n int) (time.Duration, map[string]float64) {
+	w.b.Helper()
+	template := keaSubnet(0)
+	if err := w.client.Get(w.b.Context(), client.ObjectKeyFromObject(template), template); err != nil {
+		w.b.Fatal(err)
 	}
-	for i := range list.Items {
-		if c := list.Items[i].GetCondition(xpv2.TypeReady); c.Status != corev1.ConditionTrue {
-			return fmt.Errorf("%s is not: %s", list.Items[i].Name, c.Message)
+	patch, err := json.Marshal(object{"metadata": object{"annotations": template.Annotations, "finalizers": template.Finalizers}})
+	if err != nil {
+		w.b.Fatal(err)
+	}
+	w.kea = testenv.StartKea(w.b, testenv.KeaOptions{Subnets: w.keaOptions().Subnets})
+	c := newKeaClient(w.kea.URL)
+	defer c.http.CloseIdleConnections()
+
+	before, start := w.cost(), time.Now()
+	w.parallel(n, workers, func(ctx context.Context, i int) error {
+		mg := keaSubnet(n + i)
+		if err := w.client.Create(ctx, mg); err != nil {
+			return err
 		}
-	}
-	return nil
+		if err := w.client.Patch(ctx, mg, client.RawPatch(types.MergePatchType, patch)); err != nil {
+			return err
+		}
+		spec := mg.Spec.ForProvider
+		if err := c.do(ctx, "subnet4-add", object{"subnet4": []object{{
+			"id": n + i, "subnet": spec.Subnet, "option-data": spec.OptionData,
+			"pools": []object{{"pool": spec.Pools[0].First + "-" + spec.Pools[0].Last}},
+		}}}); err != nil {
+			return err
+		}
+		template.Status.DeepCopyInto(&mg.Status)
+		return w.client.Status().Update(ctx, mg)
+	})
+	took, after := time.Since(start), w.cost()
+	return took, after.since(before).cpu
 }
 
 // awaitHeartbeat waits until the provider has asked Kea how it is.

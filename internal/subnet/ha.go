@@ -51,8 +51,11 @@ func (v *View) knows(name string) bool {
 func (v *View) InOnePair() bool { return len(v.HA) == 1 && v.HA[0].PeerName != "" }
 
 // otherHANames returns a name by which other subnets on the server refer to its relationship, if
-// any does, and whether any other subnet does not refer to it.
+// any does, and whether any other subnet does not refer to it. Both matter only in a single pair.
 func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
+	if !v.InOnePair() {
+		return "", false
+	}
 	for _, other := range v.Subnets {
 		otherName, known := v.Sample.HAServerName, other.ID == v.Sample.ID
 		if !known && v.Configuration != nil {
@@ -122,7 +125,7 @@ func checkHAName(s *situation) *finding {
 			return &finding{Refused, problem}
 		}
 		wasNamed := existed && v.knows(v.HAName(before, formerNetwork))
-		if otherName, unnamed := v.otherHANames(s.id); v.InOnePair() && v.knows(name) && !wasNamed && otherName == "" && unnamed {
+		if otherName, unnamed := v.otherHANames(s.id); v.knows(name) && !wasNamed && otherName == "" && unnamed {
 			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s", network, v.Server, mixAdvice)}
 		}
 	}

@@ -49,11 +49,12 @@ func checkOptions(s *situation) *finding {
 // optionWarnings reports options that Kea does not send as specified. The checks compare the spec
 // with Kea's options, so they apply only after the server has been updated.
 func (s *situation) optionWarnings(v *View) []Warning {
-	if len(differences(*v.Config, s.wants[v.Server])) > 0 {
+	problems := s.optionProblems(v)
+	if len(problems) == 0 || len(differences(*v.Config, s.wants[v.Server])) > 0 {
 		return nil
 	}
 	var out []Warning
-	for _, problem := range s.optionProblems(v) {
+	for _, problem := range problems {
 		out = append(out, Warning{Reason: reasonOptionProblem, Message: problem.Message, Ineffective: problem.Severity != option.Warning})
 	}
 	return out

@@ -1448,8 +1448,8 @@ spec:
                     - value
                     type: object
                     x-kubernetes-validations:
-                    - message: 'identifier is immutable: for a different client, create
-                        another KeaReservation6'
+                    - message: 'identifier is immutable, including its spelling: restore
+                        the value, or for a different client create another KeaReservation6'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
                       message: 'a duid or flex-id must have at least 3 bytes: use
@@ -2160,8 +2160,8 @@ spec:
                     - value
                     type: object
                     x-kubernetes-validations:
-                    - message: 'identifier is immutable: for a different client, create
-                        another resource'
+                    - message: 'identifier is immutable, including its spelling: restore
+                        the value, or for a different client create another resource'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
                       message: 'a duid or flex-id must have at least 3 bytes: use
@@ -2328,8 +2328,8 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.123.0.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24: use a KeaReservation6 for IPv6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                   subnetId:
                     description: |-
@@ -3383,8 +3383,9 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.64.3.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.64.3.0/24: define IPv6 subnets in the configuration
+                        of kea-dhcp6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
                         the current prefix: for a different network, create another

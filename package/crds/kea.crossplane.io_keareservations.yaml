@@ -206,8 +206,8 @@ spec:
                     - value
                     type: object
                     x-kubernetes-validations:
-                    - message: 'identifier is immutable: for a different client, create
-                        another resource'
+                    - message: 'identifier is immutable, including its spelling: restore
+                        the value, or for a different client create another resource'
                       rule: self.type == oldSelf.type && self.value == oldSelf.value
                     - fieldPath: .value
                       message: 'a duid or flex-id must have at least 3 bytes: use
@@ -374,8 +374,8 @@ spec:
                     maxLength: 64
                     type: string
                     x-kubernetes-validations:
-                    - message: subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.123.0.0/24
+                    - message: 'subnet must be an IPv4 prefix in CIDR notation, such
+                        as 10.123.0.0/24: use a KeaReservation6 for IPv6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                   subnetId:
                     description: |-

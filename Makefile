@@ -258,8 +258,8 @@ RUNS ?= 1
 PART ?= Commands|Fleet|Allocation|DualStack
 
 .PHONY: bench
-bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update that column of docs/design/benchmarks.md; PART=Fleet, Commands, Allocation or DualStack runs one part; OPERATOR=file compares with kea-operator.
-	go test -run '^$$' -bench '$(PART)' -benchtime 1x -timeout 24h ./test/bench -size='$(SIZE)' -runs='$(RUNS)' -write $(if $(PROFILES),-profiles='$(abspath $(PROFILES))') $(if $(OPERATOR),-operator='$(abspath $(OPERATOR))')
+bench: servers ## Benchmark SIZE=1k, 10k or 50k machines RUNS=1 times and update that column of docs/design/benchmarks.md; PART=Fleet, Commands, Allocation or DualStack runs one part; OPERATOR=file adds the comparison with kea-operator, and PART=Operator runs only that.
+	go test -run '^$$' -bench '$(PART)$(if $(OPERATOR),|Operator)' -benchtime 1x -timeout 24h ./test/bench -size='$(SIZE)' -runs='$(RUNS)' -write $(if $(PROFILES),-profiles='$(abspath $(PROFILES))') $(if $(OPERATOR),-operator='$(abspath $(OPERATOR))')
 
 SEED ?= 0
 

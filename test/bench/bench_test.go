@@ -18,9 +18,9 @@ import (
 var (
 	sizeFlag     = flag.String("size", "1k", "how many machines, as 1k or 250")
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
-	profilesFlag = flag.String("profiles", "", "folder to write the provider's CPU and heap profiles of each step into")
-	operatorFlag = flag.String("operator", "", "kea-operator's program, to have it pin machines in the same run")
-	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md")
+	profilesFlag = flag.String("profiles", "", "directory for the profiles of the provider and the API server in each step")
+	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator")
+	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")
 )
 
 // parseSize reads a number of machines. More than 100,000 have no addresses.
@@ -96,17 +96,15 @@ func fleet(b *testing.B, n int) *report {
 	w.stopProvider()
 	r.limits = w.limits(nc, kr, min(n, 1000))
 	fmt.Fprintln(os.Stdout, r.limits)
-	var operator *operatorRun
-	if *operatorFlag != "" {
-		operator = w.operator(*operatorFlag, min(n, operatorMachines))
-	}
 	w.startProvider()
-	r.step("pinned", w.pinned(n, r.limits, operator))
+	r.step("pinned", w.pinned(n, r.limits))
 	r.step("rest", w.rest())
 	r.step("waiting", w.waiting(min(n/10, 1000)))
 	r.step("repair", w.repair(r.limits))
 	r.step("start-up", w.startUp())
-	r.step("subnets", w.subnets(min(n, 1000)))
+	if n <= 1000 { // A larger fleet would only repeat the step with the same 1,000 subnets.
+		r.step("subnets", w.subnets(n))
+	}
 	r.took = time.Since(began)
 	return r
 }

@@ -5,14 +5,14 @@
 // programs, on one machine, and the provider is built without the race detector.
 //
 //	limits    what the API server and Kea take from clients that do nothing else
-//	pinned    N machines with a lease, all at once; some by kea-operator before, if its program is given
+//	pinned    N machines with a lease, all at once
 //	rest      two minutes in which nothing happens
 //	waiting   machines whose leases come later
 //	repair    one new machine while all are woken; a foreign deletion; Kea without its memory
 //	start-up  a provider that finds everything in place
 //	subnets   new KeaSubnets, all at once; a Kea that has lost them
 //
-// Separate parts measure the commands, allocated addresses and dual-stack machines.
+// Separate parts measure the commands, allocated addresses, dual-stack machines and kea-operator.
 //
 // Each step waits for a condition: how long that takes is what is measured. No step fails because it
 // is slow. Figures that do not depend on the machine's speed are held by the tests of the packages.

@@ -9,12 +9,19 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -27,22 +34,21 @@ const rawSpace = "raw"
 type limits struct {
 	machine  float64 // NetworkConfigurations created
 	create   float64 // KeaReservations created
-	update   float64 // KeaReservations updated
 	status   float64 // status of KeaReservations updated
 	ncStatus float64 // status of NetworkConfigurations patched
 	add      float64 // reservation-add
 }
 
-// fourWrites is how many machines a second four writes each allow: what a machine takes whose lease is not known
-// when its KeaReservation is created.
-func (l limits) fourWrites() float64 {
-	return 1 / (1/l.create + 1/l.update + 1/l.status + 1/l.ncStatus)
+// baseline returns how many machines per second the API server allows. Each machine takes its own
+// creation and the provider's three writes.
+func (l limits) baseline() float64 {
+	return 1 / (1/l.machine + 1/l.create + 1/l.status + 1/l.ncStatus)
 }
 
 func (l limits) String() string {
-	return fmt.Sprintf("The machine's limits, with %d clients that do nothing else, a second: create a NetworkConfiguration %.0f, create a KeaReservation %.0f, update one %.0f, "+
-		"its status %.0f, status of a NetworkConfiguration %.0f: %.0f machines at four writes each. `reservation-add`: %.0f.",
-		workers, l.machine, l.create, l.update, l.status, l.ncStatus, l.fourWrites(), l.add)
+	return fmt.Sprintf("Requests per second from %d otherwise idle clients: create a NetworkConfiguration %.0f, create a KeaReservation %.0f, "+
+		"update its status %.0f, patch the NetworkConfiguration's status %.0f. That allows %.0f machines per second. reservation-add: %.0f.",
+		workers, l.machine, l.create, l.status, l.ncStatus, l.baseline(), l.add)
 }
 
 // templates makes a machine as the first one, and returns what the provider has made of it.
@@ -67,6 +73,7 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 	w.b.Helper()
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: rawSpace}})
 	ncs, krs := make([]*vitistack.NetworkConfiguration, n), make([]*v1alpha1.KeaReservation, n)
+	created := make([]*unstructured.Unstructured, n)
 	status, err := json.Marshal(map[string]any{"status": nc.Status})
 	if err != nil {
 		w.b.Fatal(err)
@@ -78,18 +85,25 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 		return w.client.Create(ctx, ncs[i])
 	})
 	l.create = w.rate(n, func(ctx context.Context, i int) error {
-		krs[i] = unpinned(kr, ncs[i])
-		return w.client.Create(ctx, krs[i])
+		u, err := manifestOf(ncs[i], i)
+		if err != nil {
+			return err
+		}
+		if err := w.client.Create(ctx, u); err != nil {
+			return err
+		}
+		created[i] = u
+		return nil
 	})
-	l.update = w.rate(n, func(ctx context.Context, i int) error {
-		krs[i].Annotations = kr.Annotations
-		krs[i].Spec = *kr.Spec.DeepCopy()
-		return w.client.Update(ctx, krs[i])
-	})
-	l.status = w.rate(n, func(ctx context.Context, i int) error {
+	for i, u := range created {
+		u.SetManagedFields(nil) // The provider's cache drops them too.
+		krs[i] = &v1alpha1.KeaReservation{}
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, krs[i]); err != nil {
+			w.b.Fatal(err)
+		}
 		krs[i].Status = *kr.Status.DeepCopy()
-		return w.client.Status().Update(ctx, krs[i])
-	})
+	}
+	l.status = w.rate(n, func(ctx context.Context, i int) error { return w.client.Status().Update(ctx, krs[i]) })
 	l.ncStatus = w.rate(n, func(ctx context.Context, i int) error {
 		return w.client.Status().Patch(ctx, ncs[i], client.RawPatch(types.MergePatchType, status))
 	})
@@ -98,18 +112,18 @@ func (w *world) limits(nc *vitistack.NetworkConfiguration, kr *v1alpha1.KeaReser
 	return l
 }
 
-// unpinned is a KeaReservation of a NetworkConfiguration as it is before it has an address.
-func unpinned(kr *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) *v1alpha1.KeaReservation {
-	out := &v1alpha1.KeaReservation{ObjectMeta: metav1.ObjectMeta{
-		Namespace: nc.Namespace, Name: nc.Name, Labels: kr.Labels, Finalizers: kr.Finalizers, OwnerReferences: kr.DeepCopy().OwnerReferences,
-		Annotations: map[string]string{"crossplane.io/external-name": kr.Spec.ForProvider.HWAddress},
-	}}
-	for i := range out.OwnerReferences {
-		out.OwnerReferences[i].Name, out.OwnerReferences[i].UID = nc.Name, nc.UID
+// manifestOf returns the KeaReservation that the provider creates for machine i if it knows the lease.
+func manifestOf(nc *vitistack.NetworkConfiguration, i int) (*unstructured.Unstructured, error) {
+	mac, err := kea.ParseHWAddress(macOf(i))
+	if err != nil {
+		return nil, err
 	}
-	out.Spec = *kr.Spec.DeepCopy()
-	out.Spec.ForProvider.IPAddress = ""
-	return out
+	application := compose.Application{Name: nc.Name, MAC: mac, Identifier: mac, IsNew: true}
+	u := application.Manifest(nc, &compose.Target{Config: connection.DefaultRef, Network: "net", Subnet: prefix})
+	u.SetFinalizers([]string{managed.FinalizerName})
+	meta.SetExternalCreatePending(u, time.Now())
+	meta.AddAnnotations(u, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: addressOf(i)})
+	return u, unstructured.SetNestedField(u.Object, addressOf(i), "spec", "forProvider", "ipAddress")
 }
 
 // rate calls do for 0 to n-1 by as many clients as the provider has workers, and returns how many

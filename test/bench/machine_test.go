@@ -5,6 +5,7 @@ package bench
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -109,35 +110,38 @@ func (w *world) sleep(d time.Duration) {
 	}
 }
 
-// profile writes CPU profiles of the provider until the returned function is called, and then a heap
-// profile, into the folder of -profiles. `go tool pprof` adds up several files.
+// profile saves CPU profiles of the provider and the API server in the directory of -profiles until
+// the returned function is called, and then their heap profiles. `go tool pprof` adds up several files.
 func (w *world) profile(step string) func() {
 	w.b.Helper()
 	if *profilesFlag == "" {
 		return func() {}
 	}
-	p := w.provider
-	stop, done := make(chan struct{}), make(chan struct{})
-	save := func(name, query string) {
-		text, err := get(w.b.Context(), w.plainHTTP, "http://"+p.pprof+"/debug/pprof/"+query)
+	stop, provider := make(chan struct{}), "http://"+w.provider.pprof
+	var wg sync.WaitGroup
+	wg.Go(func() { w.saveProfiles(stop, w.plainHTTP, provider, step) })
+	wg.Go(func() { w.saveProfiles(stop, w.apiHTTP, w.apiURL(), step+"-apiserver") })
+	return func() { close(stop); wg.Wait() }
+}
+
+// saveProfiles saves the profiles of the program at url until stop is closed.
+func (w *world) saveProfiles(stop <-chan struct{}, c *http.Client, url, name string) {
+	save := func(suffix, query string) {
+		text, err := get(w.b.Context(), c, url+"/debug/pprof/"+query)
 		if err == nil {
-			err = os.WriteFile(filepath.Join(*profilesFlag, step+"."+name), []byte(text), 0o600)
+			err = os.WriteFile(filepath.Join(*profilesFlag, name+"."+suffix), []byte(text), 0o600)
 		}
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
 	}
-	go func() {
-		defer close(done)
-		for i := 0; ; i++ {
-			select {
-			case <-stop:
-				save("heap", "heap")
-				return
-			default:
-				save(fmt.Sprintf("cpu%02d", i), "profile?seconds=5")
-			}
+	for i := 0; ; i++ {
+		select {
+		case <-stop:
+			save("heap", "heap")
+			return
+		default:
+			save(fmt.Sprintf("cpu%02d", i), "profile?seconds=5")
 		}
-	}()
-	return func() { close(stop); <-done }
+	}
 }

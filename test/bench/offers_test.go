@@ -15,10 +15,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// offersPerSecond is how many clients ask, and asking for how long.
+// offersPerSecond is how many clients ask. asking is the default duration, which covers three
+// heartbeats.
 const (
 	offersPerSecond = 100
-	asking          = time.Minute
+	asking          = 15 * time.Second
 )
 
 // offers is how long clients had to wait for an OFFER, in milliseconds.
@@ -45,16 +46,22 @@ var (
 	drops        = regexp.MustCompile(`(?m)^drops: (\d+)`)
 )
 
-// offers has perfdhcp ask Kea as a relay on the loopback interface does, which takes neither root
-// nor a network namespace. Nothing is leased.
+// offers measures for the default duration.
 func (w *world) offers() offers {
+	w.b.Helper()
+	return w.offersFor(asking)
+}
+
+// offersFor has perfdhcp ask Kea as a relay on the loopback interface does, which takes neither root
+// nor a network namespace. Nothing is leased.
+func (w *world) offersFor(d time.Duration) offers {
 	w.b.Helper()
 	command := perfdhcp()
 	if command == nil {
 		return offers{missing: "not measured: perfdhcp is not there"}
 	}
 	args := slices.Concat(command[1:], []string{
-		"-4", "-i", "-r", strconv.Itoa(offersPerSecond), "-R", "100000", "-p", strconv.Itoa(int(asking.Seconds())),
+		"-4", "-i", "-r", strconv.Itoa(offersPerSecond), "-R", "100000", "-p", strconv.Itoa(int(d.Seconds())),
 		"-l", "127.0.0.1", "-L", strconv.Itoa(w.relayPort), "-N", strconv.Itoa(w.keaPort), "127.0.0.1",
 	})
 	out, err := exec.CommandContext(w.b.Context(), command[0], args...).CombinedOutput()

@@ -4,11 +4,13 @@ package bench
 
 import (
 	"context"
+	"debug/buildinfo"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -22,16 +24,75 @@ const (
 	operatorMachines = 1000
 )
 
-// operatorRun is what kea-operator did with n machines in the same run, while the provider was stopped.
-type operatorRun struct {
-	n    int
-	rate float64 // machines pinned and Ready, a second
-	rows []row
+// BenchmarkOperator compares how fast kea-operator and the provider pin machines.
+func BenchmarkOperator(b *testing.B) { measure(b, comparison) }
+
+// comparison runs kea-operator and then the provider against the same API server.
+func comparison(b *testing.B, n int) *report {
+	b.Helper()
+	info, err := buildinfo.ReadFile(*operatorFlag)
+	if err != nil {
+		b.Fatalf("cannot read the kea-operator binary %q: build kea-operator, and set OPERATOR to the binary: %v", *operatorFlag, err)
+	}
+	began := time.Now()
+	n = min(n, operatorMachines)
+	w := newWorld(b, n)
+	r := &report{section: "Comparison with kea-operator", machines: n, about: w.about() + "; kea-operator " + info.Main.Version}
+	fmt.Fprintln(os.Stdout, r.about)
+
+	theirs := w.operator(*operatorFlag, n)
+	w.startProvider()
+	stop := w.profile("comparison")
+	ours := w.pin(w.provider.pid(), 0, n)
+	stop()
+	r.step("operator", []row{
+		{what: "provider-kea: machines pinned per second", got: fmt.Sprintf("%.1f", ours.rate)},
+		{what: "kea-operator: machines pinned per second", got: fmt.Sprintf("%.1f", theirs.rate)},
+		{what: "provider-kea's rate as a multiple of kea-operator's", got: fmt.Sprintf("%.2f", ours.rate/theirs.rate), aim: "1.8"},
+		{what: "provider-kea: API writes per machine", got: ours.writes},
+		{what: "kea-operator: API writes per machine", got: theirs.writes},
+		{what: "provider-kea: CPU per machine, ms", got: ours.cpu},
+		{what: "kea-operator: CPU per machine, ms", got: theirs.cpu},
+		{what: "provider-kea: resident memory, MB", got: ours.memory},
+		{what: "kea-operator: resident memory, MB", got: theirs.memory},
+	})
+	r.took = time.Since(began)
+	return r
 }
 
-// operator has kea-operator pin machines that have a lease, all at once, on a Kea of its own. They
-// are removed then.
-func (w *world) operator(program string, n int) *operatorRun {
+// pinning contains the figures of one program in the comparison.
+type pinning struct {
+	rate                float64 // machines per second
+	writes, cpu, memory string
+}
+
+// pin creates n machines that have a lease, and measures the process that pins them. The first
+// machine is not measured: it shows that the program has started. The others are created at once.
+func (w *world) pin(pid, first, n int) pinning {
+	w.b.Helper()
+	w.makeFrom(first, 1)
+	testenv.Eventually(w.b, "the first machine to be Ready", func(context.Context) error {
+		if len(w.machines.since(first, 1)) == 0 {
+			return errBusy
+		}
+		return nil
+	})
+	first, n = first+1, n-1
+	before, cpu, start := w.quiet(), cpuSeconds(pid), time.Now()
+	w.makeFrom(first, n)
+	took := slices.MaxFunc(w.awaitReady(first, n), time.Time.Compare).Sub(start)
+	spent := w.spentSince(before)
+	perMachine := func(seconds float64) float64 { return 1000 * seconds / float64(n) }
+	rss, _, _ := memory(pid)
+	return pinning{
+		rate: float64(n) / took.Seconds(), writes: each(spent.writes, n), memory: fmt.Sprintf("%.0f", rss),
+		cpu: fmt.Sprintf("%.1f (API server %.1f, etcd %.1f)", perMachine(cpuSeconds(pid)-cpu),
+			perMachine(spent.cpu[apiServerProgram]), perMachine(spent.cpu[etcdProgram])),
+	}
+}
+
+// operator measures kea-operator with a separate Kea server, and then deletes its machines.
+func (w *world) operator(program string, n int) pinning {
 	w.b.Helper()
 	dir := w.b.TempDir()
 	writeLeases(w.b, dir, operatorFirst, n)
@@ -45,25 +106,7 @@ func (w *world) operator(program string, n int) *operatorRun {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	}()
-	w.makeFrom(operatorFirst, 1)
-	testenv.Eventually(w.b, "kea-operator to pin a machine", func(context.Context) error {
-		if len(w.machines.since(operatorFirst, 1)) == 0 {
-			return errBusy
-		}
-		return nil
-	})
-	before, cpu, start := w.cost(), cpuSeconds(cmd.Process.Pid), time.Now()
-	w.makeFrom(operatorFirst+1, n-1)
-	took := slices.MaxFunc(w.awaitReady(operatorFirst+1, n-1), time.Time.Compare).Sub(start)
-	spent := w.spentSince(before)
-	cpu = cpuSeconds(cmd.Process.Pid) - cpu
-	rss, _, _ := memory(cmd.Process.Pid)
-	out := &operatorRun{n: n - 1, rate: float64(n-1) / took.Seconds()}
-	out.rows = []row{
-		{what: out.of("API writes for a machine"), got: each(spent.writes, out.n)},
-		{what: out.of("CPU of kea-operator for a machine, ms"), got: fmt.Sprintf("%.1f", 1000*cpu/float64(out.n))},
-		{what: out.of("memory of kea-operator, MB resident"), got: fmt.Sprintf("%.0f", rss)},
-	}
+	out := w.pin(cmd.Process.Pid, operatorFirst, n)
 	w.parallel(n, workers, func(ctx context.Context, i int) error {
 		return w.client.Delete(ctx, networkConfiguration(operatorFirst+i))
 	})
@@ -75,18 +118,6 @@ func (w *world) operator(program string, n int) *operatorRun {
 		return nil
 	})
 	return out
-}
-
-func (o *operatorRun) of(what string) string {
-	return fmt.Sprintf("kea-operator with %d machines in the same run: %s", o.n, what)
-}
-
-// against returns what kea-operator did, and compares its rate with the provider's.
-func (o *operatorRun) against(rate float64) []row {
-	return slices.Concat([]row{
-		{what: o.of("machines pinned and Ready, a second"), got: fmt.Sprintf("%.1f", o.rate)},
-		{what: "the provider's rate as a multiple of kea-operator's", got: fmt.Sprintf("%.2f", rate/o.rate), aim: "2"},
-	}, o.rows)
 }
 
 // startOperator starts kea-operator with its default settings.

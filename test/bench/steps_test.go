@@ -19,9 +19,8 @@ const resting = 2 * time.Minute
 // leasesPerSecond is how fast machines that wait get their leases.
 const leasesPerSecond = 20
 
-// pinned makes n machines that have a lease, all at once. It compares that with what kea-operator did,
-// if it was asked.
-func (w *world) pinned(n int, l limits, o *operatorRun) []row {
+// pinned creates n machines that have a lease, all at once.
+func (w *world) pinned(n int, l limits) []row {
 	w.b.Helper()
 	n-- // One is there as the template of the limits.
 	defer w.profile("pinned")()
@@ -31,21 +30,17 @@ func (w *world) pinned(n int, l limits, o *operatorRun) []row {
 	spent := w.spentSince(before)
 	rss, file, peak := memory(w.provider.pid())
 	rate := float64(n) / took.Seconds()
-	rows := []row{
-		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.fourWrites())},
-		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.fourWrites()), aim: "60%"},
+	return []row{
+		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.baseline())},
+		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline()), aim: "85%"},
 		{what: "API writes per new machine", got: each(spent.writes, n), aim: "3"},
 		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n)), aim: "0"},
 		{what: "Kea commands per new machine", got: each(spent.commands, n), aim: "2.2"},
 		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]), aim: "8.8"},
-		{what: "CPU seconds of the other programs", got: fmt.Sprintf("API server %.0f, etcd %.0f, Kea %.1f", spent.cpu[apiServerProgram], spent.cpu[etcdProgram], spent.cpu[keaProgram])},
+		{what: "CPU seconds of the other programs", got: fmt.Sprintf("API server %.1f, etcd %.1f, Kea %.1f", spent.cpu[apiServerProgram], spent.cpu[etcdProgram], spent.cpu[keaProgram])},
 		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak), aim: rssAim(n)},
 		{what: "Resident memory of the other programs, MB", got: w.otherMemory()},
 	}
-	if o != nil {
-		rows = append(rows, o.against(rate)...)
-	}
-	return rows
 }
 
 func rssAim(n int) string {
@@ -53,7 +48,7 @@ func rssAim(n int) string {
 	case n < 5000:
 		return "70"
 	case n < 20_000:
-		return "130"
+		return "140"
 	default:
 		return "400"
 	}
@@ -284,9 +279,9 @@ func (w *world) startUp() []row {
 	_, _, peak := memory(w.provider.pid())
 	stop()
 	spent := now.since(before)
-	with := w.offers()
+	with := w.offersFor(time.Minute) // This includes a snapshot at the default interval.
 	return []row{
-		{what: "Startup: time to observe all resources", got: seconds(took), aim: "60 s"},
+		{what: "Startup: time to observe all resources", got: seconds(took), aim: "25 s"},
 		{what: "Startup: reservations written to Kea", got: counted(only(now.commands, "reservation-add", "reservation-update"))},
 		{what: "Startup: API writes", got: counted(spent.writes), aim: "0"},
 		{what: "Startup: commands to Kea", got: counted(now.commands)},

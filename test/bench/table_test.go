@@ -4,6 +4,7 @@ package bench
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -64,7 +65,7 @@ func (r *report) figures() []row {
 		return slices.Concat(r.rows, []row{{what: environment, got: r.about}})
 	}
 	return slices.Concat(r.rows, []row{
-		{what: "Baseline: machines per second that the API server allows", got: fmt.Sprintf("%.0f", r.limits.fourWrites())},
+		{what: "Baseline: machines per second that the API server allows", got: fmt.Sprintf("%.0f", r.limits.baseline())},
 		{what: "Baseline: reservation-add commands per second", got: fmt.Sprintf("%.0f", r.limits.add)},
 		{what: environment, got: r.about},
 	})
@@ -84,7 +85,7 @@ var number = regexp.MustCompile(`[\d.]+`)
 
 // median combines several reports. Each row contains the median value, followed by the range.
 func median(reports []*report) *report {
-	sorted := slices.SortedFunc(slices.Values(reports), func(a, b *report) int { return cmp.Compare(a.limits.fourWrites(), b.limits.fourWrites()) })
+	sorted := slices.SortedStableFunc(slices.Values(reports), func(a, b *report) int { return cmp.Compare(a.limits.baseline(), b.limits.baseline()) })
 	if len(sorted) == 1 {
 		return sorted[0]
 	}
@@ -117,7 +118,7 @@ func medianRow(of []row) row {
 
 func TestMedian(t *testing.T) {
 	run := func(limit float64, got ...string) *report {
-		r := &report{limits: limits{create: limit, update: limit, status: limit, ncStatus: limit}}
+		r := &report{limits: limits{create: limit, machine: limit, status: limit, ncStatus: limit}}
 		for _, g := range got {
 			r.rows = append(r.rows, row{got: g})
 		}
@@ -144,13 +145,14 @@ var details = regexp.MustCompile(` \([^)]*\)`)
 
 func pagePath() string { return filepath.Join(testenv.Root(), "docs", "design", "benchmarks.md") }
 
-// write updates the column of the report's fleet size in the page.
+// write updates the column of the report's fleet size in the page, and redraws the chart.
 func (r *report) write(file string) error {
 	page, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, []byte(r.update(string(page))), 0o600)
+	updated := r.update(string(page))
+	return errors.Join(os.WriteFile(file, []byte(updated), 0o600), os.WriteFile(chartPath(), []byte(chart(updated)), 0o600))
 }
 
 // update replaces one column of the section's table, or appends the column for a new size. The page
@@ -235,7 +237,7 @@ func TestUpdate(t *testing.T) {
 // Otherwise, a long run would replace the figure with a dash.
 func TestPageRows(t *testing.T) {
 	var code string
-	for _, file := range []string{"allocation_test.go", "commands_test.go", "dual_stack_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
+	for _, file := range []string{"allocation_test.go", "commands_test.go", "dual_stack_test.go", "operator_test.go", "steps_test.go", "subnets_test.go", "table_test.go"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -3,36 +3,155 @@
 package cached
 
 import (
-	"unique"
+	"hash/maphash"
+	"reflect"
+	"sync"
+	"time"
 
-	"sigs.k8s.io/controller-runtime/pkg/cache"
-
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Share is an informer transform that reduces memory use. It drops managedFields, which is safe
-// because the API server keeps them when an update omits them. It also interns the strings that
-// most KeaReservations have in common, which saves 5% of the provider's memory at 50,000 objects.
+// because the API server keeps them when an update omits them. It also makes the object share its
+// strings, slices, maps and pointers with recent objects that contain equal values, and drops the
+// spare capacity that the decoder leaves in slices. Objects in a cache must not be modified, so the
+// sharing is invisible.
 func Share(o any) (any, error) {
-	if mg, ok := o.(*v1alpha1.KeaReservation); ok {
-		shareKeys(mg.Labels)
-		shareKeys(mg.Annotations)
-		for i := range mg.Finalizers {
-			mg.Finalizers[i] = shared(mg.Finalizers[i])
-		}
-		for i := range mg.Status.Conditions {
-			c := &mg.Status.Conditions[i]
-			c.Type, c.Status, c.Reason = shared(c.Type), shared(c.Status), shared(c.Reason)
-		}
+	object, ok := o.(metav1.Object)
+	// client-go transforms the objects of a streamed list twice, the second time in random order. A
+	// second pass would separate values that only neighboring objects have in common.
+	if !ok || object.GetManagedFields() == nil {
+		return o, nil
 	}
-	return cache.TransformStripManagedFields()(o)
+	object.SetManagedFields(nil)
+	recent.mu.Lock()
+	defer recent.mu.Unlock()
+	recent.share(reflect.ValueOf(o).Elem())
+	return o, nil
 }
 
-// shared interns a string.
-func shared[T ~string](text T) T { return unique.Make(text).Value() }
+// Share remembers up to slots strings and slots other values. Each value has at most maxSize bytes,
+// which limits the memory that deleted objects leave behind.
+const (
+	slots   = 4096
+	maxSize = 1024
+)
 
-func shareKeys(m map[string]string) {
-	for k, v := range m {
-		m[shared(k)] = v // Assigning to an existing key also replaces the stored key.
+// recentValues stores values by their hash. A value replaces the previous value in its slot, so
+// common values are found again, and unique values such as names cost no additional memory. Package
+// unique would allocate an entry for each value, and does not support slices and maps.
+type recentValues struct {
+	mu      sync.Mutex // guards the fields below
+	strings [slots]string
+	// others contains slices, maps and pointers.
+	others [slots]any
+}
+
+var recent recentValues
+
+// share replaces the contents of v with equal values that share memory. v must be settable.
+func (r *recentValues) share(v reflect.Value) {
+	switch v.Kind() { //nolint:exhaustive // The other kinds are not shared.
+	case reflect.String:
+		if v.Len() > 0 && v.Len() <= maxSize {
+			r.shareString(v)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if field := v.Field(i); field.CanSet() {
+				r.share(field)
+			}
+		}
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		if !v.IsNil() {
+			r.shareReference(v)
+		}
 	}
 }
+
+func (r *recentValues) shareReference(v reflect.Value) {
+	size := 0
+	slot := &r.others[hashOf(v, &size)%slots]
+	if size > maxSize {
+		v.Set(r.sharedCopy(v))
+		return
+	}
+	if !reflect.DeepEqual(*slot, v.Interface()) {
+		*slot = r.sharedCopy(v).Interface()
+	}
+	v.Set(reflect.ValueOf(*slot))
+}
+
+func (r *recentValues) shareString(v reflect.Value) {
+	slot := &r.strings[maphash.String(seed, v.String())%slots]
+	if *slot != v.String() {
+		*slot = v.String()
+	}
+	v.SetString(*slot)
+}
+
+// sharedCopy returns a copy of a pointer, slice or map, and shares the elements of the copy.
+func (r *recentValues) sharedCopy(v reflect.Value) reflect.Value {
+	switch t := v.Type(); v.Kind() { //nolint:exhaustive // The default is a map.
+	case reflect.Pointer:
+		out := reflect.New(t.Elem())
+		out.Elem().Set(v.Elem())
+		r.share(out.Elem())
+		return out.Convert(t)
+	case reflect.Slice:
+		out := reflect.MakeSlice(t, v.Len(), v.Len())
+		for i := range reflect.Copy(out, v) {
+			r.share(out.Index(i))
+		}
+		return out
+	default:
+		out := reflect.MakeMapWithSize(t, v.Len())
+		key, value := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
+		for entry := v.MapRange(); entry.Next(); {
+			key.SetIterKey(entry)
+			value.SetIterValue(entry)
+			r.share(key)
+			r.share(value)
+			out.SetMapIndex(key, value)
+		}
+		return out
+	}
+}
+
+// hashOf returns a hash that is the same for deeply equal values. It increases size by the
+// approximate number of bytes that v references.
+func hashOf(v reflect.Value, size *int) uint64 {
+	sum := uint64(v.Kind())
+	add := func(part reflect.Value) { sum = maphash.Comparable(seed, [2]uint64{sum, hashOf(part, size)}) }
+	switch v.Kind() { //nolint:exhaustive // Kubernetes objects rarely differ only in other kinds.
+	case reflect.String:
+		*size += v.Len()
+		return maphash.String(seed, v.String())
+	case reflect.Int32, reflect.Int64:
+		return maphash.Comparable(seed, v.Int())
+	case reflect.Bool:
+		return maphash.Comparable(seed, v.Bool())
+	case reflect.Pointer, reflect.Interface:
+		if !v.IsNil() && v.Type() != locationType {
+			add(v.Elem())
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			add(v.Field(i))
+		}
+	case reflect.Slice:
+		*size += v.Len() * int(v.Type().Elem().Size())
+		for i := range v.Len() {
+			add(v.Index(i))
+		}
+	case reflect.Map:
+		*size += v.Len() * int(v.Type().Key().Size()+v.Type().Elem().Size())
+		for entry := v.MapRange(); entry.Next(); {
+			sum += hashOf(entry.Key(), size) ^ hashOf(entry.Value(), size) // The order is random.
+		}
+	}
+	return sum
+}
+
+// locationType is not hashed, because package time initializes the local time zone lazily.
+var locationType = reflect.TypeFor[*time.Location]()

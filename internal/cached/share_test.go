@@ -5,11 +5,12 @@ package cached_test
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -46,33 +47,72 @@ func decoded(t *testing.T, i int) *v1alpha1.KeaReservation {
 	return out
 }
 
-// TestShareKeepsAll checks that Share removes managedFields and nothing else.
+// TestShareKeepsAll checks that Share removes managedFields and nothing else, also when the object
+// is transformed twice and when later objects replace its values in the table.
 func TestShareKeepsAll(t *testing.T) {
-	want := decoded(t, 7)
-	want.ManagedFields = nil
-	secret := func(fields ...metav1.ManagedFieldsEntry) *corev1.Secret {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "a", ManagedFields: fields}}
+	variants := []func(*v1alpha1.KeaReservation){
+		func(*v1alpha1.KeaReservation) {},
+		func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.ClientClasses = []string{} },
+		func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.Hostname = new("") },
+		func(r *v1alpha1.KeaReservation) { r.Status.Conditions[3].ObservedGeneration = 1 },
+		func(r *v1alpha1.KeaReservation) { r.Labels = map[string]string{"a": "b"} },
+		func(r *v1alpha1.KeaReservation) { r.Labels = map[string]string{"b": "a"} }, // The hash is the same.
+		func(r *v1alpha1.KeaReservation) { r.Annotations["large"] = strings.Repeat("x", 2000) },
 	}
-	for _, tc := range []struct{ object, want any }{{decoded(t, 7), want}, {secret(metav1.ManagedFieldsEntry{}), secret()}} {
-		got, err := cached.Share(tc.object)
-		if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {
-			t.Errorf("Share(%T): %v; -want, +got:\n%s", tc.object, err, diff)
+	var got, want []*v1alpha1.KeaReservation
+	for i := range 1000 {
+		r := decoded(t, i)
+		variants[i%len(variants)](r)
+		want = append(want, r.DeepCopy())
+		want[i].ManagedFields = nil
+		got = append(got, share(t, share(t, r)))
+	}
+	for i := range got {
+		if !reflect.DeepEqual(want[i], got[i]) {
+			t.Fatalf("object %d: -want, +got:\n%s", i, cmp.Diff(want[i], got[i]))
 		}
 	}
 }
 
+func share[T any](t *testing.T, o T) T {
+	t.Helper()
+	out, err := cached.Share(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.(T)
+}
+
 // TestShareSize checks the memory use of a cached KeaReservation, which is 3,150 bytes without
-// Share.
+// Share. Conditions can be shared only between objects that changed in the same second.
 func TestShareSize(t *testing.T) {
 	const many = 5000
-	before := heap()
-	all := make([]any, many)
-	for i := range all {
-		all[i], _ = cached.Share(decoded(t, i))
+	for perSecond, limit := range map[int]int{1: 2200, 50: 1700} {
+		before := heap()
+		all := make([]any, many)
+		for i := range all {
+			r := decoded(t, i)
+			r.Status.Conditions[0].LastTransitionTime = metav1.Unix(int64(i/perSecond), 0)
+			all[i] = share(t, r)
+		}
+		got := int(heap()-before) / many
+		runtime.KeepAlive(all)
+		t.Logf("%d objects per second: %d bytes", perSecond, got)
+		if got > limit {
+			t.Errorf("with %d objects per second, a KeaReservation takes %d bytes, want at most %d", perSecond, got, limit)
+		}
 	}
-	after := heap()
-	runtime.KeepAlive(all)
-	if got := (after - before) / many; got > 2850 {
-		t.Errorf("a KeaReservation takes %d bytes", got)
+}
+
+// TestShareForgetsLargeValues checks that large values of discarded objects do not stay in memory.
+func TestShareForgetsLargeValues(t *testing.T) {
+	before := heap()
+	for i := range 200 {
+		r := decoded(t, i)
+		r.Annotations["large"] = strings.Repeat("x", 100_000+i)
+		share(t, r)
+	}
+	if after := heap(); after > before+1<<20 {
+		t.Errorf("discarded objects still take %d bytes", after-before)
 	}
 }

@@ -177,6 +177,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
+		NewCache:                      cached.WithFastWatches(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}),
 		Cache: cache.Options{
 			DefaultTransform:         cached.Share,
 			ByObject:                 map[client.Object]cache.ByObject{&corev1.Secret{}: {Transform: providerconfig.StripSecret}},

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -102,7 +103,7 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 			changed.add(ref)
 		}
 	})
-	return ctrl.NewControllerManagedBy(mgr).
+	return ctrl.NewControllerManagedBy(filledCacheManager{mgr}).
 		Named(controllerName("connection", r.sets, k)).
 		Watches(k.newConfig(), &shardEvents{shard: r.shard}, specOrLabels).
 		// Watching metadata is enough to detect a change. Secret data is read on demand, never
@@ -113,6 +114,19 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		WithOptions(controller.Options{RateLimiter: rateLimiter(), MaxConcurrentReconciles: openers}).
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
+
+// filledCacheManager starts a controller whose kinds fillCaches has already synced. By default, a
+// controller waits for every kind in the manager's cache. Kea would then be read only after all
+// KeaReservations are listed, and each one would be reconciled before and after the first snapshot.
+type filledCacheManager struct{ ctrl.Manager }
+
+// GetCache implements manager.Manager.
+func (m filledCacheManager) GetCache() cache.Cache { return filledCache{m.Manager.GetCache()} }
+
+type filledCache struct{ cache.Cache }
+
+// WaitForCacheSync implements cache.Informers.
+func (filledCache) WaitForCacheSync(context.Context) bool { return true }
 
 // setupUsage adds the controller that counts a configuration's users and blocks its deletion while
 // it is in use.

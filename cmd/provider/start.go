@@ -47,7 +47,7 @@ type startCommand struct {
 	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile."`
 	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile."`
 
-	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of KeaReservation reconciles per second. The rate limit for Kubernetes API requests is derived from this value."`
+	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
 	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the KeaReservation workers."`
 
 	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`

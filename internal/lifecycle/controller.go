@@ -22,12 +22,13 @@ type kindController struct {
 	labels   labeler
 	shard    connection.Shard
 	enqueuer *enqueuer
+	limit    reconcileLimit
 }
 
 func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)),
+		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond),
 	}
 }
 

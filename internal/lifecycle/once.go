@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -76,7 +77,8 @@ func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, gran
 var resolvers sync.Map
 
 func policyOf(r Resource, enabled bool) managed.ManagementPoliciesChecker {
-	key := fmt.Sprint(enabled, r.GetManagementPolicies())
+	// Without order and duplicates, the CRD allows only a few keys.
+	key := fmt.Sprint(enabled, slices.Compact(slices.Sorted(slices.Values(r.GetManagementPolicies()))))
 	policy, cached := resolvers.Load(key)
 	if !cached {
 		policy, _ = resolvers.LoadOrStore(key, managed.NewManagementPoliciesResolver(enabled, r.GetManagementPolicies()))

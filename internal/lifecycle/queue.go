@@ -28,6 +28,18 @@ const (
 // burst is the number of seconds of the rate limit that an idle queue can save up.
 const burst = 10
 
+// reconcileLimit is the rate limit of one kind. It protects the API server and Kea, so the queue
+// takes a token for every reconcile, and the scheduler returns the token if the reconcile succeeded
+// without writing to either.
+type reconcileLimit struct{ *rate.Limiter }
+
+func newReconcileLimit(perSecond int) reconcileLimit {
+	return reconcileLimit{rate.NewLimiter(rate.Limit(perSecond), burst*perSecond)}
+}
+
+// refund returns one token. A rate.Reservation cannot be canceled after its time has come.
+func (l reconcileLimit) refund() { l.ReserveN(time.Now(), -1) }
+
 const (
 	// yield is subtracted from a request's priority while its tenant uses its full share of the
 	// workers. Other tenants then go first, and the tenant's own requests keep their order.
@@ -45,7 +57,7 @@ type queue struct {
 	priorityqueue.PriorityQueue[reconcile.Request]
 
 	workers int
-	limit   *rate.Limiter
+	limit   reconcileLimit
 	// refOf returns the provider configuration of a resource, and whether the resource exists.
 	refOf func(reconcile.Request) (connection.Ref, bool)
 	// open is canceled when the queue shuts down.
@@ -58,12 +70,12 @@ type queue struct {
 }
 
 // newQueue returns the queue constructor for a controller with the given number of workers.
-func newQueue(workers, perSecond int, refOf func(reconcile.Request) (connection.Ref, bool)) func(string, workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+func newQueue(workers int, limit reconcileLimit, refOf func(reconcile.Request) (connection.Ref, bool)) func(string, workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 	return func(name string, backoff workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
 		open, shut := context.WithCancel(context.Background())
 		return &queue{
 			PriorityQueue: priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = backoff }),
-			workers:       workers, limit: rate.NewLimiter(rate.Limit(perSecond), burst*perSecond),
+			workers:       workers, limit: limit,
 			refOf: refOf, open: open, shut: shut, running: map[reconcile.Request]connection.Ref{},
 		}
 	}

@@ -41,7 +41,7 @@ func newWorkplace(t *testing.T, workers, perSecond int, takes map[string]time.Du
 		return connection.Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: r.Namespace, Name: "kea"}, true
 	}
 	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Second, time.Minute)
-	q, _ := newQueue(workers, perSecond, refOf)("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
+	q, _ := newQueue(workers, newReconcileLimit(perSecond), refOf)("", backoff).(priorityqueue.PriorityQueue[reconcile.Request])
 	w := &workplace{queue: q, takes: takes, running: map[string]int{}, most: map[string]int{}, at: map[reconcile.Request]time.Time{}}
 	var all sync.WaitGroup
 	for range workers {

@@ -70,6 +70,7 @@ func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconc
 		return reconcile.Result{}, nil
 	}
 	if d := s.untilTried(ctx, stored); d > 0 {
+		s.limit.refund()
 		return reconcile.Result{RequeueAfter: d}, nil
 	}
 	return s.run(ctx, req, stored)
@@ -92,6 +93,10 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 	state := &reconcileState{}
 	state.setStored(stored)
 	result, err := s.runOnce(ctx, req, state)
+	succeeded := err == nil && result.RequeueAfter > 0
+	if succeeded && state.inSync && state.stored.GetResourceVersion() == stored.GetResourceVersion() {
+		s.limit.refund()
+	}
 	if state.rerun {
 		state = &reconcileState{stored: state.stored, deleted: state.deleted}
 		result, err = s.runOnce(ctx, req, state)

@@ -27,7 +27,8 @@ type Options struct {
 	Logger logging.Logger
 	// Poll is the time between two reconciles without a change.
 	Poll time.Duration
-	// Workers limits the concurrent reconciles of a kind, and PerSecond its reconciles per second.
+	// Workers limits the concurrent reconciles of a kind, and PerSecond the number of its
+	// reconciles per second that write or fail.
 	Workers, PerSecond int
 	// ManagementPolicies enables spec.managementPolicies.
 	ManagementPolicies bool
@@ -99,7 +100,7 @@ func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T])
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
-			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, o.PerSecond, c.refOf),
+			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, c.limit, c.refOf),
 		}).
 		Watches(c.kind.empty(), events, builder.WithPredicates(events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).

@@ -18,6 +18,8 @@ type reconcileState struct {
 	err error
 	// createdReady is the Ready condition that Create read back, or nil if it is inconclusive.
 	createdReady *xpv2.Condition
+	// inSync is set when Observe succeeded and found nothing to write to Kea.
+	inSync bool
 	// rerun requests a second run, because the first run finished its work in Kea.
 	rerun bool
 	// deleted is set when Delete has succeeded. The second run inherits it.

@@ -32,7 +32,7 @@ func TestStopsUnderLoad(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		c, err := controller.NewUnmanaged("stops-under-load", controller.Options{
 			SkipNameValidation: new(true), MaxConcurrentReconciles: workers, LogConstructor: func(*reconcile.Request) logr.Logger { return logr.Discard() },
-			NewQueue: newQueue(workers, 1<<30, anyConfig),
+			NewQueue: newQueue(workers, newReconcileLimit(1<<30), anyConfig),
 			Reconciler: reconcile.Func(func(_ context.Context, r reconcile.Request) (reconcile.Result, error) {
 				if r.Name == strconv.Itoa(requests/2) {
 					stop()

@@ -66,9 +66,10 @@ func (c *trackedClient[T]) Observe(ctx context.Context, mg T) (managed.ExternalO
 	if err != nil || meta.WasDeleted(mg) {
 		return o, c.state.track(err)
 	}
-	policy := managed.NewManagementPoliciesResolver(c.policiesEnabled, mg.GetManagementPolicies())
-	if creates, updates := nextWrite(o, policy); creates || updates {
+	if creates, updates := nextWrite(o, policyOf(mg, c.policiesEnabled)); creates || updates {
 		c.prepareWrite(mg)
+	} else {
+		c.state.inSync = true
 	}
 	return o, nil
 }

@@ -81,7 +81,6 @@ type startCommand struct {
 
 // Run runs the controllers until ctx is canceled.
 func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
-	limitGarbage()
 	level, err := logLevel(c.LogLevel, c.Debug)
 	if err != nil {
 		return err
@@ -132,6 +131,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	go adaptGarbageLimit(ctx)
 	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}

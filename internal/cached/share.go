@@ -51,7 +51,7 @@ var recent recentValues
 
 // share replaces the contents of v with equal values that share memory. v must be settable.
 func (r *recentValues) share(v reflect.Value) {
-	switch v.Kind() { //nolint:exhaustive // The other kinds are not shared.
+	switch v.Kind() {
 	case reflect.String:
 		if v.Len() > 0 && v.Len() <= maxSize {
 			r.shareString(v)
@@ -92,7 +92,7 @@ func (r *recentValues) shareString(v reflect.Value) {
 
 // sharedCopy returns a copy of a pointer, slice or map, and shares the elements of the copy.
 func (r *recentValues) sharedCopy(v reflect.Value) reflect.Value {
-	switch t := v.Type(); v.Kind() { //nolint:exhaustive // The default is a map.
+	switch t := v.Type(); v.Kind() {
 	case reflect.Pointer:
 		out := reflect.New(t.Elem())
 		out.Elem().Set(v.Elem())
@@ -104,7 +104,7 @@ func (r *recentValues) sharedCopy(v reflect.Value) reflect.Value {
 			r.share(out.Index(i))
 		}
 		return out
-	default:
+	default: // A map.
 		out := reflect.MakeMapWithSize(t, v.Len())
 		key, value := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
 		for entry := v.MapRange(); entry.Next(); {
@@ -123,7 +123,7 @@ func (r *recentValues) sharedCopy(v reflect.Value) reflect.Value {
 func hashOf(v reflect.Value, size *int) uint64 {
 	sum := uint64(v.Kind())
 	add := func(part reflect.Value) { sum = maphash.Comparable(seed, [2]uint64{sum, hashOf(part, size)}) }
-	switch v.Kind() { //nolint:exhaustive // Kubernetes objects rarely differ only in other kinds.
+	switch v.Kind() {
 	case reflect.String:
 		*size += v.Len()
 		return maphash.String(seed, v.String())

@@ -74,7 +74,7 @@ func startWatch(ctx context.Context, config *rest.Config, o *cache.Options, empt
 		return watch.NewEmptyWatch(), nil // Like client-go, which leaves the retry to the informer.
 	}
 	if err != nil {
-		return nil, err //nolint:wrapcheck // The informer inspects the error.
+		return nil, err // Not wrapped, because the informer inspects the error.
 	}
 	events := &eventDecoder{body: body, stream: jsontext.NewDecoder(body, lenient), empty: empty}
 	return watch.NewStreamWatcher(events, kerrors.NewClientErrorReporter(http.StatusInternalServerError, http.MethodGet, "ClientWatchDecoding")), nil

@@ -63,6 +63,9 @@ type Config struct {
 	TLSNames TLSNames
 	// DisableKeepAlives opens a new connection for each command.
 	DisableKeepAlives bool
+	// Disconnected, if set, is called when the server has closed the client's last open connection,
+	// as Kea does when it exits. It must not block, and is not called if Transport is set.
+	Disconnected func()
 	// Transport sends the requests. If it is nil, a transport is built from the fields above.
 	Transport http.RoundTripper
 	// Timeout limits each command. Zero means DefaultTimeout.
@@ -160,6 +163,9 @@ func NewClient(cfg Config) (*Client, error) {
 	if transport == nil {
 		t := newTransport(cfg, u)
 		c.recordAddress(t)
+		if cfg.Disconnected != nil {
+			reportDisconnects(t, cfg.Disconnected)
+		}
 		transport = t
 	}
 	if literal, err := netip.ParseAddr(u.Hostname()); err == nil {

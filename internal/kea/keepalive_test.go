@@ -40,3 +40,36 @@ func TestDisableKeepAlives(t *testing.T) {
 		t.Errorf("%d commands used %d connections", commands, got)
 	}
 }
+
+// TestDisconnected checks that only a connection that the server closes unannounced is reported.
+func TestDisconnected(t *testing.T) {
+	t.Parallel()
+	var announce atomic.Bool
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if announce.Load() {
+			w.Header().Set("Connection", "close")
+		}
+		_, _ = io.WriteString(w, `[{"result": 0, "arguments": {"pid": 1}}]`)
+	}))
+	defer server.Close()
+	disconnects := make(chan struct{}, 10)
+	client, err := kea.NewClient(kea.Config{URL: server.URL, Disconnected: func() { disconnects <- struct{}{} }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask := func(closes bool) {
+		announce.Store(closes)
+		if _, err := client.Status(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	ask(false)
+	client.Close()
+	ask(true)
+	ask(false)
+	if len(disconnects) > 0 {
+		t.Fatal("a connection that the client closed was reported")
+	}
+	server.CloseClientConnections()
+	<-disconnects
+}

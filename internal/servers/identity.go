@@ -57,7 +57,7 @@ func (id *identity) readInstance(ctx context.Context) error {
 // since the previous heartbeat, and another means that a second process has answered.
 func (id *identity) observe(ctx context.Context, st kea.Status, asked, answered time.Time) (restarted, another bool) {
 	last, now := id.process, processOf(st, asked, answered)
-	restarted = now.pid != last.pid || now.boot.after(last.boot, 0) || asked.Add(-st.Reload-time.Second).After(last.reload)
+	restarted = last.restartedBy(st, asked, answered)
 	another = now.isBeside(last) && !id.isSameProcess(ctx, now.pid)
 	id.process = now
 	return restarted, another

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -24,13 +25,16 @@ type loop struct {
 	stop context.CancelFunc
 	// tickNow asks the loop for a tick before it is due.
 	tickNow chan struct{}
+	// disconnects receives a value when the server has closed the client's connections.
+	disconnects chan struct{}
 	// probed is closed after the first attempt to read the server, successful or not.
 	probed chan struct{}
 	// rereads is set from a Reconfigure until the loop's next heartbeat.
 	rereads atomic.Bool
 
 	// The remaining fields belong to the loop's goroutine.
-	tick tick
+	tick  tick
+	watch restartWatch
 	// lastFullRead is when the latest probe began.
 	lastFullRead time.Time
 	// lastEnqueue is when the devices that wait for the server were last enqueued without a snapshot.
@@ -40,7 +44,10 @@ type loop struct {
 }
 
 func newLoop(s *Server) *loop {
-	return &loop{server: s, snapshots: newSnapshots(s), tickNow: make(chan struct{}, 1), probed: make(chan struct{})}
+	return &loop{
+		server: s, snapshots: newSnapshots(s),
+		tickNow: make(chan struct{}, 1), disconnects: make(chan struct{}, 1), probed: make(chan struct{}),
+	}
 }
 
 // run is the loop's goroutine. It performs each action that is due, until the context ends.
@@ -56,7 +63,10 @@ func (l *loop) run(ctx context.Context) {
 		case wait:
 			l.wait(ctx, until)
 		case checkLeases:
-			l.tick.overdue = s.checkLeases(ctx) != nil
+			l.tick.overdue = s.checkLeases(ctx) != nil || l.tick.overdue
+		case pollRestart:
+			l.tick.phase = tickEnded
+			l.pollRestart(ctx)
 		default:
 			l.advance(ctx, what)
 		}
@@ -71,6 +81,8 @@ func (l *loop) wait(ctx context.Context, until time.Time) {
 	case <-l.server.awaiting.added:
 	case <-l.tickNow:
 		l.tick.requested = true
+	case <-l.disconnects:
+		l.watch.disconnected(time.Now(), heartbeatGap(l.server.current.Load().interval))
 	case <-ctx.Done():
 	}
 }
@@ -79,6 +91,14 @@ func (l *loop) wait(ctx context.Context, until time.Time) {
 func (l *loop) requestTick() {
 	select {
 	case l.tickNow <- struct{}{}:
+	default:
+	}
+}
+
+// reportDisconnect tells the loop that the server has closed the client's connections.
+func (l *loop) reportDisconnect() {
+	select {
+	case l.disconnects <- struct{}{}:
 	default:
 	}
 }
@@ -141,6 +161,9 @@ func (l *loop) advance(ctx context.Context, what action) {
 		l.server.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
 		l.tick.phase = tickEnded
+		if errors.Is(err, syscall.ECONNREFUSED) && l.server.CheckUsable() == nil {
+			l.watch.begin(l.tick.ended) // Without keep-alives, this is the first sign of a restart.
+		}
 		l.server.failed(withoutCommand(err))
 	}
 	l.setProbed()
@@ -174,7 +197,7 @@ func (l *loop) act(ctx context.Context, what action) error {
 		s.Notify(s.takeOnReturn())
 	case save:
 		s.save(ctx)
-	case wait, checkLeases: // These are not part of a tick.
+	case wait, checkLeases, pollRestart: // These are not part of a tick.
 	}
 	return nil
 }
@@ -242,6 +265,7 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 		return false, err
 	}
 	answered := time.Now()
+	l.watch.end()
 	l.snapshots.roundTrip = min(cmp.Or(l.snapshots.roundTrip, answered.Sub(asked)), answered.Sub(asked))
 	first := s.identity.process.asked.IsZero()
 	restarted, another := s.identity.observe(ctx, st, asked, answered)

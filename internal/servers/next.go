@@ -27,6 +27,7 @@ const (
 	readSnapshot         action = "read snapshot"
 	enqueue              action = "enqueue"
 	checkLeases          action = "check leases"
+	pollRestart          action = "poll restart"
 	save                 action = "save"
 )
 
@@ -40,7 +41,7 @@ type tick struct {
 	// changed is set if Kea restarted or reloaded, or if the set was reconfigured.
 	changed bool
 	// requested is set if a caller asked for the next tick. overdue is set if a lease check was not
-	// answered.
+	// answered, or if a poll found that Kea is back.
 	requested, overdue bool
 }
 
@@ -71,6 +72,8 @@ type state struct {
 	enqueued time.Time
 	// leases is when the next lease check is due, and unsaved is when the next save is due.
 	leases, unsaved time.Time
+	// poll is when the next poll of the restartWatch is due.
+	poll time.Time
 }
 
 // next returns the action that is due now, or wait and the time until which to wait.
@@ -100,18 +103,26 @@ func (s state) next(now time.Time) (action, time.Time) {
 	if !s.leases.IsZero() && s.leases.Before(due) {
 		due, what = s.leases, checkLeases
 	}
+	if !s.poll.IsZero() && s.poll.Before(due) && !s.tick.overdue {
+		due, what = s.poll, pollRestart
+	}
 	if now.Before(due) {
 		return wait, due
 	}
 	return what, now
 }
 
+// heartbeatGap returns the regular time between two ticks.
+func heartbeatGap(interval time.Duration) time.Duration {
+	return max(interval/ticksPerSnapshot, minGap)
+}
+
 // nextTick returns when the next heartbeat is due.
 func (s state) nextTick(now time.Time) time.Time {
-	gap := max(s.interval/ticksPerSnapshot, minGap)
+	gap := heartbeatGap(s.interval)
 	switch {
 	case s.tick.overdue:
-		return now // The heartbeat finds out what is wrong.
+		return now // The heartbeat finds out what has happened.
 	case s.tick.requested:
 		gap = min(gap, max(minGap, 2*s.tick.took)) // Requested ticks use at most a third of Kea's time.
 	}
@@ -123,7 +134,7 @@ func (l *loop) state() state {
 	s := l.server
 	out := state{
 		tick: l.tick, usable: s.CheckUsable() == nil, interval: s.current.Load().interval, snapshotEvery: l.snapshots.every(),
-		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.nextSave(saveDelay),
+		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.nextSave(saveDelay), poll: l.watch.due,
 	}
 	if at, waits := s.nextLeaseCheck(); waits {
 		out.leases = at

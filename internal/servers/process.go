@@ -30,6 +30,13 @@ func processOf(st kea.Status, asked, answered time.Time) process {
 	}
 }
 
+// restartedBy reports whether a later status shows that Kea has restarted or reloaded since p
+// answered.
+func (p process) restartedBy(st kea.Status, asked, answered time.Time) bool {
+	now := processOf(st, asked, answered)
+	return now.pid != p.pid || now.boot.after(p.boot, 0) || asked.Add(-st.Reload-time.Second).After(p.reload)
+}
+
 // differs reports whether two heartbeats certainly found different processes.
 func (p process) differs(o process) bool {
 	return p.pid != o.pid || p.boot.after(o.boot, clockSlack) || o.boot.after(p.boot, clockSlack)

@@ -23,8 +23,10 @@ type settings struct {
 	// unpooled opens a new connection for each command. It is nil if the caller supplies the
 	// transport, and with it the connections.
 	unpooled *kea.Client
-	reading  snapshot.Options
-	persist  bool
+	// polling is the client of the restartWatch. It opens a new connection for each command.
+	polling *kea.Client
+	reading snapshot.Options
+	persist bool
 	// interval is the time between snapshots.
 	interval time.Duration
 	// err is why the server is unusable with this configuration, or nil.
@@ -76,7 +78,7 @@ func newServer(cfg ServerConfig, c Config, set *Set) (*Server, error) {
 
 // configure replaces the server's settings and clients.
 func (s *Server) configure(cfg ServerConfig, c Config) error {
-	cfg.Kea.Admit = s.admission.admit
+	cfg.Kea.Admit, cfg.Kea.Disconnected = s.admission.admit, s.loop.reportDisconnect
 	client, err := kea.NewClient(cfg.Kea)
 	if err != nil {
 		return fmt.Errorf("cannot use server %s: %w", cfg.Name, err)
@@ -93,9 +95,10 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 	if !cfg.Kea.ReadOnly {
 		next.reading.ProbeDatabase = client.ProbeDatabase
 	}
+	cfg.Kea.DisableKeepAlives, cfg.Kea.Disconnected = true, nil
+	next.polling, _ = kea.NewClient(observingAnswersOnly(cfg.Kea)) // The URL was accepted above.
 	if cfg.Kea.Transport == nil {
-		cfg.Kea.DisableKeepAlives = true
-		next.unpooled, _ = kea.NewClient(cfg.Kea) // The URL was accepted above.
+		next.unpooled, _ = kea.NewClient(cfg.Kea)
 	}
 	if last := s.current.Swap(next); last != nil {
 		last.client.Close()

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package servers
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// stoppable is a fixture with one Kea server that refuses connections while it is stopped.
+type stoppable struct {
+	*fixture
+
+	stopped atomic.Bool
+	// attempts counts all commands, and failures counts the failures that the metrics see.
+	attempts, failures atomic.Int64
+}
+
+// startStoppable starts a set, and returns one second after a heartbeat.
+func startStoppable(t *testing.T) *stoppable {
+	fx := &stoppable{fixture: newFixture(t, 1)}
+	fx.config.Servers[0].Kea.Transport = fx
+	fx.config.Servers[0].Kea.Observe = func(_ string, _ time.Duration, err error) {
+		if IsUnavailable(err) {
+			fx.failures.Add(1)
+		}
+	}
+	fx.start()
+	fx.tick(time.Minute + time.Second)
+	return fx
+}
+
+// RoundTrip passes a command to Kea unless Kea is stopped.
+func (fx *stoppable) RoundTrip(r *http.Request) (*http.Response, error) {
+	fx.attempts.Add(1)
+	if fx.stopped.Load() {
+		return nil, syscall.ECONNREFUSED
+	}
+	return fx.keas[0].RoundTrip(r)
+}
+
+func (fx *stoppable) disconnect() { fx.set.All()[0].loop.reportDisconnect() }
+
+// attemptsDuring lets time pass, and returns the number of commands in that time.
+func (fx *stoppable) attemptsDuring(d time.Duration) int64 {
+	before := fx.attempts.Load()
+	fx.tick(d)
+	return fx.attempts.Load() - before
+}
+
+// restartAfter keeps Kea stopped for a while, and checks how soon the new process is read.
+func (fx *stoppable) restartAfter(outage, within time.Duration) {
+	fx.t.Helper()
+	fx.tick(outage)
+	fx.keas[0].Restart()
+	fx.stopped.Store(false)
+	started := time.Now()
+	fx.tick(within)
+	if read := fx.set.Mirror.LastSnapshot("kea1"); read.Before(started) {
+		fx.t.Errorf("after an outage of %s, Kea was not read within %s", outage, within)
+	}
+}
+
+func TestRestartIsReadPromptly(t *testing.T) {
+	for name, tc := range map[string]struct {
+		keepAlive      bool
+		outage, within time.Duration
+	}{
+		"BetweenHeartbeats":    {keepAlive: true, outage: 1250 * time.Millisecond, within: minPollGap},
+		"AfterFailedHeartbeat": {keepAlive: true, outage: 7250 * time.Millisecond, within: minPollGap},
+		"AfterAMinute":         {keepAlive: true, outage: time.Minute, within: 600 * time.Millisecond},
+		"AfterTheWatch":        {keepAlive: true, outage: time.Hour, within: 5 * time.Second},
+		"WithoutKeepAlives":    {outage: 7250 * time.Millisecond, within: minPollGap},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := startStoppable(t)
+				fx.stopped.Store(true)
+				if tc.keepAlive {
+					fx.disconnect()
+				}
+				fx.restartAfter(tc.outage, tc.within)
+			})
+		})
+	}
+}
+
+// TestShortRestartsAreNoOutage checks that unanswered polls affect neither the status nor the
+// metrics, and do not count as flapping.
+func TestShortRestartsAreNoOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := startStoppable(t)
+		fx.takeNotified()
+		for range flapsAllowed + 3 {
+			fx.stopped.Store(true)
+			fx.disconnect()
+			fx.restartAfter(1250*time.Millisecond, minPollGap)
+			fx.tick(11 * time.Second)
+		}
+		if fx.takeNotified().Servers || fx.failures.Load() > 0 {
+			t.Errorf("the status changed, or the metrics counted %d failures", fx.failures.Load())
+		}
+	})
+}
+
+func TestWatchCost(t *testing.T) {
+	t.Run("LongOutage", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			fx := startStoppable(t)
+			fx.stopped.Store(true)
+			fx.disconnect()
+			if got := fx.attemptsDuring(maxWatch + 2*time.Second); got > 400 {
+				t.Errorf("got %d connection attempts during the watch, want at most 400", got)
+			}
+			if got := fx.attemptsDuring(time.Minute); got != 24 {
+				t.Errorf("got %d connection attempts per minute after the watch, want 2 for each of 12 heartbeats", got)
+			}
+		})
+	})
+	t.Run("ProxyClosesIdleConnections", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			fx := startStoppable(t)
+			idle := fx.attemptsDuring(time.Minute)
+			var got int64
+			for range 12 {
+				got -= fx.attempts.Load()
+				fx.disconnect()
+				fx.tick(5 * time.Second)
+				got += fx.attempts.Load()
+			}
+			if got != idle+1 {
+				t.Errorf("got %d commands, want %d and one poll after the first disconnect", got, idle)
+			}
+		})
+	})
+	t.Run("KeaHangs", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			fx := startStoppable(t)
+			fx.keas[0].Fail(keatest.Fault{Kind: keatest.Hang})
+			before := fx.attempts.Load()
+			fx.disconnect()
+			// One poll times out, and then both attempts of the heartbeat.
+			fx.tick(3*kea.DefaultTimeout + time.Second)
+			if got, state := fx.attempts.Load()-before, fx.set.Servers()[0].State; got != 3 || state != Down {
+				t.Errorf("the server is %s after %d commands, want Down after 3", state, got)
+			}
+		})
+	})
+}
+
+// TestRestartOfRealKea checks that Kea's exit is noticed without a heartbeat, of which the next is
+// due in ten minutes.
+func TestRestartOfRealKea(t *testing.T) {
+	for name, tc := range map[string]struct {
+		family kea.Family
+		stop   func(*testenv.Kea)
+	}{
+		"DHCPv4Stops":   {kea.DHCPv4, (*testenv.Kea).Stop},
+		"DHCPv6Crashes": {kea.DHCPv6, (*testenv.Kea).Kill},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			prefix := [...]string{kea.DHCPv4: "10.64.0.0/24", kea.DHCPv6: "2001:db8::/64"}[tc.family]
+			k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: tc.family == kea.DHCPv6, Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})
+			set := run(t, Config{Interval: time.Hour, Servers: []ServerConfig{{Name: "kea", Kea: kea.Config{URL: k.URL, Family: tc.family}}}})
+			awaitSnapshot := func(after time.Time) {
+				testenv.Eventually(t, "a snapshot", func(context.Context) error {
+					if st := set.Servers()[0]; !st.LastRead.After(after) {
+						return errors.Join(errors.New("the server has not been read"), st.Err)
+					}
+					return nil
+				})
+			}
+			awaitSnapshot(time.Time{})
+			tc.stop(k)
+			stopped := time.Now()
+			k.Start(t)
+			awaitSnapshot(stopped)
+		})
+	}
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+const (
+	// maxRestart limits the fleet to the size that the target applies to.
+	maxRestart = 1000
+	// renewalTimeout is how long a client waits for an answer, and renewalPause is how long it waits
+	// after a NAK. Both limit the precision of the figure.
+	renewalTimeout = 20 * time.Millisecond
+	renewalPause   = 5 * time.Millisecond
+)
+
+// BenchmarkRestart measures how long a restarted Kea refuses the renewals of reserved clients.
+func BenchmarkRestart(b *testing.B) { measure(b, restart) }
+
+// restart pins machines, kills and starts Kea, and renews the machines' leases. The subnet has no
+// pool, so Kea answers with a NAK until it has the machine's reservation again.
+func restart(b *testing.B, n int) *report {
+	b.Helper()
+	began := time.Now()
+	n = min(n, maxRestart)
+	w := newWorld(b, n)
+	relay := w.addRelay()
+	r := &report{section: "Restart", machines: n, about: w.about()}
+	fmt.Fprintln(os.Stdout, r.about)
+	w.startProvider()
+	w.awaitReady(w.make(n), n)
+	before := w.quiet()
+
+	stop := w.profile("restart")
+	w.kea.Kill()
+	var seen renewals
+	var clients errgroup.Group
+	clients.Go(func() error { return seen.renewAll(b.Context(), relay, n) })
+	w.kea.Start(b)
+	if err := clients.Wait(); err != nil {
+		b.Fatal(err)
+	}
+	stop()
+	spent := w.spentSince(before)
+	r.step("restart", []row{
+		{
+			what: "Time from Kea's first DHCP answer to its last NAK", aim: "1 s",
+			got: fmt.Sprintf("%.2f s (%d NAKs)", seen.lastNAK.Sub(seen.first).Seconds(), seen.naks),
+		},
+		{what: "Provider CPU for the restore", got: fmt.Sprintf("%.2f s", spent.cpu[providerProgram])},
+		{what: "Kea commands per restored reservation", got: each(spent.commands, n)},
+		{what: "API writes for the restore", got: fmt.Sprintf("%.0f", total(spent.writes))},
+	})
+	r.took = time.Since(began)
+	return r
+}
+
+// addRelay replaces Kea with a Kea that has the same URL and leases, and serves a relay.
+func (w *world) addRelay() *testenv.Relay {
+	w.b.Helper()
+	relay, options := testenv.NewRelay(w.b, 1), w.keaOptions()
+	relay.Configure(0, &options)
+	options.Port = w.kea.Port
+	w.kea.Stop()
+	kea, stop, err := testenv.NewKea(w.kea.Dir, options)
+	if err != nil {
+		w.b.Fatal(err)
+	}
+	w.b.Cleanup(stop)
+	w.kea = kea
+	return relay
+}
+
+// renewals records Kea's answers. Without a NAK, lastNAK equals first.
+type renewals struct {
+	first, lastNAK time.Time
+	naks           int
+}
+
+// renewAll renews the lease of each machine in turn, and repeats a renewal until Kea acknowledges
+// it. The provider restores in random order, so the renewals soon wait at one of the last machines
+// to be restored, and add little load.
+func (r *renewals) renewAll(ctx context.Context, relay *testenv.Relay, machines int) error {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	defer cancel()
+	for i := 0; i < machines; {
+		err := relay.Renew(macOf(i), netip.MustParseAddr(addressOf(i)), renewalTimeout)
+		if r.first.IsZero() && !errors.Is(err, testenv.ErrNoAnswer) {
+			r.first = time.Now()
+			r.lastNAK = r.first
+		}
+		switch {
+		case err == nil:
+			i++
+		case ctx.Err() != nil:
+			return fmt.Errorf("cannot renew the lease of machine %d: %w", i, err)
+		case errors.Is(err, testenv.ErrNAK):
+			r.lastNAK = time.Now()
+			r.naks++
+			time.Sleep(renewalPause)
+		}
+	}
+	return nil
+}

@@ -22,6 +22,7 @@
 // Each part has one job and its own state:
 //
 //	loop             decides what is due, and sends heartbeats (loop.go, next.go)
+//	restartWatch     schedules the polls of a server that seems to be restarting (restart.go)
 //	snapshots        runs the snapshot.Reader, and calls the restorers (snapshot.go)
 //	catchUp          enqueues the devices of a returning server gradually (catchup.go)
 //	identity         detects restarts and load balancers (identity.go)
@@ -50,7 +51,8 @@
 // after an outage (catchup.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
 // Its next action is a pure function of the server's state and the time (next.go). The loop bypasses
 // the semaphore, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
-// the devices that wait for a lease (leases.go).
+// the devices that wait for a lease (leases.go). After the server has closed or refused a
+// connection, the loop also polls its status for a limited time (restart.go).
 //
 // # Saving
 //

@@ -11,7 +11,8 @@ import (
 
 const (
 	// ticksPerSnapshot is the number of heartbeats per snapshot interval. At the default interval
-	// of 30s, one small command every 5s detects a restart of Kea.
+	// of 30s, one small command every 5s detects a reload of Kea, and any restart that the
+	// restartWatch misses.
 	ticksPerSnapshot = 6
 	// minGap is the minimum time between two ticks, and between two lease checks.
 	minGap = 200 * time.Millisecond

@@ -19,10 +19,11 @@ import (
 const (
 	// maxRestart limits the fleet to the size that the target applies to.
 	maxRestart = 1000
-	// renewalTimeout is how long a client waits for an answer, and renewalPause is how long it waits
-	// after a NAK. Both limit the precision of the figure.
-	renewalTimeout = 20 * time.Millisecond
-	renewalPause   = 5 * time.Millisecond
+	// renewalTimeout is how long a client waits for an answer. It is generous, because a NAK that
+	// arrives later is not counted.
+	renewalTimeout = time.Second
+	// renewalPause is the time between two attempts, and therefore the precision of the figure.
+	renewalPause = 5 * time.Millisecond
 )
 
 // BenchmarkRestart measures how long a restarted Kea refuses the renewals of reserved clients.
@@ -52,6 +53,9 @@ func restart(b *testing.B, n int) *report {
 		b.Fatal(err)
 	}
 	stop()
+	if seen.naks == 0 {
+		b.Fatal("Kea sent no NAK, so the renewals cannot have reached Kea during the restore: run the benchmark on an idle computer")
+	}
 	spent := w.spentSince(before)
 	r.step("restart", []row{
 		{
@@ -60,7 +64,7 @@ func restart(b *testing.B, n int) *report {
 		},
 		{what: "Provider CPU for the restore", got: fmt.Sprintf("%.2f s", spent.cpu[providerProgram])},
 		{what: "Kea commands per restored reservation", got: each(spent.commands, n)},
-		{what: "API writes for the restore", got: fmt.Sprintf("%.0f", total(spent.writes))},
+		{what: "API writes for the restore", got: counted(spent.writes)},
 	})
 	r.took = time.Since(began)
 	return r
@@ -82,7 +86,7 @@ func (w *world) addRelay() *testenv.Relay {
 	return relay
 }
 
-// renewals records Kea's answers. Without a NAK, lastNAK equals first.
+// renewals records Kea's answers.
 type renewals struct {
 	first, lastNAK time.Time
 	naks           int
@@ -94,12 +98,9 @@ type renewals struct {
 func (r *renewals) renewAll(ctx context.Context, relay *testenv.Relay, machines int) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
+	r.first = firstAnswer(ctx, relay)
 	for i := 0; i < machines; {
-		err := relay.Renew(macOf(i), netip.MustParseAddr(addressOf(i)), renewalTimeout)
-		if r.first.IsZero() && !errors.Is(err, testenv.ErrNoAnswer) {
-			r.first = time.Now()
-			r.lastNAK = r.first
-		}
+		err := renew(relay, i)
 		switch {
 		case err == nil:
 			i++
@@ -112,4 +113,28 @@ func (r *renewals) renewAll(ctx context.Context, relay *testenv.Relay, machines 
 		}
 	}
 	return nil
+}
+
+// firstAnswer sends overlapping renewals, and returns the time of Kea's first answer.
+func firstAnswer(ctx context.Context, relay *testenv.Relay) time.Time {
+	ctx, answered := context.WithCancel(ctx)
+	defer answered()
+	tick := time.NewTicker(renewalPause)
+	defer tick.Stop()
+	for {
+		go func() {
+			if !errors.Is(renew(relay, 0), testenv.ErrNoAnswer) {
+				answered()
+			}
+		}()
+		select {
+		case <-ctx.Done():
+			return time.Now()
+		case <-tick.C:
+		}
+	}
+}
+
+func renew(relay *testenv.Relay, machine int) error {
+	return relay.Renew(macOf(machine), netip.MustParseAddr(addressOf(machine)), renewalTimeout)
 }

@@ -43,9 +43,10 @@ func (p process) differs(o process) bool {
 }
 
 // isBeside reports whether p is a different process that was already running when the previous
-// process answered. In that case p did not replace the previous process.
+// process answered. In that case p did not replace the previous process. Kea subtracts two times
+// in whole seconds, so a process that has just started can report an uptime of one second.
 func (p process) isBeside(last process) bool {
-	return last.pid != 0 && p.differs(last) && p.boot.latest.Before(last.asked)
+	return last.pid != 0 && p.differs(last) && p.boot.latest.Add(time.Second).Before(last.asked)
 }
 
 // span is the period within which an event happened.

@@ -95,6 +95,19 @@ func TestRestartIsReadPromptly(t *testing.T) {
 	}
 }
 
+// TestQuickRestartIsNoBalancer checks a process that starts just after a heartbeat, and whose uptime
+// Kea rounds up.
+func TestQuickRestartIsNoBalancer(t *testing.T) {
+	heartbeat := time.Date(2026, 1, 1, 0, 0, 0, 5e8, time.UTC)
+	poll := heartbeat.Add(600 * time.Millisecond)
+	last := processOf(kea.Status{PID: 1, Uptime: time.Hour}, heartbeat, heartbeat)
+	for uptime, want := range map[time.Duration]bool{time.Second: false, 2 * time.Second: true} {
+		if got := processOf(kea.Status{PID: 2, Uptime: uptime}, poll, poll).isBeside(last); got != want {
+			t.Errorf("isBeside with an uptime of %s: got %t, want %t", uptime, got, want)
+		}
+	}
+}
+
 // TestShortRestartsAreNoOutage checks that unanswered polls affect neither the status nor the
 // metrics, and do not count as flapping.
 func TestShortRestartsAreNoOutage(t *testing.T) {

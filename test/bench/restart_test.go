@@ -76,6 +76,7 @@ func (w *world) addRelay() *testenv.Relay {
 	relay, options := testenv.NewRelay(w.b, 1), w.keaOptions()
 	relay.Configure(0, &options)
 	options.Port = w.kea.Port
+	options.Extra["authoritative"] = true // Otherwise Kea ignores a renewal outside its pools.
 	w.kea.Stop()
 	kea, stop, err := testenv.NewKea(w.kea.Dir, options)
 	if err != nil {

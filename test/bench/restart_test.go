@@ -29,8 +29,9 @@ const (
 // BenchmarkRestart measures how long a restarted Kea refuses the renewals of reserved clients.
 func BenchmarkRestart(b *testing.B) { measure(b, restart) }
 
-// restart pins machines, kills and starts Kea, and renews the machines' leases. The subnet has no
-// pool, so Kea answers with a NAK until it has the machine's reservation again.
+// restart pins machines, kills and starts Kea, and renews the machines' leases. The pool admits only
+// clients with a reservation, so Kea answers with a NAK until it has the machine's reservation again.
+// Kea would acknowledge a renewal in an open pool, and ignore a renewal outside all pools.
 func restart(b *testing.B, n int) *report {
 	b.Helper()
 	began := time.Now()
@@ -70,13 +71,14 @@ func restart(b *testing.B, n int) *report {
 	return r
 }
 
-// addRelay replaces Kea with a Kea that has the same URL and leases, and serves a relay.
+// addRelay replaces Kea with a Kea that has the same URL and leases, serves a relay, and has a
+// pool for clients with a reservation.
 func (w *world) addRelay() *testenv.Relay {
 	w.b.Helper()
 	relay, options := testenv.NewRelay(w.b, 1), w.keaOptions()
 	relay.Configure(0, &options)
 	options.Port = w.kea.Port
-	options.Extra["authoritative"] = true // Otherwise Kea ignores a renewal outside its pools.
+	options.Subnets[0].Extra = object{"pools": []object{{"pool": prefix, "client-classes": []string{"KNOWN"}}}}
 	w.kea.Stop()
 	kea, stop, err := testenv.NewKea(w.kea.Dir, options)
 	if err != nil {

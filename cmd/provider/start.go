@@ -47,7 +47,7 @@ type startCommand struct {
 	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile."`
 	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile."`
 
-	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of KeaReservation reconciles per second. The rate limit for Kubernetes API requests is derived from this value."`
+	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
 	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the KeaReservation workers."`
 
 	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
@@ -81,7 +81,6 @@ type startCommand struct {
 
 // Run runs the controllers until ctx is canceled.
 func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
-	limitGarbage()
 	level, err := logLevel(c.LogLevel, c.Debug)
 	if err != nil {
 		return err
@@ -132,6 +131,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	go adaptGarbageLimit(ctx)
 	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}
@@ -177,6 +177,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
+		NewCache:                      cached.WithFastWatches(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}),
 		Cache: cache.Options{
 			DefaultTransform:         cached.Share,
 			ByObject:                 map[client.Object]cache.ByObject{&corev1.Secret{}: {Transform: providerconfig.StripSecret}},

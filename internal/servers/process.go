@@ -30,15 +30,23 @@ func processOf(st kea.Status, asked, answered time.Time) process {
 	}
 }
 
+// restartedBy reports whether a later status shows that Kea has restarted or reloaded since p
+// answered.
+func (p process) restartedBy(st kea.Status, asked, answered time.Time) bool {
+	now := processOf(st, asked, answered)
+	return now.pid != p.pid || now.boot.after(p.boot, 0) || asked.Add(-st.Reload-time.Second).After(p.reload)
+}
+
 // differs reports whether two heartbeats certainly found different processes.
 func (p process) differs(o process) bool {
 	return p.pid != o.pid || p.boot.after(o.boot, clockSlack) || o.boot.after(p.boot, clockSlack)
 }
 
 // isBeside reports whether p is a different process that was already running when the previous
-// process answered. In that case p did not replace the previous process.
+// process answered. In that case p did not replace the previous process. Kea subtracts two times
+// in whole seconds, so a process that has just started can report an uptime of one second.
 func (p process) isBeside(last process) bool {
-	return last.pid != 0 && p.differs(last) && p.boot.latest.Before(last.asked)
+	return last.pid != 0 && p.differs(last) && p.boot.latest.Add(time.Second).Before(last.asked)
 }
 
 // span is the period within which an event happened.

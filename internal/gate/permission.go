@@ -89,13 +89,9 @@ func (a *access) allowed(ctx context.Context, p Permission) (bool, error) {
 	return got.Status.Allowed, nil
 }
 
-// Remedies for missing permissions.
-var (
-	// ApplyClusterRole is for the permissions that Crossplane does not grant.
-	ApplyClusterRole, _ = remedies(os.Getenv("REVISION_NAME"))
-	// RemedyForOwnKinds is for the permissions that Crossplane grants.
-	_, RemedyForOwnKinds = remedies(os.Getenv("REVISION_NAME"))
-)
+// ApplyClusterRole is the remedy for missing permissions that Crossplane does not grant, and
+// RemedyForOwnKinds is the remedy for permissions that it does grant.
+var ApplyClusterRole, RemedyForOwnKinds = remedies(os.Getenv("REVISION_NAME")) //nolint:revive // One call returns both.
 
 // remedies returns the values of ApplyClusterRole and RemedyForOwnKinds. revision is empty when the
 // provider runs without Crossplane, where all permissions come from the same manifests.

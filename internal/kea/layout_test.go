@@ -4,8 +4,9 @@ package kea
 
 import (
 	"fmt"
-	"github.com/go-json-experiment/json"
 	"testing"
+
+	"github.com/go-json-experiment/json"
 )
 
 func TestLayoutContainsServersOfOtherLevels(t *testing.T) {

@@ -3,12 +3,16 @@
 package lifecycle
 
 import (
+	"maps"
+	"sync"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"golang.org/x/time/rate"
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 const (
@@ -22,15 +26,34 @@ const (
 // always pass.
 type quietRecorder struct {
 	recorder           event.Recorder
-	updates, adoptions *rate.Limiter
+	updates, adoptions *eventLimits
 }
 
 func newQuietRecorder(r event.Recorder) quietRecorder {
-	return quietRecorder{
-		recorder:  r,
-		updates:   rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
-		adoptions: rate.NewLimiter(rate.Every(eventPeriod), eventBurst),
+	return quietRecorder{recorder: r, updates: newEventLimits(), adoptions: newEventLimits()}
+}
+
+// eventLimits limits the events of each tenant separately, so that one tenant's migration does not
+// suppress the events of another. It is safe for concurrent use.
+type eventLimits struct {
+	mu       sync.Mutex // guards limiters
+	limiters map[connection.Ref]*rate.Limiter
+}
+
+func newEventLimits() *eventLimits {
+	return &eventLimits{limiters: map[connection.Ref]*rate.Limiter{}}
+}
+
+func (l *eventLimits) allow(mg Resource) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	key := tenant(connection.RefOf(mg))
+	if l.limiters[key] == nil {
+		// A limiter that has recovered is the same as a new one, and its tenant may no longer exist.
+		maps.DeleteFunc(l.limiters, func(_ connection.Ref, other *rate.Limiter) bool { return other.Tokens() >= eventBurst })
+		l.limiters[key] = rate.NewLimiter(rate.Every(eventPeriod), eventBurst)
 	}
+	return l.limiters[key].Allow()
 }
 
 // Event implements event.Recorder.
@@ -46,9 +69,9 @@ func (r quietRecorder) allows(mg Resource, reason event.Reason) bool {
 	case "CreatedExternalResource":
 		return false // The Ready condition reports the creation.
 	case "UpdatedExternalResource":
-		return r.updates.Allow() // A restart of Kea can cause an update of every resource.
+		return r.updates.allow(mg) // A restart of Kea can cause an update of every resource.
 	case reasonAdopted:
-		return r.adoptions.Allow()
+		return r.adoptions.allow(mg)
 	case "ReconciliationPaused":
 		return mg.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcilePaused
 	default:

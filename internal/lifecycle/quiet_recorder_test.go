@@ -8,10 +8,12 @@ import (
 	"testing/synctest"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestEventLimits checks that updates and adoptions have separate limits, and warnings have none.
+// TestEventLimits checks that updates and adoptions have separate limits for each tenant, and
+// that warnings have none.
 func TestEventLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, r := &fixture{}, newThing()
@@ -21,11 +23,13 @@ func TestEventLimits(t *testing.T) {
 				recorder.WithAnnotations().Event(r, e)
 			}
 		}
+		r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Name: "another"})
+		recorder.Event(r, Adopted(r, "subnet"))
 		got := map[event.Reason]int{}
 		for _, reason := range p.events {
 			got[reason]++
 		}
-		want := map[event.Reason]int{"UpdatedExternalResource": eventBurst, reasonAdopted: eventBurst, "Failed": 100}
+		want := map[event.Reason]int{"UpdatedExternalResource": eventBurst, reasonAdopted: eventBurst + 1, "Failed": 100}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("events: -want, +got:\n%s", diff)
 		}

@@ -23,7 +23,7 @@ spec:
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: Provider configuration {{ $labels.config }} is down for {{ $labels.daemon }}, so no reservations can be created in that daemon
+        summary: Provider configuration {{ $labels.config }} is down{{ with $labels.daemon }} ({{ . }}){{ end }}, so no reservations can be created
         runbook: "Read the provider configuration's Ready condition, and look up its reason in docs/reference/conditions.md#providerconfig-conditions."
 
     - alert: KeaServerDown
@@ -31,7 +31,7 @@ spec:
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of the provider configuration {{ $labels.config }} is unreachable or unusable
+        summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of the provider configuration {{ $labels.config }} is unreachable or unusable
         runbook: "The provider configuration's Healthy condition shows the cause. Deletions wait until the server is back. See docs/several-servers.md#while-a-server-is-down."
 
     # The provider reads each server once per snapshotInterval, and can stretch that interval up to
@@ -43,7 +43,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
+        summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} was last read {{ $value | humanizeDuration }} ago, so the provider may be missing changes
         runbook: "Give the provider more CPU, or shard the provider configurations across several processes. See docs/operations.md#memory-and-time."
 
     - alert: KeaHADegraded
@@ -51,7 +51,7 @@ spec:
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: Server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
+        summary: Server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} has been in the high availability state {{ $labels.state }} for over an hour
         runbook: "Check the partner server, and search Kea's log for messages that begin with HA_. If the state is terminated, fix the cause and then restart both servers."
 
     - alert: KeaReservationsNotReady
@@ -118,7 +118,7 @@ spec:
       for: 1h
       labels: {severity: info}
       annotations:
-        summary: "The number of devices with orphaned reservations in {{ $labels.config }} ({{ $labels.daemon }}) has risen to {{ $value }} within the last day"
+        summary: "The number of devices with orphaned reservations in {{ $labels.config }}{{ with $labels.daemon }} ({{ . }}){{ end }} has risen to {{ $value }} within the last day"
         runbook: "Run `/provider orphans` in the provider's pod to list the reservations whose resource no longer exists. To keep or remove them, see docs/operations.md#orphans."
 
     - alert: KeaCommandsFail
@@ -129,5 +129,5 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }} ({{ $labels.daemon }}) of {{ $labels.config }} are failing"
+        summary: "{{ $value | humanizePercentage }} of {{ $labels.command }} commands to server {{ $labels.server }}{{ with $labels.daemon }} ({{ . }}){{ end }} of {{ $labels.config }} are failing"
         runbook: "Find Kea's error in the provider's log, or in the conditions and events of the KeaReservations or KeaReservation6s. See docs/reference/conditions.md#troubleshooting."

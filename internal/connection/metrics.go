@@ -25,12 +25,13 @@ const (
 	labelServer = "server"
 )
 
-// DaemonLabel returns the value of the daemon label in metrics: dhcp4 or dhcp6.
-func DaemonLabel(family kea.Family) string {
-	if family == kea.DHCPv6 {
+// DaemonLabel returns the value of the daemon label in metrics. It is empty for kea-dhcp4. Prometheus
+// drops an empty label, so those series keep the label sets that users' queries match on.
+func DaemonLabel(f kea.Family) string {
+	if f == kea.DHCPv6 {
 		return "dhcp6"
 	}
-	return "dhcp4"
+	return ""
 }
 
 // commandDuration counts the commands to each server by duration and result.

@@ -341,20 +341,20 @@ func TestGauges(t *testing.T) {
 	})
 
 	got := gauges(t, sets)
-	const age = "provider_kea_mirror_age_seconds config=a daemon=dhcp4 server=kea1"
+	const age = "provider_kea_mirror_age_seconds config=a daemon= server=kea1"
 	if s, known := got[age]; !known || s < 0 || s > time.Hour.Seconds() {
 		t.Errorf("the mirror is %v s old, known: %t", s, known)
 	}
 	delete(got, age)
 	want := map[string]float64{
-		"provider_kea_config_up config=a daemon=dhcp4":                                                      1,
-		"provider_kea_config_up config=broken daemon=dhcp4":                                                 0,
-		"provider_kea_server_up config=a daemon=dhcp4 server=kea1":                                          1,
-		"provider_kea_server_up config=a daemon=dhcp4 server=kea2":                                          0,
-		"provider_kea_server_ha_state config=a daemon=dhcp4 server=kea1 state=hot-standby":                  2,
-		"provider_kea_server_ha_state config=a daemon=dhcp4 server=kea1 state=other":                        1,
-		"provider_kea_reservations config=a daemon=dhcp4 server=kea1":                                       2,
-		"provider_kea_subnets config=a daemon=dhcp4 server=kea1":                                            1,
+		"provider_kea_config_up config=a daemon=":                                                      1,
+		"provider_kea_config_up config=broken daemon=":                                                 0,
+		"provider_kea_server_up config=a daemon= server=kea1":                                          1,
+		"provider_kea_server_up config=a daemon= server=kea2":                                          0,
+		"provider_kea_server_ha_state config=a daemon= server=kea1 state=hot-standby":                  2,
+		"provider_kea_server_ha_state config=a daemon= server=kea1 state=other":                        1,
+		"provider_kea_reservations config=a daemon= server=kea1":                                       2,
+		"provider_kea_subnets config=a daemon= server=kea1":                                            1,
 		"provider_kea_keareservation_conditions condition=Ready config=a reason=AwaitingLease status=False": 3,
 		"provider_kea_keareservation_conditions condition=Ready config= reason=AwaitingLease status=False":  2,
 	}
@@ -363,7 +363,7 @@ func TestGauges(t *testing.T) {
 	}
 
 	sets.Fail(ref, errors.New("no Secret"))
-	if up := gauges(t, sets)["provider_kea_config_up config=a daemon=dhcp4"]; up != 0 {
+	if up := gauges(t, sets)["provider_kea_config_up config=a daemon="]; up != 0 {
 		t.Error("a configuration whose Secret is gone should not be up, although its set runs")
 	}
 	sets.Close(ref)

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -310,7 +311,7 @@ func (s *suite) awaitMetric(name, labels string, value int) {
 	})
 }
 
-func (s *suite) daemonLabel() string { return s.family.Name(`daemon="dhcp4"`) }
+func (s *suite) daemonLabel() string { return fmt.Sprintf("daemon=%q", connection.DaemonLabel(s.family)) }
 
 // awaitOrphans waits for a number of orphans in the status and in the metric.
 func (s *suite) awaitOrphans(want int) {

@@ -186,7 +186,8 @@ func reservation6Kind() lifecycleKind {
 		return addOrUpdate(ctx, c, r)
 	}
 	k.orphans = func(s v1alpha1.ProviderConfigStatus) int64 { return s.DHCP6.Orphans }
-	k.orphanRow = mac + " " + ip6("50") + " 1 kea1 memory"
+	k.orphanHeader += " KIND"
+	k.orphanRow = mac + " " + ip6("50") + " 1 kea1 memory KeaReservation6"
 	return k
 }
 

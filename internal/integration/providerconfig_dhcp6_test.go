@@ -76,7 +76,7 @@ func TestDHCP6Servers(t *testing.T) {
 	fx.awaitGone(r4)
 	fx.awaitEmpty()
 	metrics, err := fx.provider.scrape(t.Context())
-	for _, want := range []string{`config_up{config=%q,daemon="dhcp4"} 1`, `config_up{config=%q,daemon="dhcp6"} 0`, `server_up{config=%q,daemon="dhcp6",server="kea1"} 0`} {
+	for _, want := range []string{`config_up{config=%q,daemon=""} 1`, `config_up{config=%q,daemon="dhcp6"} 0`, `server_up{config=%q,daemon="dhcp6",server="kea1"} 0`} {
 		if want = fmt.Sprintf("provider_kea_"+want, fx.namespace); !strings.Contains(metrics, want) {
 			t.Errorf("the metrics lack %s (error: %v)", want, err)
 		}

@@ -170,15 +170,15 @@ tests:
 
 - name: A kea-dhcp4 that is up does not hide a kea-dhcp6 of the same name that is down. KeaReservation6s have their own alerts.
   input_series:
-  - {series: 'provider_kea_config_up{config="a",daemon="dhcp4"}', values: 1x600}
+  - {series: 'provider_kea_config_up{config="a"}', values: 1x600}
   - {series: 'provider_kea_config_up{config="a",daemon="dhcp6"}', values: 0x600}
-  - {series: 'provider_kea_server_up{config="a",daemon="dhcp4",server="kea1"}', values: 1x600}
+  - {series: 'provider_kea_server_up{config="a",server="kea1"}', values: 1x600}
   - {series: 'provider_kea_server_up{config="a",daemon="dhcp6",server="kea1"}', values: 0x600}
-  - {series: 'provider_kea_mirror_age_seconds{config="a",daemon="dhcp4",server="kea1"}', values: 10x600}
+  - {series: 'provider_kea_mirror_age_seconds{config="a",server="kea1"}', values: 10x600}
   - {series: 'provider_kea_mirror_age_seconds{config="a",daemon="dhcp6",server="kea1"}', values: 0+300x600}
-  - {series: 'provider_kea_command_duration_seconds_count{config="a",daemon="dhcp4",server="kea1",command="status-get",result="ok"}', values: 0+60x600}
+  - {series: 'provider_kea_command_duration_seconds_count{config="a",server="kea1",command="status-get",result="ok"}', values: 0+60x600}
   - {series: 'provider_kea_command_duration_seconds_count{config="a",daemon="dhcp6",server="kea1",command="status-get",result="error"}', values: 0+60x600}
-  - {series: 'provider_kea_orphans{config="a",daemon="dhcp4"}', values: 3x600}
+  - {series: 'provider_kea_orphans{config="a"}', values: 3x600}
   - {series: 'provider_kea_orphans{config="a",daemon="dhcp6"}', values: 0x600}
   - {series: 'provider_kea_keareservation6_conditions{config="a",condition="Ready",status="False",reason="AddressConflict"}', values: 2x600}
   - {series: 'provider_kea_keareservation6_conditions{config="a",condition="Ready",status="False",reason="AwaitingLease"}', values: 2x600}

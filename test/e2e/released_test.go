@@ -240,14 +240,19 @@ func (w *world) watchLease(t *testing.T) func() {
 	}
 }
 
-// metricNames are the documented metrics of the provider's pod, with the names of their labels.
+// metricNames are the documented metrics of the provider's pod, with the names of their labels. Like
+// Prometheus, it drops labels whose value is empty.
 func (w *world) metricNames(t *testing.T) map[string]bool {
 	t.Helper()
-	value := regexp.MustCompile(`"([^"\\]|\\.)*"`)
+	label := regexp.MustCompile(`(\w+)="(?:[^"\\]|\\.)+"`)
 	out := map[string]bool{}
 	for name := range w.metrics(t) {
 		if strings.HasPrefix(name, "provider_kea_") || strings.HasPrefix(name, "crossplane_") {
-			out[value.ReplaceAllString(name, "")] = true
+			key, _, _ := strings.Cut(name, "{")
+			for _, match := range label.FindAllStringSubmatch(name, -1) {
+				key += " " + match[1]
+			}
+			out[key] = true
 		}
 	}
 	return out

@@ -347,14 +347,14 @@ func TestGauges(t *testing.T) {
 	}
 	delete(got, age)
 	want := map[string]float64{
-		"provider_kea_config_up config=a daemon=":                                                      1,
-		"provider_kea_config_up config=broken daemon=":                                                 0,
-		"provider_kea_server_up config=a daemon= server=kea1":                                          1,
-		"provider_kea_server_up config=a daemon= server=kea2":                                          0,
-		"provider_kea_server_ha_state config=a daemon= server=kea1 state=hot-standby":                  2,
-		"provider_kea_server_ha_state config=a daemon= server=kea1 state=other":                        1,
-		"provider_kea_reservations config=a daemon= server=kea1":                                       2,
-		"provider_kea_subnets config=a daemon= server=kea1":                                            1,
+		"provider_kea_config_up config=a daemon=":                                                           1,
+		"provider_kea_config_up config=broken daemon=":                                                      0,
+		"provider_kea_server_up config=a daemon= server=kea1":                                               1,
+		"provider_kea_server_up config=a daemon= server=kea2":                                               0,
+		"provider_kea_server_ha_state config=a daemon= server=kea1 state=hot-standby":                       2,
+		"provider_kea_server_ha_state config=a daemon= server=kea1 state=other":                             1,
+		"provider_kea_reservations config=a daemon= server=kea1":                                            2,
+		"provider_kea_subnets config=a daemon= server=kea1":                                                 1,
 		"provider_kea_keareservation_conditions condition=Ready config=a reason=AwaitingLease status=False": 3,
 		"provider_kea_keareservation_conditions condition=Ready config= reason=AwaitingLease status=False":  2,
 	}

@@ -311,7 +311,9 @@ func (s *suite) awaitMetric(name, labels string, value int) {
 	})
 }
 
-func (s *suite) daemonLabel() string { return fmt.Sprintf("daemon=%q", connection.DaemonLabel(s.family)) }
+func (s *suite) daemonLabel() string {
+	return fmt.Sprintf("daemon=%q", connection.DaemonLabel(s.family))
+}
 
 // awaitOrphans waits for a number of orphans in the status and in the metric.
 func (s *suite) awaitOrphans(want int) {

@@ -103,3 +103,12 @@ func TestPageAllocations(t *testing.T) {
 		}
 	}
 }
+
+// TestLookupMemory checks that looking up one device's lease does not allocate room for a page.
+func TestLookupMemory(t *testing.T) {
+	c := newClient(t, answering(`[{"result": 0, "arguments": {"leases": [{"ip-address": "10.0.0.5", "hw-address": "00:02:12:00:00:01"}]}}]`))
+	leases, err := c.LeasesOf(t.Context(), kea.HWAddress("00:02:12:00:00:01"))
+	if err != nil || len(leases) != 1 || cap(leases) > 4 {
+		t.Errorf("LeasesOf(...): %d leases with room for %d, error %v; want 1 lease with room for at most 4", len(leases), cap(leases), err)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	stdjson "encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -218,8 +219,8 @@ func (l *entries[T]) UnmarshalJSONFrom(d *jsontext.Decoder) error {
 func (l *entries[T]) count() int { return len(l.parsed) + len(l.unreadable) }
 
 func (l *entries[T]) add(raw []byte) {
-	if l.parsed == nil {
-		l.parsed = make([]T, 0, min(l.limit, firstEntries))
+	if len(l.parsed) == fewEntries {
+		l.parsed = slices.Grow(l.parsed, min(l.limit, pageEntries)-fewEntries)
 	}
 	l.last = append(l.last[:0], raw...)
 	if v, err := l.parse(raw); err != nil {
@@ -229,5 +230,9 @@ func (l *entries[T]) add(raw []byte) {
 	}
 }
 
-// firstEntries caps the initial capacity of a list.
-const firstEntries = 1000
+// A lookup returns a few entries, although its limit is high. A list with more than fewEntries is
+// probably a page, and gets room for up to pageEntries at once.
+const (
+	fewEntries  = 4
+	pageEntries = 1000
+)

@@ -3,6 +3,8 @@
 package mirror
 
 import (
+	"slices"
+
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
@@ -21,4 +23,26 @@ func (m *Mirror) EachMarker(visit func(kea.Identifier, ownership.Owner)) {
 			}
 		}
 	}
+}
+
+// Owners returns the resources of this cluster, as "namespace/name", in the markers of a device's
+// reservations on the named servers. It skips the servers for which Views returns an error.
+func (m *Mirror) Owners(names []string, q Query) []string {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	var out []string
+	for _, name := range names {
+		s, ok := m.servers[name]
+		if !ok || s.checkMissing(q.Subnet(name)) != nil {
+			continue
+		}
+		subnet, found := s.resolve(q.Subnet(name))
+		for _, st := range s.stores {
+			if e := st.byKey[Key{subnet.ID, q.Device}]; found && e != nil && e.ours() {
+				out = append(out, e.resource)
+			}
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
 }

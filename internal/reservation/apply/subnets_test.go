@@ -13,6 +13,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
+// TestOwnersInDHCPv6 checks that the servers determine the kind of the owners, because a caller may
+// set only the subnet and the device.
+func TestOwnersInDHCPv6(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture(t)
+		fx.useDHCPv6()
+		fx.start()
+		defer fx.stop()
+		fx.step("kea put memory 02:00:00:01:00:01 2001:db8:64::50 owner=vm01")
+		fx.step("tick 31s")
+		got := apply.Owners(fx.set, reservation.Desired{Subnet: kea.SubnetRef{Prefix: fx.prefix()}, Device: kea.HWAddress("02:00:00:01:00:01")})
+		if want := []string{"ns/vm01"}; !slices.Equal(got, want) {
+			t.Errorf("Owners(...): %q, want %q", got, want)
+		}
+	})
+}
+
 // TestOwners: the servers know the ids of its subnets, and whose the marks on a device's reservations are, on all
 // servers, once it has read them.
 func TestOwners(t *testing.T) {

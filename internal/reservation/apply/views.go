@@ -228,15 +228,11 @@ func SubnetID(set *servers.Set, desired reservation.Desired) uint32 {
 // device in the desired reservation's subnet are marked with, according to the last known content
 // of all servers.
 func Owners(set *servers.Set, desired reservation.Desired) []string {
-	e := newExecutor(set, desired)
-	var out []string
-	for _, v := range e.views((*servers.Server).CheckUsable).stores {
-		if o, marked := ownership.OwnerOf(v.Host); marked && o.Cluster == set.Cluster && o.Kind == e.owner.Kind {
-			out = append(out, o.Resource)
-		}
+	var names []string
+	for _, s := range set.All() {
+		names = append(names, s.Name)
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return set.Mirror.Owners(names, mirror.Query{Device: desired.Device, Subnet: desired.SubnetOn})
 }
 
 // key returns the device's key on the server of a view.

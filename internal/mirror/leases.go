@@ -20,6 +20,8 @@ type leases struct {
 	// byDevice contains the addresses of each device's active leases, under each of its identifiers.
 	// Some may belong to other devices by now.
 	byDevice map[deviceHash][]netip.Addr
+	// subnets contains the ID of each subnet that has had a lease in byAddress.
+	subnets map[uint32]bool
 	// ended contains the addresses whose lease has expired or was released.
 	ended map[netip.Addr]struct{}
 	// asked is when all leases were last read. askedOf records later reads of single devices.
@@ -44,10 +46,12 @@ const endedMemory = 50
 // TestMemoryPerLease.
 const leaseMemory = 380
 
-func newLeases(asked time.Time) *leases {
+// newLeases returns an empty list with the given capacity.
+func newLeases(asked time.Time, room int) *leases {
 	return &leases{
 		asked: asked, askedOf: map[kea.Identifier]time.Time{},
-		byAddress: leaseTable{}, byDevice: map[deviceHash][]netip.Addr{}, ended: map[netip.Addr]struct{}{},
+		byAddress: make(leaseTable, room), byDevice: make(map[deviceHash][]netip.Addr, room),
+		subnets: map[uint32]bool{}, ended: map[netip.Addr]struct{}{},
 	}
 }
 
@@ -55,7 +59,7 @@ func newLeases(asked time.Time) *leases {
 type LeaseListing struct{ leases *leases }
 
 // NewLeaseListing begins a listing of leases that are read from now on.
-func NewLeaseListing(now time.Time) *LeaseListing { return &LeaseListing{newLeases(now)} }
+func NewLeaseListing(now time.Time) *LeaseListing { return &LeaseListing{newLeases(now, 0)} }
 
 // Add adds a page of leases in any state. If several leases have one address, the last one is kept.
 func (l *LeaseListing) Add(page []kea.Lease) {
@@ -79,6 +83,7 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 	}
 	old := l.byAddress.get(lease.IPAddress)
 	l.byAddress.put(lease)
+	l.subnets[lease.SubnetID] = true
 	for id := range lease.Identifiers() {
 		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
 			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)

@@ -23,6 +23,8 @@ type Snapshot struct {
 	ids    map[uint32]struct{}
 	hosts  map[kea.Target]*hosts
 	leases *leases
+	// leasesBefore is the number of leases that the server had when the snapshot began.
+	leasesBefore int
 	// listed counts the hosts that were added, repeated ones included.
 	listed int
 	// memoryLost is set if Kea has been started or reloaded since the last snapshot.
@@ -41,11 +43,12 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	snapshot := &Snapshot{
-		mirror: m, server: name, began: now, leases: newLeases(now), stores: map[*store]int{},
+		mirror: m, server: name, began: now, leases: newLeases(now, 0), stores: map[*store]int{},
 		hosts: map[kea.Target]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
 	}
 	if s, ok := m.servers[name]; ok {
 		s.putSubnets = map[uint32]*kea.Subnet{}
+		snapshot.leasesBefore = len(s.leases.byAddress)
 		for place, st := range s.stores {
 			if st.snapshots++; st.snapshots == 1 {
 				st.putDuringSnapshot = map[Key]struct{}{}
@@ -172,9 +175,8 @@ func (s *Snapshot) Memory() int {
 
 // BeginLeases begins the snapshot's listing of leases.
 func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
-	l := NewLeaseListing(now)
-	s.leases = l.leases
-	return l
+	s.leases = newLeases(now, s.leasesBefore)
+	return &LeaseListing{s.leases}
 }
 
 // Doubtful returns, for each place, this cluster's known hosts that a snapshot lacks. A listing can

@@ -10,58 +10,69 @@ import (
 	"time"
 )
 
-// The heap growth, in percent, that triggers garbage collection. Go's default of 100 would double
-// the memory used by the caches. A low value costs CPU time in proportion to the allocation rate,
-// so it applies only while the provider allocates little.
-const (
-	busyGCPercent = 50
-	idleGCPercent = 30
-)
+// gcPercent is the heap growth, in percent, that triggers garbage collection. Go's default of 100
+// would double the memory used by the caches.
+const gcPercent = 50
 
-// gcTuneInterval is the period over which the allocation rate is measured.
-const gcTuneInterval = 10 * time.Second
-
-// limitGarbage applies busyGCPercent unless GOGC is set.
+// limitGarbage applies gcPercent unless GOGC is set.
 func limitGarbage() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(busyGCPercent)
+		debug.SetGCPercent(gcPercent)
 	}
 }
 
-// adaptGarbageLimit switches between the two percentages until ctx is canceled, unless GOGC is set.
-func adaptGarbageLimit(ctx context.Context) {
+// releaseUnusedMemory returns memory to the operating system after each burst of work, until ctx is
+// canceled. Go would keep that memory for the next burst. It does nothing if GOGC is set.
+func releaseUnusedMemory(ctx context.Context) {
 	if os.Getenv("GOGC") == "" {
-		tuneGC(ctx, readHeap, func(percent int) { debug.SetGCPercent(percent) })
+		releaseWhenQuiet(ctx, readHeap, debug.FreeOSMemory)
 	}
 }
 
-// tuneGC calls set whenever the percentage changes. The provider is busy if it allocates more than
-// half of its live heap in one interval. A snapshot of Kea usually allocates less.
-func tuneGC(ctx context.Context, read func() (allocated, live uint64), set func(percent int)) {
-	current := busyGCPercent
-	set(current)
-	before, _ := read()
+const (
+	// quietInterval is the period over which the allocation rate is measured.
+	quietInterval = 10 * time.Second
+	// minRelease is the smallest number of bytes that is worth a garbage collection.
+	minRelease = 16 << 20
+)
+
+// releaseWhenQuiet calls release after an interval with few allocations, if the unused memory exceeds
+// minRelease and 10% of the live heap. A release costs CPU time in proportion to the live heap.
+func releaseWhenQuiet(ctx context.Context, read func() heapUsage, release func()) {
+	before := read()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(gcTuneInterval):
+		case <-time.After(quietInterval):
 		}
-		allocated, live := read()
-		next := idleGCPercent
-		if allocated-before > live/2 {
-			next = busyGCPercent
+		now := read()
+		worthwhile := max(minRelease, now.live/10)
+		if quiet := now.allocated-before.allocated < worthwhile/4; quiet && now.held > now.live+worthwhile {
+			release()
 		}
-		if next != current {
-			set(next)
-		}
-		before, current = allocated, next
+		before = now
 	}
 }
 
-// readHeap returns the bytes allocated since the process started, and the size of the live heap.
-func readHeap() (allocated, live uint64) {
-	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
-	metrics.Read(samples)
-	return samples[0].Value.Uint64(), samples[1].Value.Uint64()
+// heapUsage contains sizes in bytes.
+type heapUsage struct {
+	// allocated is the total of all allocations since the process started.
+	allocated uint64
+	// live is the size of the objects that the last garbage collection kept. held also includes
+	// garbage, and free memory that has not been returned to the operating system.
+	live, held uint64
+}
+
+func readHeap() heapUsage {
+	read := func(name string) uint64 {
+		sample := []metrics.Sample{{Name: name}}
+		metrics.Read(sample)
+		return sample[0].Value.Uint64()
+	}
+	return heapUsage{
+		allocated: read("/gc/heap/allocs:bytes"),
+		live:      read("/gc/heap/live:bytes"),
+		held:      read("/memory/classes/heap/objects:bytes") + read("/memory/classes/heap/free:bytes"),
+	}
 }

@@ -4,28 +4,51 @@ package main
 
 import (
 	"context"
-	"slices"
+	"runtime"
+	"runtime/debug"
 	"testing"
 	"testing/synctest"
 )
 
-func TestTuneGC(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		// The live heap is 100 bytes. The provider starts, is idle, takes a snapshot, and is busy.
-		totals := []uint64{0, 900, 901, 931, 1500}
-		read := func() (allocated, live uint64) {
-			allocated, totals = totals[0], totals[1:]
-			if len(totals) == 0 {
-				cancel()
-			}
-			return allocated, 100
-		}
-		var got []int
-		tuneGC(ctx, read, func(percent int) { got = append(got, percent) })
-		if want := []int{busyGCPercent, idleGCPercent, busyGCPercent}; !slices.Equal(got, want) {
-			t.Errorf("percentages: got %v, want %v", got, want)
-		}
-	})
+func TestReleaseWhenQuiet(t *testing.T) {
+	const mb = 1 << 20
+	cases := map[string]struct {
+		after heapUsage
+		want  bool
+	}{
+		"QuietAfterBurst": {heapUsage{allocated: 1 * mb, live: 50 * mb, held: 75 * mb}, true},
+		"Busy":            {heapUsage{allocated: 20 * mb, live: 50 * mb, held: 75 * mb}, false},
+		"LittleUnused":    {heapUsage{allocated: 1 * mb, live: 50 * mb, held: 60 * mb}, false},
+		"LargeHeap":       {heapUsage{allocated: 1 * mb, live: 500 * mb, held: 525 * mb}, false},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), quietInterval*3/2)
+				defer cancel()
+				usage, released := heapUsage{}, false
+				read := func() (now heapUsage) {
+					now, usage = usage, tc.after
+					return now
+				}
+				releaseWhenQuiet(ctx, read, func() { released = true })
+				if released != tc.want {
+					t.Errorf("released: got %t, want %t", released, tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestReadHeap checks that the runtime's metrics show garbage, and no longer do after a release.
+func TestReadHeap(t *testing.T) {
+	const size = 8 * minRelease
+	before := readHeap()
+	garbage := make([]byte, size)
+	with := readHeap()
+	runtime.KeepAlive(garbage)
+	debug.FreeOSMemory()
+	if after := readHeap(); with.allocated < before.allocated+size || after.held > with.held-size/2 {
+		t.Errorf("before an allocation of %d bytes: %+v; after it: %+v; after the release: %+v", size, before, with, after)
+	}
 }

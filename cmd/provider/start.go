@@ -131,7 +131,8 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	go adaptGarbageLimit(ctx)
+	limitGarbage()
+	go releaseUnusedMemory(ctx)
 	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
 		return err
 	}

@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// buckets is the number of hash buckets in an index. With 50,000 objects, Find scans about twelve
+// buckets is the number of hash buckets in an index. With 50,000 objects, Find scans about six
 // objects per lookup.
-const buckets = 4096
+const buckets = 8192
 
 // seed is random so that a tenant cannot choose names or addresses that all fall into one bucket.
 var seed = maphash.MakeSeed()

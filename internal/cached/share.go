@@ -73,11 +73,12 @@ func (r *recentValues) shareReference(v reflect.Value) {
 	size := 0
 	slot := &r.others[hashOf(v, &size)%slots]
 	if size > maxSize {
-		v.Set(r.sharedCopy(v))
+		r.shareElements(v)
 		return
 	}
 	if !reflect.DeepEqual(*slot, v.Interface()) {
-		*slot = r.sharedCopy(v).Interface()
+		r.shareElements(v)
+		*slot = v.Interface()
 	}
 	v.Set(reflect.ValueOf(*slot))
 }
@@ -90,31 +91,29 @@ func (r *recentValues) shareString(v reflect.Value) {
 	v.SetString(*slot)
 }
 
-// sharedCopy returns a copy of a pointer, slice or map, and shares the elements of the copy.
-func (r *recentValues) sharedCopy(v reflect.Value) reflect.Value {
+// shareElements shares the elements of a pointer, slice or map in place.
+func (r *recentValues) shareElements(v reflect.Value) {
 	switch t := v.Type(); v.Kind() {
 	case reflect.Pointer:
-		out := reflect.New(t.Elem())
-		out.Elem().Set(v.Elem())
-		r.share(out.Elem())
-		return out.Convert(t)
+		r.share(v.Elem())
 	case reflect.Slice:
-		out := reflect.MakeSlice(t, v.Len(), v.Len())
-		for i := range reflect.Copy(out, v) {
-			r.share(out.Index(i))
+		if v.Cap() > v.Len() {
+			exact := reflect.MakeSlice(t, v.Len(), v.Len())
+			reflect.Copy(exact, v)
+			v.Set(exact)
 		}
-		return out
-	default: // A map.
-		out := reflect.MakeMapWithSize(t, v.Len())
+		for i := range v.Len() {
+			r.share(v.Index(i))
+		}
+	default: // A map. Storing an entry again also replaces its key.
 		key, value := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
 		for entry := v.MapRange(); entry.Next(); {
 			key.SetIterKey(entry)
 			value.SetIterValue(entry)
 			r.share(key)
 			r.share(value)
-			out.SetMapIndex(key, value)
+			v.SetMapIndex(key, value)
 		}
-		return out
 	}
 }
 

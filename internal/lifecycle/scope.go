@@ -166,13 +166,14 @@ func isConfigMissing(err error) bool {
 	return missing
 }
 
-// configOf returns a provider configuration, or a configMissingError if it does not exist.
+// configOf returns a provider configuration, or a configMissingError if it does not exist. The
+// result shares memory with the cache and must not be modified.
 func configOf(ctx context.Context, c client.Reader, ref connection.Ref) (resource.ProviderConfig, error) {
 	pc := ref.Empty()
 	if pc == nil {
 		return nil, fmt.Errorf("cannot use spec.providerConfigRef.kind %q: it must be %s or %s", ref.Kind, v1alpha1.ClusterProviderConfigKind, v1alpha1.ProviderConfigKind)
 	}
-	err := c.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc)
+	err := c.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, pc, client.UnsafeDisableDeepCopy)
 	if kerrors.IsNotFound(err) {
 		return nil, configMissingError{ref: ref}
 	}

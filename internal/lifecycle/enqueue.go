@@ -153,7 +153,7 @@ func (en *enqueuer) add(q workqueue.TypedRateLimitingInterface[reconcile.Request
 	if key.many {
 		priority = priorityMany
 	}
-	addWithPriority(q, priority, reqs...)
+	AddWithPriority(q, priority, reqs...)
 	return len(reqs)
 }
 

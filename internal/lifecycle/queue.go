@@ -101,7 +101,7 @@ func (q *queue) GetWithPriority() (req reconcile.Request, priority int, shutdown
 		if shutdown || q.begin(req) {
 			return req, priority, shutdown
 		}
-		addWithPriority(q.PriorityQueue, priority-yield, req)
+		AddWithPriority(q.PriorityQueue, priority-yield, req)
 		q.PriorityQueue.Done(req)
 		if yielded {
 			select {
@@ -163,8 +163,9 @@ func (q *queue) ShutDown() {
 // drain.
 func (q *queue) ShutDownWithDrain() { q.ShutDown() }
 
-// addWithPriority adds requests to a queue that newQueue has created.
-func addWithPriority(q workqueue.TypedRateLimitingInterface[reconcile.Request], priority int, reqs ...reconcile.Request) {
+// AddWithPriority adds requests to a controller's queue, which must be a priority queue.
+// controller-runtime's default queue is one.
+func AddWithPriority(q workqueue.TypedRateLimitingInterface[reconcile.Request], priority int, reqs ...reconcile.Request) {
 	if p, ok := q.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
 		p.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reqs...)
 	}

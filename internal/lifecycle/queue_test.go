@@ -161,10 +161,10 @@ func TestQueuePriorities(t *testing.T) {
 		w.queue.Add(request("a", 0))
 		synctest.Wait()
 		waiting := requests("a", 5)[1:]
-		addWithPriority(w.queue, priorityMany, waiting...)
+		AddWithPriority(w.queue, priorityMany, waiting...)
 		synctest.Wait()
-		addWithPriority(w.queue, prioritySingle, request("a", 4))
-		addWithPriority(w.queue, priorityMany, waiting...)
+		AddWithPriority(w.queue, prioritySingle, request("a", 4))
+		AddWithPriority(w.queue, priorityMany, waiting...)
 		synctest.Wait()
 		w.queue.Add(request("a", 9))
 		begun, _ := w.after(time.Minute)
@@ -186,7 +186,7 @@ func TestQueueLeavesNoDebt(t *testing.T) {
 		const perSecond, resources = 50, 2000
 		w := newWorkplace(t, 16, perSecond, map[string]time.Duration{"a": time.Millisecond})
 		for range 8 {
-			addWithPriority(w.queue, priorityMany, requests("a", resources)...)
+			AddWithPriority(w.queue, priorityMany, requests("a", resources)...)
 			time.Sleep(200 * time.Millisecond)
 		}
 		w.queue.Add(request("b", 0))

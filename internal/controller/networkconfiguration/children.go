@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cached"
@@ -57,8 +58,14 @@ var ipv6ByMAC = cached.NewIndex("mac", func(r *v1alpha1.KeaReservation6) []strin
 	return []string{compose.HWAddressOf(r).String()}
 })
 
+// indexLimit is the timeout for indexing KeaReservations in the manager's cache, whose CRD can be
+// deleted at any time. After a timeout the controller is restarted.
+const indexLimit = 2 * time.Minute
+
 // childKinds fills the caches of the available kinds and returns them.
 func (s *starter) childKinds(ctx context.Context) (map[kea.Family]*childKind, error) {
+	ctx, done := context.WithTimeout(ctx, indexLimit)
+	defer done()
 	o := s.options
 	if err := o.Reservations.Fill(ctx); err != nil {
 		return nil, err

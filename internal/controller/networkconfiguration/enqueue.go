@@ -20,6 +20,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -42,6 +43,18 @@ func (c requestSet) enqueue(q queue) {
 	}
 }
 
+// priorityReserved is the priority of a NetworkConfiguration whose reservation has just been
+// created. When many machines are created at once, each machine then becomes Ready as soon as Kea
+// has its reservation, instead of waiting behind the machines that have not been started.
+const priorityReserved = 10
+
+// enqueueReserved is like enqueue, but uses priorityReserved.
+func (c requestSet) enqueueReserved(q queue) {
+	for name := range c {
+		lifecycle.AddWithPriority(q, priorityReserved, reconcile.Request{NamespacedName: name})
+	}
+}
+
 // onNetworkConfiguration enqueues the NetworkConfiguration and its rivals, which may have become
 // blocked or unblocked.
 func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
@@ -54,7 +67,15 @@ func (w *enqueuer) onNetworkConfiguration() handler.Funcs {
 		}
 		c.enqueue(q)
 	}
-	return handlerFuncs(add)
+	handlers := handlerFuncs(add)
+	handlers.CreateFunc = func(_ context.Context, e event.CreateEvent, q queue) {
+		if e.IsInInitialList { // The rivals are in the list too.
+			q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(e.Object)})
+			return
+		}
+		add(q, e.Object)
+	}
+	return handlers
 }
 
 // onNetworkNamespace enqueues the NetworkConfigurations that use or might use the NetworkNamespace,
@@ -95,6 +116,10 @@ func (w *enqueuer) onKeaReservation() handler.Funcs {
 			if !sameAssignment(e.ObjectOld, e.ObjectNew) {
 				rivals(c, e.ObjectNew)
 			}
+			if gainedAddress(e.ObjectOld, e.ObjectNew) {
+				c.enqueueReserved(q)
+				return
+			}
 			c.enqueue(q)
 		},
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) {
@@ -112,6 +137,13 @@ func sameAssignment(a, b client.Object) bool {
 	x, okX := a.(compose.Child)
 	y, okY := b.(compose.Child)
 	return okX && okY && compose.Holds(x) == compose.Holds(y) && equality.Semantic.DeepEqual(x.GetOwnerReferences(), y.GetOwnerReferences())
+}
+
+// gainedAddress reports whether a KeaReservation has gone from no reserved address to having one.
+func gainedAddress(before, now client.Object) bool {
+	x, okX := before.(compose.Child)
+	y, okY := now.(compose.Child)
+	return okX && okY && len(compose.AddressesOf(x).Reserved) == 0 && len(compose.AddressesOf(y).Reserved) > 0
 }
 
 // usersOf adds the NetworkConfigurations that control a KeaReservation, may adopt it or need its
@@ -168,20 +200,21 @@ func handlerFuncs(add func(q queue, versions ...client.Object)) handler.Funcs {
 	}
 }
 
-// changed returns a predicate that drops updates for which same reports true.
+// changed returns a predicate that drops updates for which same reports true. It also drops the
+// objects that exist when the controller starts, because all NetworkConfigurations are enqueued then.
 func changed[T client.Object](same func(a, b T) bool) predicate.Funcs {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		before, ok := e.ObjectOld.(T)
-		if !ok {
-			return true
-		}
-		after, ok := e.ObjectNew.(T)
-		return !ok || !same(before, after)
-	}}
+	return predicate.Funcs{
+		CreateFunc: func(e event.CreateEvent) bool { return !e.IsInInitialList },
+		UpdateFunc: func(e event.UpdateEvent) bool {
+			before, okBefore := e.ObjectOld.(T)
+			after, okAfter := e.ObjectNew.(T)
+			return !okBefore || !okAfter || !same(before, after)
+		},
+	}
 }
 
-// repeated accepts the resync events that the cache sends for all objects every SyncInterval.
-// handler.Funcs enqueues these with low priority.
+// repeated accepts the events that the cache sends for all objects, when the controller starts and
+// every SyncInterval. handler.Funcs enqueues these with low priority.
 var repeated = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 	return e.ObjectOld.GetResourceVersion() == e.ObjectNew.GetResourceVersion()
 }}

@@ -8,11 +8,9 @@ import (
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"github.com/vitistack/provider-kea/internal/cached"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
@@ -22,12 +20,8 @@ import (
 
 // watchKea makes a controller react to changes in Kea that no KeaReservation6 reports: a subnet
 // that appears, and a lease that reveals a machine's DUID.
-func (s *starter) watchKea(ctx context.Context, c controller.Controller, vitistackCache cache.Cache, r *reconciler) error {
-	networks, err := cached.AddIndexers(ctx, vitistackCache, &vitistack.NetworkNamespace{})
-	if err != nil {
-		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
-	}
-	err = c.Watch(source.Func(func(ctx context.Context, q queue) error {
+func (s *starter) watchKea(c controller.Controller, networks toolscache.Store, r *reconciler) error {
+	err := c.Watch(source.Func(func(ctx context.Context, q queue) error {
 		handle := func(ref connection.Ref, changes mirror.Changes) {
 			requests := requestSet{}
 			r.addRevealed(requests, ref, changes)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -65,6 +66,27 @@ func TestChanged(t *testing.T) {
 	}
 }
 
+// TestInitialList checks that the objects that exist at the start enqueue each NetworkConfiguration
+// with low priority, and that only later objects cause lookups.
+func TestInitialList(t *testing.T) {
+	child := Reservation(Machine("vm", nil), At("10.0.0.0/24"), MAC1)
+	for _, initial := range []bool{true, false} {
+		if got := changed(sameKeaReservation).Create(event.CreateEvent{Object: child, IsInInitialList: initial}); got == initial {
+			t.Errorf("a KeaReservation with IsInInitialList=%t is accepted: %t", initial, got)
+		}
+	}
+	e := event.CreateEvent{Object: Machine("vm", []string{MAC1}), IsInInitialList: true}
+	if !repeated.Create(e) {
+		t.Fatal("a NetworkConfiguration of the initial list is dropped")
+	}
+	q := priorityqueue.New[reconcile.Request](t.Name())
+	defer q.ShutDown()
+	new(enqueuer).onNetworkConfiguration().Create(t.Context(), e, q) // A lookup would panic without a store.
+	if got, priority, _ := q.GetWithPriority(); got.Name != "vm" || priority != handler.LowPriority {
+		t.Errorf("enqueued %s with priority %d, want vm with priority %d", got.Name, priority, handler.LowPriority)
+	}
+}
+
 // TestRepeated checks that resync events have a lower priority than real changes.
 func TestRepeated(t *testing.T) {
 	version := func(v string) MachineOption {
@@ -82,5 +104,38 @@ func TestRepeated(t *testing.T) {
 			t.Errorf("version 1, then %s: want priority %d, got %d", after, want, got)
 		}
 		q.ShutDown()
+	}
+}
+
+// TestReservedGoesFirst checks that a machine whose reservation has been created does not wait
+// behind new machines, and that later changes of the reservation do.
+func TestReservedGoesFirst(t *testing.T) {
+	child := func(version string, o ...ReservationOption) client.Object {
+		out := Reservation(Machine("vm", nil), At("10.0.0.0/24"), MAC1, o...)
+		out.ResourceVersion = version
+		return out
+	}
+	cases := map[string]struct {
+		before, after client.Object
+		want          string
+	}{
+		"Reserved": {child("1"), child("2", Holding), "vm"},
+		"Waiting":  {child("1"), child("2", Unready("A", "a")), "new"},
+		"Changed":  {child("1", Holding), child("2", Holding, Leased("10.0.0.7")), "new"},
+	}
+	w := &enqueuer{machines: machines{toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, byMAC.Indexers())}}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			q := priorityqueue.New[reconcile.Request](t.Name())
+			defer q.ShutDown()
+			w.onNetworkConfiguration().Create(t.Context(), event.CreateEvent{Object: Machine("new", nil)}, q)
+			w.onKeaReservation().Update(t.Context(), event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}, q)
+			if n := q.Len(); n != 2 { // Len also waits for the queue to take in both requests.
+				t.Fatalf("the queue contains %d requests, want 2", n)
+			}
+			if got, _ := q.Get(); got.Name != tc.want {
+				t.Errorf("the first request is for %s, want %s", got.Name, tc.want)
+			}
+		})
 	}
 }

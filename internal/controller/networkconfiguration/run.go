@@ -25,24 +25,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// indexLimit is the timeout for indexing KeaReservations in the manager's cache. After a timeout
-// the controller is restarted.
-const indexLimit = 2 * time.Minute
-
 // run runs the controller until ctx is cancelled. The gate cancels ctx when the CRDs change. run
 // also returns when the KeaReservation6 kind becomes available or unavailable, and the gate then
 // calls it again.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
-	// The KeaReservation CRD exists now but can be deleted at any time, so the wait for its cache
-	// needs a timeout.
-	indexing, done := context.WithTimeout(ctx, indexLimit)
-	defer done()
-	children, err := s.childKinds(indexing)
-	if err != nil {
-		return err
-	}
-	hasIPv6 := children[kea.DHCPv6] != nil
-
 	kinds := kindsOf(crds)
 	vitistackCache, err := network.NewCache(s.mgr, kinds.networkNamespaces, s.options.SyncInterval)
 	if err != nil {
@@ -60,17 +46,33 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
 	}
+	networks, err := cached.AddIndexers(ctx, vitistackCache, &vitistack.NetworkNamespace{})
+	if err != nil {
+		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
+	}
+
+	// The NetworkConfigurations are listed while the controller waits for the KeaReservations.
+	ctx, stop := context.WithCancel(ctx)
+	g, ctx := errgroup.WithContext(ctx)
+	defer func() {
+		stop()
+		_ = g.Wait()
+	}()
+	g.Go(func() error { return vitistackCache.Start(ctx) })
+	children, err := s.childKinds(ctx)
+	if err != nil {
+		return err
+	}
+	hasIPv6 := children[kea.DHCPv6] != nil
 	r := s.newReconciler(vitistackCache, machines{byIndex}, children, kinds)
 	c, err := s.newController(vitistackCache, r)
 	if err == nil && hasIPv6 {
-		err = s.watchKea(ctx, c, vitistackCache, r)
+		err = s.watchKea(c, networks, r)
 	}
 	if err != nil {
 		return err
 	}
 
-	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return vitistackCache.Start(ctx) })
 	g.Go(func() error { return c.Start(ctx) })
 	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
 	g.Go(func() error { return s.awaitIPv6Change(ctx, hasIPv6) })

@@ -32,16 +32,22 @@ func machine() string {
 		commit(), time.Now().UTC().Format(time.DateOnly), runtime.NumCPU(), cpu, strings.TrimPrefix(runtime.Version(), "go"))
 }
 
-// commit is read once, before the first run changes the document.
-var commit = sync.OnceValue(func() string {
-	cmd := exec.Command("git", "describe", "--tags", "--always", "--dirty")
-	cmd.Dir = testenv.Root()
-	out, err := cmd.Output()
+// commit returns the commit that is measured. Changes to the benchmark's own results do not make it
+// dirty, so that several sizes can be measured from one commit.
+func commit() string {
+	git := func(args ...string) (string, error) {
+		out, err := exec.Command("git", append([]string{"-C", testenv.Root()}, args...)...).Output()
+		return strings.TrimSpace(string(out)), err
+	}
+	name, err := git("describe", "--tags", "--always")
 	if err != nil {
 		return "of an unknown commit"
 	}
-	return strings.TrimSpace(string(out))
-})
+	if _, err := git("diff", "--quiet", "HEAD", "--", ":!docs/design/benchmarks.*"); err != nil {
+		return name + "-dirty"
+	}
+	return name
+}
 
 // loadAverage is the machine's load over one minute, "unknown" where Linux does not say.
 func loadAverage() string {

@@ -26,18 +26,21 @@ func (w *world) pinned(n int, l limits) []row {
 	defer w.profile("pinned")()
 	before, start := w.cost(), time.Now()
 	ready := w.awaitReady(w.make(n), n)
-	took := slices.MaxFunc(ready, time.Time.Compare).Sub(start)
+	slices.SortFunc(ready, time.Time.Compare)
+	took := ready[n-1].Sub(start)
 	spent := w.spentSince(before)
 	rss, file, peak := memory(w.provider.pid())
 	rate := float64(n) / took.Seconds()
 	return []row{
 		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.baseline())},
 		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline()), aim: "85%"},
+		{what: "Time until half of the new machines are Ready", got: seconds(ready[n/2].Sub(start))},
 		{what: "API writes per new machine", got: each(spent.writes, n), aim: "3"},
 		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n)), aim: "0"},
 		{what: "Kea commands per new machine", got: each(spent.commands, n), aim: "2.2"},
 		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]), aim: "8.8"},
-		{what: "CPU seconds of the other programs", got: fmt.Sprintf("API server %.1f, etcd %.1f, Kea %.1f", spent.cpu[apiServerProgram], spent.cpu[etcdProgram], spent.cpu[keaProgram])},
+		{what: "API server and etcd CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*(spent.cpu[apiServerProgram]+spent.cpu[etcdProgram])/float64(n))},
+		{what: "Kea CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*spent.cpu[keaProgram]/float64(n))},
 		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak), aim: rssAim(n)},
 		{what: "Resident memory of the other programs, MB", got: w.otherMemory()},
 	}
@@ -61,18 +64,30 @@ func (w *world) rest() []row {
 	w.awaitCounted()
 	defer w.profile("rest")()
 	before := w.cost()
-	w.sleep(resting)
+	mean, highest := w.sampleMemory(resting)
 	now := w.cost()
 	spent := now.since(before)
 	hours := resting.Hours()
-	rss, _, _ := memory(w.provider.pid())
 	return []row{
 		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made), aim: "0.3"},
 		{what: "Idle: share of Kea's time", got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()), aim: "2 %"},
 		{what: "Idle: API writes", got: counted(spent.writes), aim: "0"},
 		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds()), aim: "1 %"},
-		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", rss), aim: rssAim(w.made)},
+		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", mean), aim: rssAim(w.made)},
+		{what: "Idle: highest resident memory, MB", got: fmt.Sprintf("%.0f", highest)},
 	}
+}
+
+// sampleMemory reads the provider's resident memory once per second. A single reading would depend on
+// the time since the last snapshot.
+func (w *world) sampleMemory(d time.Duration) (mean, highest float64) {
+	samples := int(d / time.Second)
+	for range samples {
+		w.sleep(time.Second)
+		rss, _, _ := memory(w.provider.pid())
+		mean, highest = mean+rss/float64(samples), max(highest, rss)
+	}
+	return mean, highest
 }
 
 // awaitCounted waits until the status of the provider configuration says how many reservations there
@@ -286,6 +301,7 @@ func (w *world) startUp() []row {
 		{what: "Startup: API writes", got: counted(spent.writes), aim: "0"},
 		{what: "Startup: commands to Kea", got: counted(now.commands)},
 		{what: "Startup: CPU seconds of the provider", got: fmt.Sprintf("%.1f", now.cpu[providerProgram])},
+		{what: "Startup: CPU seconds of the API server", got: fmt.Sprintf("%.1f", spent.cpu[apiServerProgram])},
 		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak), aim: rssAim(w.made)},
 		{what: "Idle: longest DHCPOFFER delay", got: with.text(), limit: "without the provider: " + alone.text(), aim: "60 ms more"},
 	}

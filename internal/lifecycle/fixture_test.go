@@ -197,6 +197,9 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		},
 		SubResourceUpdate: func(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
 			count(sub)
+			if _, sent := o.GetAnnotations()[meta.AnnotationKeyExternalCreateSucceeded]; sent {
+				t.Errorf("the status update contains an annotation that was never saved: %v", o.GetAnnotations())
+			}
 			if p.statusErr != nil {
 				return p.statusErr
 			}

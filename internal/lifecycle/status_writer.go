@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -40,6 +41,8 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 	if !sameStatus(state.stored, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
 		w.setObservedGeneration(mg)
 		putSyncedFirst(conditionsOf(mg))
+		// The API server ignores the runtime's unsaved annotations, but would list them in managedFields.
+		mg.SetAnnotations(maps.Clone(state.stored.GetAnnotations()))
 		err := w.SubResourceWriter.Update(ctx, mg, opts...)
 		w.written.Add(mg, err)
 		if err != nil {

@@ -45,6 +45,9 @@ const (
 	// orphansInterval is how often orphans are counted without a change. No event announces the
 	// deletion of a resource that was not a user, or that used another configuration of the servers.
 	orphansInterval = 10 * time.Minute
+	// orphansRecheck is when a count that has grown is repeated. Another configuration of the same
+	// servers may have deleted the reservations, which only the next snapshot shows.
+	orphansRecheck = time.Minute
 )
 
 // orphansReconciler counts the reservations and subnets whose ownership marker names a resource that
@@ -95,8 +98,12 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	}
 	devices := countDevices(orphans)
 	unread := slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() })
+	next := orphansInterval
 	// A server that has not been read may have the rest of the orphans that were counted before.
 	update := func(stored *int64, counted int64, complete bool) int64 {
+		if counted > *stored {
+			next = orphansRecheck
+		}
 		if complete && !unread || counted > *stored {
 			*stored = counted
 		}
@@ -110,7 +117,7 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		r.sets.SetOrphans(ref, update(&pc.GetStatus().Orphans, devices, true))
 		connection.SetOrphanSubnets(ref, update(&pc.GetStatus().OrphanSubnets, subnets, complete))
 	}
-	return ctrl.Result{RequeueAfter: orphansInterval}, r.configs.patchStatus(ctx, pc, before)
+	return ctrl.Result{RequeueAfter: next}, r.configs.patchStatus(ctx, pc, before)
 }
 
 // countSubnets returns the number of orphaned prefixes, and whether all subnets could be checked. An

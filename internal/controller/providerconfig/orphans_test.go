@@ -113,7 +113,7 @@ func TestOrphans(t *testing.T) {
 		before         int64
 		want           result
 	}{
-		"Orphan":    {reason: "Without the KeaReservation there is one.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"Orphan":    {reason: "Without the KeaReservation there is one.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
 		"Unchanged": {reason: "What is in the status is not written again.", usage: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
 		"Exists": {
 			reason: "With the KeaReservation there is none, however it writes the address.", usage: watched(0), host: markedHost("here"), before: 1,
@@ -125,14 +125,14 @@ func TestOrphans(t *testing.T) {
 		},
 		"OtherMAC": {
 			reason: "One of the name for another device is another.", usage: watched(0), host: markedHost("here"),
-			there: []client.Object{reservation(withMAC("00:02:12:34:56:7b"))}, want: result{1, 1, 1, 10 * time.Minute, ""},
+			there: []client.Object{reservation(withMAC("00:02:12:34:56:7b"))}, want: result{1, 1, 1, time.Minute, ""},
 		},
 		"Abroad":    {reason: "What another cluster has is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
 		"Unwatched": {reason: "While KeaReservations are not known, nothing is said.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
-		"Subnets":   {reason: "Other kinds are not waited for.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"Subnets":   {reason: "Other kinds are not waited for.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
 		"NoSet":     {reason: "Nor is it without a set.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
 		"Unread":    {reason: "A server that has not been read may have what was counted before.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
-		"UnreadNew": {reason: "What the others have beyond is counted.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, 10 * time.Minute, ""}},
+		"UnreadNew": {reason: "What the others have beyond is counted.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, time.Minute, ""}},
 		"NoAnswer":  {reason: "An error of the cache says nothing.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
 	}
 	for name, tc := range cases {

@@ -90,7 +90,7 @@ func TestPageAllocations(t *testing.T) {
 	} {
 		entry, perEntry := hostJSON, 1
 		if name == "leases" {
-			entry, perEntry = leaseJSON, 5
+			entry, perEntry = leaseJSON, 4
 		}
 		c := newClient(t, answering(pageOf(name, entry)))
 		got := testing.AllocsPerRun(3, func() {

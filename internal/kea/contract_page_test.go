@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
@@ -208,7 +209,7 @@ func (s *server) leasePages(t *testing.T, limit int) [][]kea.Lease {
 		if err != nil || page.Unreadable != nil {
 			t.Fatalf("LeasePages: %v, %v", err, page.Unreadable)
 		}
-		out = append(out, page.Leases)
+		out = append(out, slices.Clone(page.Leases))
 	}
 	return out
 }

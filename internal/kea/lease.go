@@ -121,6 +121,7 @@ func (l Lease) MayBelongTo(id Identifier) bool {
 
 // LeasePage is one page of the leases of all subnets.
 type LeasePage struct {
+	// Leases is overwritten by the next page.
 	Leases []Lease
 	// Unreadable contains a *MalformedError for each lease that cannot be parsed. The rest of the
 	// page is still valid.
@@ -147,7 +148,7 @@ func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, erro
 	if err := c.run(ctx, request{Command: command, Arguments: map[string]any{memberIPAddress: ip}}, &raw); err != nil {
 		return Lease{}, err
 	}
-	l, err := c.family.parseLease(raw)
+	l, err := c.family.leaseParser()(raw)
 	switch {
 	case err != nil:
 		return Lease{}, shapeError(c.family.Name(command), err)
@@ -162,7 +163,7 @@ func (c *Client) LeaseOfAddress(ctx context.Context, ip netip.Addr) (Lease, erro
 // lease4-get-by-client-id or lease6-get-by-duid); see CanLookUpLeases. Having no leases is not an
 // error. If some leases cannot be parsed, it returns the others together with a *MalformedError.
 func (c *Client) LeasesOf(ctx context.Context, id Identifier) ([]Lease, error) {
-	list, err := c.leases(ctx, "lease4-get-by-"+id.Type.String(), map[string]any{id.Type.String(): id.Bytes()}, maxOwned, nil)
+	list, err := c.leases(ctx, "lease4-get-by-"+id.Type.String(), map[string]any{id.Type.String(): id.Bytes()}, maxOwned, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -181,9 +182,9 @@ func (c *Client) LeasePages(ctx context.Context, limit int) iter.Seq2[LeasePage,
 			return
 		}
 		from := "start"
+		var page LeasePage
 		for range maxPages {
-			var page LeasePage
-			list, err := c.leases(ctx, command, map[string]any{"limit": limit, "from": from}, limit, &page.Took)
+			list, err := c.leases(ctx, command, map[string]any{"limit": limit, "from": from}, limit, &page.Took, page.Leases)
 			if err == nil && list.count() == limit {
 				from, err = nextLeases(list, from)
 			}
@@ -216,12 +217,13 @@ func nextLeases(page *leaseList, from string) (string, error) {
 type leaseList = entries[Lease]
 
 // leases runs a command that returns up to limit leases, treating "not found" as an empty list. If
-// took is not nil, it receives the time to the first byte of the response.
-func (c *Client) leases(ctx context.Context, command string, args map[string]any, limit int, took *time.Duration) (*leaseList, error) {
+// took is not nil, it receives the time to the first byte of the response. The list reuses the
+// memory of previous, which may be nil.
+func (c *Client) leases(ctx context.Context, command string, args map[string]any, limit int, took *time.Duration, previous []Lease) (*leaseList, error) {
 	var answer struct {
 		Leases leaseList `json:"leases"`
 	}
-	answer.Leases = leaseList{command: c.family.Name(command), limit: limit, kind: "leases", parse: c.family.parseLease, name: nameLease}
+	answer.Leases = leaseList{command: c.family.Name(command), limit: limit, kind: "leases", parse: c.family.leaseParser(), name: nameLease, parsed: previous[:0]}
 	err := c.run(ctx, request{Command: command, Arguments: args, limit: pageAnswer + int64(limit)*leaseAnswer, took: took}, &answer)
 	switch {
 	case errors.Is(err, ErrNotFound):
@@ -251,31 +253,43 @@ func nameLease(raw []byte) string {
 	return "the lease of " + Printable(string(lease.IPAddress), maxName)
 }
 
-// isPrefix reports whether parseLease found the lease of a delegated prefix.
+// isPrefix reports whether wireLease.lease found the lease of a delegated prefix.
 func (l Lease) isPrefix() bool { return !l.IPAddress.IsValid() }
 
 // emptyDUID is the DUID that Kea stores in a declined lease.
 const emptyDUID = "00:00:00"
 
-// parseLease parses a lease. For a delegated prefix it returns the zero Lease, which still counts
-// towards the size of a page.
-func (f Family) parseLease(raw []byte) (Lease, error) {
-	var w struct {
-		IPAddress netip.Addr `json:"ip-address"`
-		HWAddress string     `json:"hw-address"`
-		ClientID  string     `json:"client-id"`
-		DUID      string     `json:"duid"`
-		IAID      uint32     `json:"iaid"`
-		Type      string     `json:"type"`
-		SubnetID  uint32     `json:"subnet-id"`
-		State     int        `json:"state"`
-		CLTT      int64      `json:"cltt"`
-		ValidLft  uint32     `json:"valid-lft"`
-		Hostname  string     `json:"hostname"`
+// wireLease is a lease as Kea writes it.
+type wireLease struct {
+	IPAddress netip.Addr `json:"ip-address"`
+	HWAddress string     `json:"hw-address"`
+	ClientID  string     `json:"client-id"`
+	DUID      string     `json:"duid"`
+	IAID      uint32     `json:"iaid"`
+	Type      string     `json:"type"`
+	SubnetID  uint32     `json:"subnet-id"`
+	State     int        `json:"state"`
+	CLTT      int64      `json:"cltt"`
+	ValidLft  uint32     `json:"valid-lft"`
+	Hostname  string     `json:"hostname"`
+}
+
+// leaseParser returns a function that parses one lease at a time. The function reuses one wireLease,
+// which would otherwise be allocated for each lease.
+func (f Family) leaseParser() func(raw []byte) (Lease, error) {
+	var w wireLease
+	return func(raw []byte) (Lease, error) {
+		w = wireLease{}
+		if err := decode(raw, &w); err != nil {
+			return Lease{}, err
+		}
+		return w.lease(f)
 	}
-	if err := decode(raw, &w); err != nil {
-		return Lease{}, err
-	}
+}
+
+// lease converts w. For a delegated prefix it returns the zero Lease, which still counts towards the
+// size of a page.
+func (w *wireLease) lease(f Family) (Lease, error) {
 	switch {
 	case !f.Has(w.IPAddress):
 		return Lease{}, errors.New("the lease has no " + f.Name("IPv4") + " address")

@@ -49,6 +49,8 @@ type listing struct {
 
 	at   cursor
 	size uint64 // of the next page, in rows
+	// hosts is the last page, whose memory the next page reuses.
+	hosts []Host
 
 	// refusal is set during the search for a row that Kea refuses to read. The next readable rows
 	// contain no host of this family, and the refused row is among the next refused rows, where readable and
@@ -69,7 +71,7 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 		}
 		l.size = (l.readable + l.refused) / 2
 	}
-	page, next, found, err := l.client.reservationPage(ctx, l.size, l.at)
+	page, next, found, err := l.client.reservationPage(ctx, l.size, l.at, l.hosts)
 	if refusal, ok := errors.AsType[*RejectedError](err); ok {
 		err = l.narrow(ctx, refusal)
 		return ReservationPage{}, err == nil && !l.memoryOnly, err
@@ -78,7 +80,7 @@ func (l *listing) next(ctx context.Context) (ReservationPage, bool, error) {
 	case err != nil:
 		return ReservationPage{}, false, err
 	case found:
-		l.at = next
+		l.at, l.hosts = next, page.Hosts
 		if l.refusal != nil {
 			l.readable, l.refused = 0, l.refused-uint64(len(page.Hosts)+len(page.Unreadable))
 		}
@@ -105,7 +107,7 @@ func (l *listing) cross(ctx context.Context, took time.Duration) error {
 	l.size = 4 * l.limit
 	if took >= readsRows {
 		// Subtract the network latency, measured with a page that has no rows to scan.
-		nothing, _, _, err := l.client.reservationPage(ctx, 1, cursor{source: l.at.source, id: allRows})
+		nothing, _, _, err := l.client.reservationPage(ctx, 1, cursor{source: l.at.source, id: allRows}, nil)
 		if err != nil {
 			return err
 		}
@@ -195,7 +197,7 @@ const nearby = 16
 
 // look reports whether a page contains a host of this family or a row that Kea refuses to read.
 func (l *listing) look(ctx context.Context, size, from uint64) (host, refused bool, err error) {
-	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from})
+	_, _, host, err = l.client.reservationPage(ctx, size, cursor{source: l.at.source, id: from}, nil)
 	if _, refused = errors.AsType[*RejectedError](err); refused {
 		err = nil
 	}

@@ -405,6 +405,7 @@ func checkMember(name string, value jsontext.Value) (isSet, ok bool) {
 
 // ReservationPage is one page of the host reservations of all subnets, including global ones.
 type ReservationPage struct {
+	// Hosts is overwritten by the next page.
 	Hosts []Host
 	// Unreadable contains a *MalformedError for each host that cannot be parsed, and an
 	// *UnreadableError for each host that Kea cannot read. The rest of the page is still valid.
@@ -489,8 +490,9 @@ func (c cursor) before(d cursor) bool {
 
 // reservationPage reads up to limit rows after from, and returns the cursor for the next page.
 // found is false if the page is empty. Kea moves to the next source when the current one is
-// exhausted, and reports which source it used.
-func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor) (page ReservationPage, next cursor, found bool, err error) {
+// exhausted, and reports which source it used. The page reuses the memory of previous, which may be
+// nil.
+func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor, previous []Host) (page ReservationPage, next cursor, found bool, err error) {
 	const command = commandHostPage
 	args := map[string]any{"limit": limit}
 	if from != (cursor{}) {
@@ -505,6 +507,7 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor)
 	}
 	list := &answer.Hosts
 	*list = newHostList(command, int(min(limit, maxPage)), memberHosts) //nolint:gosec // Bounded by maxPage.
+	list.parsed = previous[:0]
 	err = c.run(ctx, request{
 		Command: command, Arguments: args, limit: min(pageAnswer+int64(list.limit)*hostAnswer, hostsAnswer), took: &page.Took,
 	}, &answer)

@@ -19,7 +19,7 @@ func (c *Client) ReservationsIn(ctx context.Context, subnetID uint32) ([]Reserva
 
 // LeasesIn returns the leases with a subnet ID, in any state (lease4-get-all).
 func (c *Client) LeasesIn(ctx context.Context, subnetID uint32) ([]Lease, error) {
-	list, err := c.leases(ctx, "lease4-get-all", map[string]any{"subnets": []uint32{subnetID}}, maxContent, nil)
+	list, err := c.leases(ctx, "lease4-get-all", map[string]any{"subnets": []uint32{subnetID}}, maxContent, nil, nil)
 	if err != nil {
 		return nil, err
 	}

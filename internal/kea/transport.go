@@ -111,17 +111,19 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	if err != nil {
 		return 0, fmt.Errorf("cannot encode %s: %w", req.Command, err)
 	}
+	response := newBuffer()
+	defer recycle(response)
 	start := time.Now()
-	status, raw, err := c.login(ctx, req, body)
+	status, err := c.login(ctx, req, body, response)
 	took = time.Since(start)
 	if err != nil {
 		return took, c.withPort(c.transportError(ctx, req.Command, err))
 	}
 	// Decoding counts towards neither the timeout nor the response time.
-	if err := c.statusError(req.Command, status, raw); err != nil {
+	if err := c.statusError(req.Command, status, response.Bytes()); err != nil {
 		return took, c.withPort(err)
 	}
-	return took, c.withPort(decodeAnswer(req, raw, out))
+	return took, c.withPort(decodeAnswer(req, response.Bytes(), out))
 }
 
 // maxAnswer returns the maximum size of the response in bytes.
@@ -129,29 +131,29 @@ func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
 // login sends a request with the last accepted login, and tries the others in turn after an HTTP
 // 401. This is safe for writes because Kea has not run the command.
-func (c *Client) login(ctx context.Context, req request, body []byte) (status int, raw []byte, err error) {
+func (c *Client) login(ctx context.Context, req request, body []byte, response *bytes.Buffer) (status int, err error) {
 	first := c.accepted.Load()
 	for i := range len(c.logins) {
 		n := (int(first) + i) % len(c.logins)
-		status, raw, err = c.post(ctx, req, body, c.logins[n])
+		status, err = c.post(ctx, req, body, c.logins[n], response)
 		if err != nil || status != http.StatusUnauthorized {
 			c.accepted.CompareAndSwap(first, int32(n)) //nolint:gosec // There are only a few logins.
-			return status, raw, err
+			return status, err
 		}
 	}
-	return status, raw, err
+	return status, err
 }
 
-// post returns the HTTP status and body of the response. It reads at most one byte beyond the size
-// limit, so that the caller can detect an oversized body.
-func (c *Client) post(ctx context.Context, req request, body []byte, login Login) (int, []byte, error) {
+// post returns the HTTP status, and replaces the content of response with the response's body. It
+// reads at most one byte beyond the size limit, so that the caller can detect an oversized body.
+func (c *Client) post(ctx context.Context, req request, body []byte, login Login, response *bytes.Buffer) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	// A bytes.Reader makes net/http set Content-Length (Kea answers 400 to a chunked body) and
 	// GetBody.
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url, bytes.NewReader(body))
 	if err != nil {
-		return 0, nil, fmt.Errorf("cannot create the HTTP request: %w", err)
+		return 0, fmt.Errorf("cannot create the HTTP request: %w", err)
 	}
 	r.Header.Set("Content-Type", "application/json") // Exactly this: Kea answers 400 to a charset parameter.
 	if login != (Login{}) {
@@ -166,7 +168,7 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 	sent := time.Now()
 	resp, err := c.http.Do(r)
 	if err != nil {
-		return 0, nil, err
+		return 0, err
 	}
 	came := time.Now()
 	c.clock.set(resp.Header.Get("Date"), sent, came)
@@ -174,14 +176,14 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 		*req.took = came.Sub(sent)
 	}
 	defer func() { _ = resp.Body.Close() }()
-	var raw bytes.Buffer
+	response.Reset()
 	// Preallocate from Content-Length, but do not trust it beyond firstBuffer.
 	const firstBuffer = 1 << 20
-	raw.Grow(int(min(max(0, resp.ContentLength), firstBuffer)) + bytes.MinRead)
-	if _, err := raw.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
-		return 0, nil, &bodyError{err}
+	response.Grow(int(min(max(0, resp.ContentLength), firstBuffer)) + bytes.MinRead)
+	if _, err := response.ReadFrom(io.LimitReader(resp.Body, req.maxAnswer()+1)); err != nil {
+		return 0, &bodyError{err}
 	}
-	return resp.StatusCode, raw.Bytes(), nil
+	return resp.StatusCode, nil
 }
 
 // bodyError wraps an error that occurred while reading the response body.

@@ -55,8 +55,8 @@ func TestMemoryPerLease(t *testing.T) {
 	t.Logf("%d bytes", got)
 }
 
-// TestIdleAllocations: a snapshot that finds no changes allocates nothing for a host, and once for
-// the lease of a device. A view costs the same whatever the size of the fleet.
+// TestIdleAllocations checks that a snapshot without changes allocates nothing for a host, and only
+// an index entry for a lease. A view costs the same whatever the size of the fleet.
 func TestIdleAllocations(t *testing.T) {
 	const n, perSnapshot, perView = 2000, 2000 + 200, 60
 	c := fleetOf(n)

@@ -36,7 +36,7 @@ func TestConcurrent(t *testing.T) {
 				continue
 			}
 			changes := m.Commit(sc, inDatabase, at)
-			changes.Merge(m.PutLeases("kea1", listing(at, c.leases...)))
+			changes.Merge(m.PutLeases("kea1", listing(m, at, c.leases...)))
 			if _, enqueued := changes.Topics[mirror.DeviceTopic(mac1)]; enqueued {
 				t.Errorf("Commit(...): %s is enqueued, though it has not changed", mac1)
 			}

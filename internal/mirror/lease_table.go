@@ -5,36 +5,28 @@ package mirror
 import (
 	"iter"
 	"net/netip"
-	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// leaseTable contains leases by address.
-type leaseTable map[netip.Addr]storedLease
+// leaseTable contains leases by address. The leases are never modified, so a listing can reuse an
+// unchanged lease of the previous listing.
+type leaseTable map[netip.Addr]*kea.Lease
 
-// storedLease is a kea.Lease without its address. A map allocates each value of more than 128 bytes
-// separately, and a kea.Lease is larger than that (TestIdleAllocations).
-type storedLease struct {
-	hwAddress                kea.Identifier
-	clientID, duid, hostname string
-	iaid, subnetID           uint32
-	state                    int
-	cltt                     time.Time
-	validLifetime            time.Duration
-}
-
-func (t leaseTable) put(l *kea.Lease) {
-	t[l.IPAddress] = storedLease{l.HWAddress, l.ClientID, l.DUID, l.Hostname, l.IAID, l.SubnetID, l.State, l.CLTT, l.ValidLifetime}
+// reuse returns the table's lease if it equals l, and otherwise a copy of l.
+func (t leaseTable) reuse(l *kea.Lease) *kea.Lease {
+	if known := t[l.IPAddress]; known != nil && *known == *l {
+		return known
+	}
+	return new(*l)
 }
 
 // find returns the lease of an address, and whether there is one.
 func (t leaseTable) find(a netip.Addr) (kea.Lease, bool) {
-	s, ok := t[a]
-	if !ok {
-		return kea.Lease{}, false
+	if l := t[a]; l != nil {
+		return *l, true
 	}
-	return s.at(a), true
+	return kea.Lease{}, false
 }
 
 // get returns the lease of an address, or the zero Lease.
@@ -46,17 +38,10 @@ func (t leaseTable) get(a netip.Addr) kea.Lease {
 // all returns an iterator over the leases, in no particular order.
 func (t leaseTable) all() iter.Seq[kea.Lease] {
 	return func(yield func(kea.Lease) bool) {
-		for a, s := range t {
-			if !yield(s.at(a)) {
+		for _, l := range t {
+			if !yield(*l) {
 				return
 			}
 		}
-	}
-}
-
-func (s *storedLease) at(a netip.Addr) kea.Lease {
-	return kea.Lease{
-		IPAddress: a, HWAddress: s.hwAddress, ClientID: s.clientID, DUID: s.duid, Hostname: s.hostname,
-		IAID: s.iaid, SubnetID: s.subnetID, State: s.state, CLTT: s.cltt, ValidLifetime: s.validLifetime,
 	}
 }

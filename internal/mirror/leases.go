@@ -56,23 +56,45 @@ func newLeases(asked time.Time, room int) *leases {
 }
 
 // A LeaseListing collects the leases of a server page by page. It is used by one goroutine.
-type LeaseListing struct{ leases *leases }
+type LeaseListing struct {
+	mirror *Mirror
+	server string
+	leases *leases
+}
 
-// NewLeaseListing begins a listing of leases that are read from now on.
-func NewLeaseListing(now time.Time) *LeaseListing { return &LeaseListing{newLeases(now, 0)} }
+// NewLeaseListing begins a listing of a server's leases that are read from now on.
+func (m *Mirror) NewLeaseListing(name string, now time.Time) *LeaseListing {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return &LeaseListing{mirror: m, server: name, leases: newLeases(now, len(m.knownLeases(name)))}
+}
+
+// knownLeases returns the leases of a server, or nil for an unknown server. The caller must hold the
+// lock.
+func (m *Mirror) knownLeases(name string) leaseTable {
+	if s, ok := m.servers[name]; ok {
+		return s.leases.byAddress
+	}
+	return nil
+}
 
 // Add adds a page of leases in any state. If several leases have one address, the last one is kept.
+// Unchanged leases share their memory with the mirror.
 func (l *LeaseListing) Add(page []kea.Lease) {
+	l.mirror.mu.RLock()
+	defer l.mirror.mu.RUnlock()
+	known := l.mirror.knownLeases(l.server)
 	for i := range page {
-		l.leases.add(&page[i], l.leases.asked)
+		l.leases.add(&page[i], l.leases.asked, known)
 	}
 }
 
 // Memory returns the approximate size of the listing in bytes.
 func (l *LeaseListing) Memory() int { return l.leases.memory }
 
-// add adds a lease. Of a lease that is neither active nor declined, it keeps only the address.
-func (l *leases) add(lease *kea.Lease, now time.Time) {
+// add adds a copy of a lease, or the equal lease in known. Of a lease that is neither active nor
+// declined, it keeps only the address.
+func (l *leases) add(lease *kea.Lease, now time.Time, known leaseTable) {
 	if !lease.IPAddress.IsValid() {
 		return
 	}
@@ -82,7 +104,7 @@ func (l *leases) add(lease *kea.Lease, now time.Time) {
 		return
 	}
 	old := l.byAddress.get(lease.IPAddress)
-	l.byAddress.put(lease)
+	l.byAddress[lease.IPAddress] = known.reuse(lease)
 	l.subnets[lease.SubnetID] = true
 	for id := range lease.Identifiers() {
 		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
@@ -121,7 +143,7 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 		if _, own := before[a]; !own {
 			before[a] = l.byAddress.get(a)
 		}
-		l.add(&all[i], asked)
+		l.add(&all[i], asked, nil)
 	}
 	l.askedOf[id] = asked
 	for a, old := range before {
@@ -176,8 +198,10 @@ func (l *leases) in(subnet kea.Subnet, id kea.Identifier, now time.Time) []kea.L
 // compareLeases adds the devices that gained or lost a lease, and the addresses that gained or lost
 // a holder.
 func compareLeases(c *Changes, older, newer *leases) {
-	for o := range older.byAddress.all() {
-		compareLease(c, o.IPAddress, o, newer.byAddress.get(o.IPAddress))
+	for a, o := range older.byAddress {
+		if o != newer.byAddress[a] {
+			compareLease(c, a, *o, newer.byAddress.get(a))
+		}
 	}
 	for a := range newer.byAddress {
 		if _, had := older.byAddress[a]; !had {

@@ -61,9 +61,9 @@ func TestLeases(t *testing.T) {
 	}
 }
 
-// listing is a listing of leases with a page for each.
-func listing(asked time.Time, all ...kea.Lease) *mirror.LeaseListing {
-	l := mirror.NewLeaseListing(asked)
+// listing returns a listing of kea1's leases, with one page per lease.
+func listing(m *mirror.Mirror, asked time.Time, all ...kea.Lease) *mirror.LeaseListing {
+	l := m.NewLeaseListing("kea1", asked)
 	for i := range all {
 		l.Add(all[i : i+1])
 	}
@@ -75,7 +75,7 @@ func listing(asked time.Time, all ...kea.Lease) *mirror.LeaseListing {
 func TestPutLeases(t *testing.T) {
 	t.Parallel()
 	all := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
-		return m.PutLeases("kea1", listing(noon.Add(after), leases...))
+		return m.PutLeases("kea1", listing(m, noon.Add(after), leases...))
 	}
 	of := func(m *mirror.Mirror, after time.Duration, leases ...kea.Lease) mirror.Changes {
 		return m.PutLeasesOf("kea1", mac1, leases, noon.Add(after))
@@ -170,7 +170,7 @@ func TestPutLeases(t *testing.T) {
 		"OtherServer": {
 			reason: "A server without a snapshot has no leases.", age: time.Minute, leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
-				c := m.PutLeases("kea2", listing(noon, second))
+				c := m.PutLeases("kea2", listing(m, noon, second))
 				c.Merge(m.PutLeasesOf("kea2", mac1, []kea.Lease{second}, noon))
 				return c
 			},
@@ -235,5 +235,19 @@ func TestOccupants(t *testing.T) {
 				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
+	}
+}
+
+// TestListingCopiesPage checks that the mirror does not refer to a page, because the client reuses
+// the page's memory.
+func TestListingCopiesPage(t *testing.T) {
+	m := mirror.New(cluster)
+	c := fleetOf(1)
+	takeSnapshot(m, c, inMemory, noon)
+	want := c.leases[0]
+	c.leases[0] = kea.Lease{}
+	views, errs := m.Views([]string{"kea1"}, fleetQuery(0), noon)
+	if len(views) != 1 || len(views[0].Leases) != 1 || views[0].Leases[0] != want {
+		t.Errorf("Views(...): %+v, %v; want the lease %+v", views, errs, want)
 	}
 }

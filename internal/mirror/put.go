@@ -241,7 +241,7 @@ func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, 
 	old := s.leases.byAddress.get(a)
 	s.leases.remove(a)
 	if lease != nil {
-		s.leases.add(lease, asked)
+		s.leases.add(lease, asked, nil)
 	}
 	compareLease(&c, a, old, s.leases.byAddress.get(a))
 	return c

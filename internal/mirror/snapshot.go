@@ -23,8 +23,6 @@ type Snapshot struct {
 	ids    map[uint32]struct{}
 	hosts  map[kea.Target]*hosts
 	leases *leases
-	// leasesBefore is the number of leases that the server had when the snapshot began.
-	leasesBefore int
 	// listed counts the hosts that were added, repeated ones included.
 	listed int
 	// memoryLost is set if Kea has been started or reloaded since the last snapshot.
@@ -48,7 +46,6 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	}
 	if s, ok := m.servers[name]; ok {
 		s.putSubnets = map[uint32]*kea.Subnet{}
-		snapshot.leasesBefore = len(s.leases.byAddress)
 		for place, st := range s.stores {
 			if st.snapshots++; st.snapshots == 1 {
 				st.putDuringSnapshot = map[Key]struct{}{}
@@ -175,8 +172,9 @@ func (s *Snapshot) Memory() int {
 
 // BeginLeases begins the snapshot's listing of leases.
 func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
-	s.leases = newLeases(now, s.leasesBefore)
-	return &LeaseListing{s.leases}
+	listing := s.mirror.NewLeaseListing(s.server, now)
+	s.leases = listing.leases
+	return listing
 }
 
 // Doubtful returns, for each place, this cluster's known hosts that a snapshot lacks. A listing can

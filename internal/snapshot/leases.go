@@ -10,14 +10,13 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
 )
 
 // ReadLeases reads all leases into the mirror, and returns the number of pages. Concurrent callers
 // share one read.
 func (s *Source) ReadLeases(ctx context.Context) (pages int, err error) {
 	n, err, _ := s.shared.Do("leases", func() (any, error) {
-		all, limit := mirror.NewLeaseListing(time.Now()), s.options().Memory
+		all, limit := s.mirror.NewLeaseListing(s.name, time.Now()), s.options().Memory
 		pages, err := s.pageLeases(ctx, func(page kea.LeasePage) error {
 			all.Add(page.Leases)
 			if all.Memory() > limit {

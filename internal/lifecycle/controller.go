@@ -39,9 +39,10 @@ func (c *kindController) serves(ctx context.Context, r Resource) (bool, error) {
 	return c.shard.Serves(ctx, c.reader, connection.RefOf(r))
 }
 
-// mayServe is like serves, but true after an error.
-func (c *kindController) mayServe(ctx context.Context, r Resource) bool {
-	serves, err := c.serves(ctx, r)
+// mayServe reports whether a provider configuration is in this process's shard. It returns true
+// after an error.
+func (c *kindController) mayServe(ctx context.Context, ref connection.Ref) bool {
+	serves, err := c.shard.Serves(ctx, c.reader, ref)
 	return serves || err != nil
 }
 

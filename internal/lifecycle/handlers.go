@@ -47,7 +47,7 @@ func (h *eventHandler) concerns() predicate.Predicate {
 // Create implements handler.EventHandler.
 func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	r, ok := e.Object.(Resource)
-	if ok && !h.mayServe(ctx, r) {
+	if ok && !h.mayServe(ctx, connection.RefOf(r)) {
 		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
 	if ok && !e.IsInInitialList {

@@ -69,7 +69,7 @@ type Kind[T Resource] struct {
 	Forget func(T, *servers.Set)
 	// Pause stops any work that the servers do in the background for a paused resource.
 	Pause func(T, *servers.Set)
-	// Count is called periodically with all resources that this process serves.
+	// Count is called with all resources that this process serves, periodically while they change.
 	Count func([]T)
 }
 

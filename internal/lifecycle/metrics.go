@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -11,6 +12,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -46,6 +49,20 @@ type stateRecorder struct {
 
 	metrics  *Metrics
 	interval time.Duration
+
+	// changed is set by each event of a resource, and cleared before each count.
+	changed atomic.Bool
+	// configs contains the provider configurations of the resources in the last count, and whether
+	// they were in this shard. It is nil before the first count.
+	configs map[connection.Ref]bool
+}
+
+// observeEvents returns a predicate that accepts every event, and makes the next count due.
+func (r *stateRecorder) observeEvents() predicate.Predicate {
+	return predicate.NewPredicateFuncs(func(client.Object) bool {
+		r.changed.Store(true)
+		return true
+	})
 }
 
 // Start implements manager.Runnable.
@@ -62,12 +79,35 @@ func (r *stateRecorder) Start(ctx context.Context) error {
 	}
 }
 
-// record counts the resources of this shard, so the sum over all processes counts each one once.
+// due reports whether a resource has changed since the last count, or a provider configuration has
+// moved to another shard.
+func (r *stateRecorder) due(ctx context.Context) bool {
+	if r.changed.Swap(false) || r.configs == nil {
+		return true
+	}
+	for ref, served := range r.configs {
+		if r.mayServe(ctx, ref) != served {
+			return true
+		}
+	}
+	return false
+}
+
+// record counts the resources of this shard, so the sum over all processes counts each one once. It
+// skips a count that would have the same result as the last.
 func (r *stateRecorder) record(ctx context.Context) {
+	if !r.due(ctx) {
+		return
+	}
+	r.configs = map[connection.Ref]bool{}
 	var served []Resource
 	ready, synced := 0, 0
 	for _, it := range r.lister.in("") {
-		if !r.mayServe(ctx, it) {
+		ref := connection.RefOf(it)
+		if _, known := r.configs[ref]; !known {
+			r.configs[ref] = r.mayServe(ctx, ref)
+		}
+		if !r.configs[ref] {
 			continue
 		}
 		served = append(served, it)

@@ -9,8 +9,13 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 )
 
 // TestHistograms checks that each of crossplane-runtime's histograms gets one sample in the life of
@@ -80,5 +85,55 @@ func TestCountConditions(t *testing.T) {
 	want := map[string]int{"Ready/Unknown/": 1, "Ready/True/Available": 2, "Warning/True/OptionProblem": 1}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("countConditions(...): -want, +got:\n%s", diff)
+	}
+}
+
+// TestCountOnlyAfterChanges checks that an idle fleet is not counted again, and that no change is
+// missed.
+func TestCountOnlyAfterChanges(t *testing.T) {
+	scheme := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "a", Labels: map[string]string{"shard": "a"}}}
+	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(pc).Build()
+	shard, err := connection.ParseShard("shard=a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var counts []int
+	k := things(&fakeExternal{})
+	k.Count = func(served []*thing) { counts = append(counts, len(served)) }
+	o, r := Options{Sets: connection.NewSets(), Metrics: NewMetrics(), Shard: shard}, userOf("a")
+	recorder := &stateRecorder{kindController: newKindController(kube, o, listerOf(t, r).lister, k.untyped()), metrics: o.Metrics}
+	events := recorder.observeEvents()
+	moveTo := func(name string) func() {
+		return func() {
+			pc.Labels["shard"] = name
+			if err := kube.Update(t.Context(), pc); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	for _, step := range []struct {
+		name   string
+		change func()
+		want   []int
+	}{
+		{"the start", func() {}, []int{1}},
+		{"a creation", func() { events.Create(event.CreateEvent{Object: r}) }, []int{1}},
+		{"an update", func() { events.Update(event.UpdateEvent{ObjectOld: r, ObjectNew: r}) }, []int{1}},
+		{"a deletion", func() { events.Delete(event.DeleteEvent{Object: r}) }, []int{1}},
+		{"a move to another shard", moveTo("b"), []int{0}},
+		{"a move between other shards", moveTo("c"), nil},
+		{"a move to this shard", moveTo("a"), []int{1}},
+	} {
+		counts = nil
+		step.change()
+		recorder.record(t.Context())
+		recorder.record(t.Context())
+		if diff := cmp.Diff(step.want, counts); diff != "" {
+			t.Errorf("counts in two intervals after %s: -want, +got:\n%s", step.name, diff)
+		}
 	}
 }

@@ -92,7 +92,8 @@ func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister
 func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T]) error {
 	o.Sets.Listen(c.enqueuer.notify)
 	o.Namespaces.listen(c.namespaceChanged)
-	if err := mgr.Add(&stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}); err != nil {
+	states := &stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}
+	if err := mgr.Add(states); err != nil {
 		return fmt.Errorf("cannot count %ss: %w", c.kind.gvk.Kind, err)
 	}
 	name := managed.ControllerName(c.kind.gvk.Kind)
@@ -102,7 +103,7 @@ func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T])
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, c.limit, c.refOf),
 		}).
-		Watches(c.kind.empty(), events, builder.WithPredicates(events.concerns())).
+		Watches(c.kind.empty(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
 		Complete(newReconciler(mgr.GetClient(), o, c, of, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.

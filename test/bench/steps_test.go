@@ -13,8 +13,12 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// resting is how long is watched what happens while nothing is to be done.
-const resting = 2 * time.Minute
+const (
+	// settling is the time in which the provider releases the memory of a burst of work.
+	settling = 30 * time.Second
+	// resting is how long an idle fleet is measured.
+	resting = 2 * time.Minute
+)
 
 // leasesPerSecond is how fast machines that wait get their leases.
 const leasesPerSecond = 20
@@ -62,6 +66,7 @@ func (w *world) rest() []row {
 	w.b.Helper()
 	w.quiet()
 	w.awaitCounted()
+	w.sleep(settling)
 	defer w.profile("rest")()
 	before := w.cost()
 	mean, highest := w.sampleMemory(resting)

@@ -82,16 +82,6 @@ func MarkOf(userContext map[string]any) (Owner, bool) {
 // ManagedFields returns ManagedIn for the user-context of a reservation.
 func ManagedFields(r *kea.Reservation) []string { return ManagedIn(r.UserContext) }
 
-// ManagedBy returns ManagedIn if the marker names the same resource as the owner, and otherwise
-// nothing. A KeaSubnet that inherits or takes over a subnet keeps the fields that it does not set,
-// because resetting them could remove the pools of a serving network.
-func ManagedBy(userContext map[string]any, owner Owner) []string {
-	if marked, _ := MarkOf(userContext); marked.Resource != owner.Resource {
-		return nil
-	}
-	return ManagedIn(userContext)
-}
-
 // ManagedIn returns the names of the fields that the owner has set. When such a field is removed
 // from the spec, it reverts to Kea's default. Fields that anyone else has set are preserved.
 func ManagedIn(userContext map[string]any) []string { return ListIn(userContext, managesKey) }

@@ -27,6 +27,8 @@ type Plan struct {
 	Warnings  []Warning
 	// Marked means that Observed carries the resource's ownership marker.
 	Marked bool
+	// Retained is History.Retained for the next plan.
+	Retained []string
 	// Foreign means that the subnet exists and the resource may not manage it.
 	Foreign bool
 	// Serves means that every server had the subnet, in any form, when it was last read.
@@ -89,7 +91,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 	}
 	p := Plan{State: Served, ID: s.id, Serves: !slices.ContainsFunc(views, s.lacksIt)}
 	if f := checkAllowed(s); f != nil {
-		return Plan{State: f.state, Message: f.message}
+		return Plan{State: f.state, Message: f.message, Retained: desired.History.Retained}
 	}
 	template := desired.LastConfig
 	if v := s.firstWithSubnet(); v != nil {
@@ -97,7 +99,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		marked, _ := ownership.MarkOf(v.Config.UserContext)
 		p.Marked = desired.Grant.IsOwn(marked, owner)
 	}
-	p.Foreign, p.LostOptions = s.foreign() != nil, s.lostOptions()
+	p.Foreign, p.LostOptions, p.Retained = s.foreign() != nil, s.lostOptions(), s.retained(template)
 	if p.Observed == nil && desired.SharedNetwork == nil && checkNetwork(s) != nil {
 		s.network = "" // The shared network was lost too, and the clients must not wait for it.
 	}

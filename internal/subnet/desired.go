@@ -36,6 +36,8 @@ type Desired struct {
 	LostOptions   []string
 	// LastMarked is Plan.Marked of the last observation.
 	LastMarked bool
+	// History selects the fields in the marker that are reset if Manages does not name them.
+	History ownership.History
 	// Refusals are the configurations that the servers have rejected.
 	Refusals []Refusal
 

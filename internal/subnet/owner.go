@@ -55,6 +55,20 @@ func checkOwner(s *situation) *finding {
 	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, "KeaSubnet"), remedy)}
 }
 
+// retained returns the fields that only a predecessor has managed. base is the observed subnet.
+func (s *situation) retained(base kea.SubnetConfig) []string {
+	history := s.desired.History
+	for _, v := range s.available {
+		if v.Config != nil {
+			history = history.Observing(v.Config.UserContext, s.owner)
+		}
+	}
+	if len(history.Retained) == 0 {
+		return nil
+	}
+	return history.RetainedBeside(ownership.ManagedIn(merged(base, s.id, s.desired, s.owner, nil).UserContext))
+}
+
 // keepsMarker reports whether the marker on a server stays as it is, even if it is missing or out of
 // date. That is the case for an observed subnet, and for a subnet that cannot be written without
 // erasing an opaque option.

@@ -84,6 +84,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
+	lifecycle.SetRetained(mg, p.Retained)
 	missing := p.Observed == nil && p.State == subnet.Pending
 	if missing && !e.desired.ObserveOnly {
 		if err := e.scope.CheckNew(); err != nil {

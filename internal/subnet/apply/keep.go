@@ -36,7 +36,7 @@ func (e *executor) keep(views []subnet.View, p subnet.Plan) {
 // covers a subnet whose change or deletion has been blocked since the provider started.
 func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, network string) {
 	if _, kept := keptSubnet(s, observed.ID); !kept {
-		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, ownership.ManagedBy(observed.UserContext, e.owner))
+		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.History.Managed(observed.UserContext, e.owner))
 		keepSubnet(s, managedSubnet{Config: subnet.Restorable(observed, e.desired), SharedNetwork: network}, false)
 	}
 }

@@ -65,7 +65,7 @@ func (c Claimant) Decide(userContext map[string]any) Verdict {
 		return OwnedByOtherKind
 	case c.Adopt && c.Takeover == TakeAny && !spared:
 		return TakenOver
-	case owner.IsSibling(c.Owner):
+	case c.Grant.SameNamespace(owner, c.Owner):
 		return OwnedBySibling
 	case c.Takeover == TakeAny:
 		return OwnedByAnother

@@ -5,6 +5,7 @@ package ownership
 import (
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -44,8 +45,8 @@ type Grant struct {
 	Rules   []Rule
 	// Others contains the prefixes of the spec.access entries that do not apply to the resource.
 	Others []netip.Prefix
-	// FormerClusters contains earlier UIDs of this cluster. An object that is marked with one of
-	// them belongs to the resource of the same name.
+	// FormerClusters contains earlier UIDs of this cluster. A marker with one of them counts as a
+	// marker of this cluster.
 	FormerClusters []string
 	// Inherits lists deleted resources of this cluster, as "namespace/name", whose object passes to
 	// this resource. Each server can have another predecessor.
@@ -71,14 +72,21 @@ func (g Grant) ReachOf(subnet netip.Prefix) Reach {
 	return out
 }
 
-// IsOwn reports whether an ownership marker names the resource, under the cluster's current or an
-// earlier UID, or names a resource that it inherits from.
+// SameCluster reports whether an ownership marker names the resource's cluster, under its current
+// or an earlier UID.
+func (g Grant) SameCluster(marked, me Owner) bool {
+	return marked.Cluster == me.Cluster || slices.Contains(g.FormerClusters, marked.Cluster)
+}
+
+// SameNamespace reports whether an ownership marker names the resource's cluster and namespace.
+func (g Grant) SameNamespace(marked, me Owner) bool {
+	namespace, _, _ := strings.Cut(me.Resource, "/")
+	return g.SameCluster(marked, me) && strings.HasPrefix(marked.Resource, namespace+"/")
+}
+
+// IsOwn reports whether an ownership marker names the resource, or a resource that it inherits from.
 func (g Grant) IsOwn(marked, me Owner) bool {
-	if marked.Kind != me.Kind {
-		return false
-	}
-	return marked == me || marked.Resource == me.Resource && slices.Contains(g.FormerClusters, marked.Cluster) ||
-		marked.Cluster == me.Cluster && slices.Contains(g.Inherits, marked.Resource)
+	return marked.Kind == me.Kind && g.SameCluster(marked, me) && (marked.Resource == me.Resource || slices.Contains(g.Inherits, marked.Resource))
 }
 
 // Allows returns the adoption policy for a subnet, and whether the subnet may be used at all. If

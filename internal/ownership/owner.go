@@ -5,7 +5,6 @@ package ownership
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -48,12 +47,6 @@ func (o Owner) NameFor(me Owner, kind string) string {
 	default:
 		return kind + " " + o.Resource
 	}
-}
-
-// IsSibling reports whether both owners are in the same namespace of the same cluster.
-func (o Owner) IsSibling(me Owner) bool {
-	namespace, _, _ := strings.Cut(me.Resource, "/")
-	return o.Cluster == me.Cluster && strings.HasPrefix(o.Resource, namespace+"/")
 }
 
 // OwnerOf returns the owner of a reservation, or false if r is nil or has no marker.

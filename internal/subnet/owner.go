@@ -15,7 +15,7 @@ func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig)
 	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Spare: desired.Spare, Held: desired.Held}
 	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
 	marked, _ := ownership.MarkOf(existing.UserContext)
-	if marked.IsSibling(owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {
+	if desired.Grant.SameNamespace(marked, owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {
 		c.Grant.Inherits = []string{marked.Resource}
 	}
 	return c.Decide(existing.UserContext)

@@ -136,7 +136,7 @@ func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, nam
 func describe(c mirror.Content, me ownership.Owner, desired subnet.Desired) string {
 	hosts, leases := 0, 0
 	for _, h := range c.Hosts {
-		if !h.Marked || h.Owner.Cluster != me.Cluster || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
+		if !h.Marked || !desired.Grant.SameCluster(h.Owner, me) || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
 			hosts++
 		}
 	}

@@ -501,7 +501,7 @@ func TestRelease(t *testing.T) {
 				host(p, 10, &ownership.Owner{Cluster: "c2", Resource: "db/vm"})
 				host(p, 11, &ownership.Owner{Cluster: "c1", Resource: "web/vm"})
 			},
-			want: []string{"2 reservations (02:00:00:00:00:0a, web/vm)", "delete the KeaReservations first"},
+			want: []string{"2 reservations (02:00:00:00:00:0a, web/vm). To undo the deletion", "delete the KeaReservations"},
 		},
 	}
 	for name, tc := range cases {

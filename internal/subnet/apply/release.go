@@ -20,6 +20,9 @@ import (
 // confirm is the remedy for a user who accepts that devices lose their addresses.
 const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here"
 
+// removeFinalizer is the command that ends the deletion of a KeaSubnet and leaves the subnet in Kea.
+const removeFinalizer = `kubectl --namespace=%s patch keasubnets %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
+
 // InUseError reports that a subnet is not deleted because it contains reservations or leases.
 type InUseError struct{ message string }
 
@@ -153,7 +156,7 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 	for _, o := range slices.Concat(own, lost) {
 		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
 	}
-	if err := left.check(e.desired.Prefix, e.owner.Cluster, confirmed); err != nil {
+	if err := left.check(e.desired.Prefix, e.owner, confirmed); err != nil {
 		return err
 	}
 	// The mirror can be a minute old, so read the servers too.
@@ -170,7 +173,7 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 		}
 		left.add(contentOf(hosts, leases))
 	}
-	return left.check(e.desired.Prefix, e.owner.Cluster, confirmed)
+	return left.check(e.desired.Prefix, e.owner, confirmed)
 }
 
 // leftovers are the reservations and active leases in a subnet, over all servers.
@@ -213,13 +216,13 @@ func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
 
 // check returns an error if leftovers block the deletion. It names this cluster's KeaReservations,
 // and the devices of all other reservations.
-func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) error {
+func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed bool) error {
 	if len(l.marked) == 0 && (confirmed || len(l.unmarked)+len(l.leased) == 0) {
 		return nil
 	}
 	names := map[string]bool{}
 	for id, owner := range l.marked {
-		if owner.Cluster == cluster && owner.Resource != "" {
+		if owner.Cluster == me.Cluster && owner.Resource != "" {
 			names[owner.Resource] = true
 		} else {
 			names[id.String()] = true
@@ -235,14 +238,16 @@ func (l *leftovers) check(prefix netip.Prefix, cluster string, confirmed bool) e
 			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
 		}
 	}
-	text += strings.Join(parts, ", ") + ": the subnet is deleted when they are gone"
+	namespace, name, _ := strings.Cut(me.Resource, "/")
+	text += strings.Join(parts, ", ") + ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
+		" and apply the KeaSubnet again. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
 	if len(l.leased) > 0 {
-		text += ". Running devices renew their leases"
+		text += ", but running devices renew their leases"
 	}
 	if len(l.marked) == 0 {
 		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
 	} else {
-		text += "; delete the KeaReservations first, or, to rename the KeaSubnet, create its replacement in this namespace"
+		text += "; to release the addresses, delete the KeaReservations"
 	}
 	return &InUseError{text}
 }

@@ -3,6 +3,7 @@
 package compose
 
 import (
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,9 +33,18 @@ func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Targ
 	return s
 }
 
+// replacementOf returns the successor of a KeaSubnet that is being deleted. It has the same spec, so
+// that the user's edits and the management policies still apply.
+func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+	s := emptySubnet(nn, name, at)
+	s.Spec = *deleted.Spec.DeepCopy()
+	return s
+}
+
 func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
 	s := &v1alpha1.KeaSubnet{}
-	s.Namespace, s.Name, s.OwnerReferences = nn.Namespace, name, []metav1.OwnerReference{networkRef(nn)}
+	s.Namespace, s.Name = nn.Namespace, name
+	setController(s, nn)
 	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
 	return s
 }
@@ -47,16 +57,11 @@ func Widens(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at net
 // UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
 // makes, or nil if it makes none. The template is used only if Widens is true.
 func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target, t v1alpha1.SubnetTemplate) *v1alpha1.KeaSubnet {
-	if !controlsSubnet(nn, observed) {
+	if !controlsSubnet(nn, observed) || meta.WasDeleted(observed) {
 		return nil
 	}
 	with := observed.DeepCopy()
-	for i := range with.OwnerReferences {
-		if with.OwnerReferences[i].UID == nn.UID {
-			// The garbage collector does not findSubnet an owner by a version that is no longer served.
-			with.OwnerReferences[i] = networkRef(nn)
-		}
-	}
+	setController(with, nn)
 	if Widens(nn, observed, at) {
 		widen(&with.Spec.ForProvider, at.Prefix, t)
 	}
@@ -64,6 +69,14 @@ func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet,
 		return nil
 	}
 	return with
+}
+
+// setController sets the owner reference and the label of a generated KeaSubnet. It also updates an
+// existing reference, because the garbage collector cannot find an owner by a version that is no longer
+// served. The label identifies the owner after a backup has dropped the reference.
+func setController(s *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace) {
+	meta.AddOwnerReference(s, networkRef(nn))
+	meta.AddLabels(s, map[string]string{LabelNetworkNamespace: LabelValue(nn.Name)})
 }
 
 // networkRef returns the owner reference from a KeaSubnet to its NetworkNamespace. The reference

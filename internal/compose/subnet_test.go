@@ -4,6 +4,7 @@ package compose
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
@@ -139,6 +140,85 @@ func TestFind(t *testing.T) {
 			}
 			if diff := cmp.Diff(tc.others, names); got != tc.want || diff != "" {
 				t.Errorf("%s\nwant %q, got %q; others: -want, +got:\n%s", tc.reason, tc.want, got, diff)
+			}
+		})
+	}
+}
+
+func TestReplacement(t *testing.T) {
+	const prefix = "10.0.0.0/24"
+	net := networkNamed("net", prefix, SubnetManaged)
+	former := networkNamed("net", prefix, SubnetManaged, func(nn *vitistack.NetworkNamespace) { nn.UID = "former" })
+	deleted := func(s *v1alpha1.KeaSubnet, change ...func(*v1alpha1.KeaSubnet)) *v1alpha1.KeaSubnet {
+		s.UID, s.DeletionTimestamp = types.UID(s.Name), &metav1.Time{Time: time.Unix(0, 0)}
+		s.Spec.ForProvider.Comment, s.Spec.ManagementPolicies = new("edit of "+s.Name), xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+		for _, c := range change {
+			c(s)
+		}
+		return s
+	}
+	labeled := func(s *v1alpha1.KeaSubnet) { s.Labels = map[string]string{LabelNetworkNamespace: "net"} }
+	newer := func(s *v1alpha1.KeaSubnet) { s.CreationTimestamp = metav1.Unix(60, 0) }
+	elsewhere := func(s *v1alpha1.KeaSubnet) { s.Namespace = "elsewhere" }
+	cases := map[string]struct {
+		reason string
+		// all starts with the KeaSubnet that is replaced, if one is.
+		all      []*v1alpha1.KeaSubnet
+		replaced bool
+	}{
+		"Deleted":          {reason: "The network still needs its subnet.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix))}, replaced: true},
+		"NetworkRecreated": {reason: "The owner reference has the UID of the deleted NetworkNamespace.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(former, "net", prefix))}, replaced: true},
+		"WithoutOwner":     {reason: "The label identifies a generated KeaSubnet.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix), labeled)}, replaced: true},
+		"DeletedTwice": {
+			reason: "The newest generated KeaSubnet has the latest edits.", replaced: true,
+			all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
+		},
+		"HasSuccessor":   {reason: "One successor is enough.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
+		"Written":        {reason: "A user's KeaSubnet is not replaced.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix))}},
+		"OtherNamespace": {reason: "Another tenant's spec is not copied.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix), elsewhere)}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := SubnetPolicy{}.Decide(net, target(prefix), nil, tc.all).Replacement
+			if (got != nil) != tc.replaced {
+				t.Fatalf("%s\nthe replacement is %+v", tc.reason, got)
+			}
+			if got == nil {
+				return
+			}
+			if diff := cmp.Diff(tc.all[0].Spec, got.Spec); diff != "" {
+				t.Errorf("%s\nspec: -want, +got:\n%s", tc.reason, diff)
+			}
+			if taken := slices.ContainsFunc(tc.all, func(s *v1alpha1.KeaSubnet) bool { return s.Name == got.Name }); taken || !metav1.IsControlledBy(got, net) {
+				t.Errorf("%s\nthe replacement needs a free name and the NetworkNamespace as its controller: %+v", tc.reason, got.ObjectMeta)
+			}
+		})
+	}
+}
+
+func TestOwnerRestored(t *testing.T) {
+	const prefix = "10.0.0.0/24"
+	net := networkNamed("net", prefix, SubnetManaged)
+	labeled := func(s *v1alpha1.KeaSubnet, network string) *v1alpha1.KeaSubnet {
+		s.Labels = map[string]string{LabelNetworkNamespace: network}
+		return s
+	}
+	complete := labeled(subnetOf(net, "net", prefix), "net")
+	cases := map[string]struct {
+		reason         string
+		observed, want *v1alpha1.KeaSubnet
+	}{
+		"Complete":        {reason: "Nothing is written.", observed: complete},
+		"WithoutOwner":    {reason: "A backup has dropped the owner reference.", observed: labeled(subnetOf(nil, "net", prefix), "net"), want: complete},
+		"WithoutLabel":    {reason: "A KeaSubnet from an earlier release gets the label.", observed: subnetOf(net, "net", prefix), want: complete},
+		"Written":         {reason: "A user's KeaSubnet must not be deleted with the network.", observed: subnetOf(nil, "net", prefix)},
+		"OtherNetwork":    {reason: "The label names another NetworkNamespace.", observed: labeled(subnetOf(nil, "net", prefix), "other")},
+		"OtherController": {reason: "An object has only one controller.", observed: labeled(subnetOf(networkNamed("other", prefix, ""), "net", prefix), "net")},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), v1alpha1.SubnetTemplate{})); diff != "" {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package networknamespace creates a KeaSubnet for each VitiStack NetworkNamespace that requests
-// one, and widens the KeaSubnet when the network grows. It never deletes a KeaSubnet or changes its
-// other settings, which belong to the user after creation.
+// one, widens the KeaSubnet when the network grows, and replaces it if it is deleted while the network
+// exists. It never deletes a KeaSubnet or changes its other settings, which belong to the user after
+// creation.
 //
 //	NetworkNamespace ─┐
 //	KeaSubnet ────────┼─▶ queue ──▶ reconciler ──▶ package compose decides ──▶ create or widen

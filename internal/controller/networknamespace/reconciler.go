@@ -107,8 +107,10 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 		return nil, r.update(ctx, nn, p.Existing, *at)
 	case p.Overlap != "":
 		return warning(reasonOverlap, p.Overlap), nil
+	case p.Replacement != nil:
+		return nil, r.create(ctx, p.Replacement)
 	case p.Create != "":
-		return r.create(ctx, nn, p.Create, *at, set)
+		return r.generate(ctx, nn, p.Create, *at, set)
 	}
 	return nil, nil
 }
@@ -127,8 +129,8 @@ func warning(reason event.Reason, message string) []event.Event {
 	return []event.Event{event.Warning(reason, errors.New(message))}
 }
 
-// create creates the KeaSubnet of a network.
-func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
+// generate creates the first KeaSubnet of a network.
+func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
 	s := compose.AdoptingSubnet(nn, name, at)
 	if !isThere(ctx, set, at.Prefix) {
 		t, err := r.templateOf(ctx, at.Config)
@@ -139,12 +141,16 @@ func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace,
 			return warning(reasonMisconfigured, err.Error()), nil
 		}
 	}
+	return nil, r.create(ctx, s)
+}
+
+func (r *reconciler) create(ctx context.Context, s *v1alpha1.KeaSubnet) error {
 	if err := r.kube.Create(ctx, s, client.FieldOwner(fieldOwner)); err != nil {
-		return nil, fmt.Errorf("cannot create KeaSubnet %s: %w", s.Name, err)
+		return fmt.Errorf("cannot create KeaSubnet %s: %w", s.Name, err)
 	}
 	r.log.Debug("Created KeaSubnet", "namespace", s.Namespace, "name", s.Name, "subnet", s.Spec.ForProvider.Subnet)
 	r.awaitCached(ctx, s)
-	return nil, nil
+	return nil
 }
 
 // awaitCached waits until the cache contains a new KeaSubnet, so that the next reconcile finds it.
@@ -184,7 +190,8 @@ func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alph
 	return pc.Spec.SubnetTemplate, nil
 }
 
-// update widens a KeaSubnet with its network, if the NetworkNamespace controls it.
+// update widens a KeaSubnet with its network and restores its owner reference, if the NetworkNamespace
+// controls it.
 func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) error {
 	var template v1alpha1.SubnetTemplate
 	if compose.Widens(nn, observed, at) {

@@ -616,6 +616,12 @@ type KeaSubnetObservation struct {
 	// +listType=atomic
 	InheritedFields []string `json:"inheritedFields,omitempty"`
 
+	// LostOptions lists the options that the subnet was restored without, because Kea does not
+	// return their content.
+	// +optional
+	// +listType=atomic
+	LostOptions []string `json:"lostOptions,omitempty"`
+
 	// Marked is true if the subnet carries this resource's ownership marker.
 	// +optional
 	Marked bool `json:"marked,omitempty"`

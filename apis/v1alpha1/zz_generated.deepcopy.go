@@ -923,6 +923,11 @@ func (in *KeaSubnetObservation) DeepCopyInto(out *KeaSubnetObservation) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.LostOptions != nil {
+		in, out := &in.LostOptions, &out.LostOptions
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.OverlappingSubnets != nil {
 		in, out := &in.OverlappingSubnets, &out.OverlappingSubnets
 		*out = make([]string, len(*in))

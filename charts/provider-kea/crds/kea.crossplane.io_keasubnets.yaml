@@ -921,6 +921,14 @@ spec:
                     description: Interface is the network interface whose directly
                       connected clients select this subnet.
                     type: string
+                  lostOptions:
+                    description: |-
+                      LostOptions lists the options that the subnet was restored without, because Kea does not
+                      return their content.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   marked:
                     description: Marked is true if the subnet carries this resource's
                       ownership marker.

@@ -12,6 +12,6 @@ import (
 // desiredOf returns the desired state of a KeaSubnet, with its history.
 func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	desired, err := convert.DesiredSubnet(mg)
-	desired.LostOptions, desired.History = reportedLosses(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
+	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
 	return desired, err
 }

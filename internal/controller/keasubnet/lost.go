@@ -9,17 +9,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// The parts of the message about lost options. reportedLosses depends on them.
-const (
-	lossPrefix    = "the subnet was restored without "
-	lossSeparator = " and "
-	lossSuffix    = ", whose content Kea does not return"
-)
-
 // lossMessage returns the warning about options that a subnet was restored without.
 func lossMessage(names []string) string {
-	return lossPrefix + strings.Join(names, lossSeparator) + lossSuffix +
-		": set the data in spec.forProvider.optionData, or list the option there with neverSend: true if clients do not need it"
+	return "the subnet was restored without " + strings.Join(names, " and ") + ", whose content Kea does not return: " +
+		"set the data in spec.forProvider.optionData, or list the option there with neverSend: true if clients do not need it"
 }
 
 // withLossWarning returns the warnings of a plan, preceded by the warning about lost options. That
@@ -32,13 +25,16 @@ func withLossWarning(p subnet.Plan) []subnet.Warning {
 	return append([]subnet.Warning{loss}, p.Warnings...)
 }
 
-// reportedLosses returns the lost options that the Warning condition names. If Kea and the provider
-// restart together, the condition is the only remaining record of them.
-func reportedLosses(mg *v1alpha1.KeaSubnet) []string {
-	_, rest, _ := strings.Cut(mg.GetCondition(v1alpha1.TypeWarning).Message, lossPrefix)
-	names, _, found := strings.Cut(rest, lossSuffix)
-	if !found {
-		return nil
+// lostOptionsOf returns the lost options in the status. If Kea and the provider restart together, the
+// status is the only remaining record of them.
+func lostOptionsOf(mg *v1alpha1.KeaSubnet) []string {
+	if names := mg.Status.AtProvider.LostOptions; len(names) > 0 {
+		return names
 	}
-	return strings.Split(names, lossSeparator)
+	// Releases without status.atProvider.lostOptions stored the names only in a message with this wording.
+	_, rest, _ := strings.Cut(mg.GetCondition(v1alpha1.TypeWarning).Message, "the subnet was restored without ")
+	if names, _, found := strings.Cut(rest, ", whose content Kea does not return"); found {
+		return strings.Split(names, " and ")
+	}
+	return nil
 }

@@ -6,19 +6,34 @@ import (
 	"slices"
 	"testing"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
-// TestReportedLosses checks that the lost options can be read back from the Warning condition.
-func TestReportedLosses(t *testing.T) {
+func TestLostOptionsOf(t *testing.T) {
 	t.Parallel()
-	for _, lost := range [][]string{nil, {"option 43 (vendor-encapsulated-options)", "option 222 of a pool"}} {
+	lost := []string{"option 43 (vendor-encapsulated-options)", "option 222 of a pool"}
+	cases := map[string]struct {
+		reason     string
+		lost, want []string
+		message    string
+	}{
+		"None":     {reason: "Another warning names no lost option.", message: "the router and the pool overlap"},
+		"Reworded": {reason: "The record does not depend on the message.", lost: lost, message: "another wording", want: lost},
+		"EarlierRelease": {
+			reason: "A status without the field has the names in its message.", want: lost,
+			message: "the subnet was restored without option 43 (vendor-encapsulated-options) and option 222 of a pool, whose content Kea does not return: " +
+				"set the data in spec.forProvider.optionData, or list the option there with neverSend: true if clients do not need it; the router and the pool overlap",
+		},
+	}
+	for name, tc := range cases {
 		mg := &v1alpha1.KeaSubnet{}
-		other := []subnet.Warning{{Reason: string(v1alpha1.ReasonRouterAddress), Message: "the router and the pool overlap"}}
-		setStatus(mg, subnet.Plan{State: subnet.Served, LostOptions: lost, Warnings: other}, false)
-		if got := reportedLosses(mg); !slices.Equal(got, lost) {
-			t.Errorf("reportedLosses(...) = %q, want %q", got, lost)
+		setStatus(mg, subnet.Plan{State: subnet.Served, LostOptions: tc.lost}, false)
+		mg.SetConditions(xpv2.Condition{Type: v1alpha1.TypeWarning, Message: tc.message})
+		if got := lostOptionsOf(mg); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: %s\nlostOptionsOf(...) = %q, want %q", name, tc.reason, got, tc.want)
 		}
 	}
 }

@@ -57,7 +57,7 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 			out.SharedNetworkName = p.SharedNetwork
 		}
 	}
-	out.Servers = nil
+	out.LostOptions, out.Servers = p.LostOptions, nil
 	for _, s := range p.Servers {
 		out.Servers = append(out.Servers, v1alpha1.SubnetServerObservation{
 			Name: s.Name, State: v1alpha1.SubnetServerState(s.State), Message: kea.Printable(s.Message, kea.MaxMessage),

@@ -148,18 +148,17 @@ func TestUndecodableValues(t *testing.T) {
 
 func TestKeaSubnetTimes(t *testing.T) {
 	between := func(field string) string {
-		return field + " must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+		return field + " must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	}
 	valid := between("validLifetime")
 	cases := map[string]check{
 		"Usual":         {reason: "The usual way to write one.", object: `validLifetime: 1h`},
 		"Units":         {reason: "As Go writes it.", object: `validLifetime: 1h6m40s`},
 		"Smallest":      {reason: "The limit.", object: `validLifetime: 1s`},
-		"Largest":       {reason: "The limit.", object: `validLifetime: 4294967294s`},
-		"LargestByGo":   {reason: "The same as Go writes it.", object: `validLifetime: 1193046h28m14s`},
-		"Infinite":      {reason: "Kea takes 4294967295 for a lease without an end.", object: `validLifetime: 4294967295s`, want: valid},
-		"InfiniteByGo":  {reason: "The same as Go writes it.", object: `validLifetime: 1193046h28m15s`, want: valid},
-		"TooLong":       {reason: "Kea makes 0 of 4294967296. This is more than Go's durations can be, too.", object: `validLifetime: 99999999999s`, want: valid},
+		"Infinite":      {reason: "Kea's value for a lease that never expires.", object: `validLifetime: 4294967295s, maxValidLifetime: 4294967295s`},
+		"InfiniteByGo":  {reason: "Go writes the infinite lifetime in hours.", object: `validLifetime: 1193046h28m15s`},
+		"AboveInfinite": {reason: "Kea would truncate the value to 0.", object: `validLifetime: 4294967296s`, want: valid},
+		"TooLong":       {reason: "The value exceeds the range of Go's durations.", object: `validLifetime: 99999999999s`, want: valid},
 		"Zero":          {reason: "Kea takes it, and leases end at once.", object: `validLifetime: 0s`, want: valid},
 		"Negative":      {reason: "No lease is so short.", object: `validLifetime: -1h`, want: valid},
 		"Fraction":      {reason: "DHCP counts seconds.", object: `validLifetime: 1500ms`, want: valid},

@@ -147,13 +147,13 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:MaxItems=64
 	OptionData []OptionData `json:"optionData,omitzero"`
 
-	// ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. Kea's
-	// default is 2h.
+	// ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+	// 4294967295s never expires. Kea's default is 2h.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="validLifetime must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="validLifetime must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
 
 	// MinValidLifetime is the shortest lease that a client can request, for example 30m.
@@ -161,7 +161,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="minValidLifetime must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="minValidLifetime must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	MinValidLifetime *metav1.Duration `json:"minValidLifetime,omitempty"`
 
 	// MaxValidLifetime is the longest lease that a client can request, for example 2h.
@@ -169,7 +169,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="maxValidLifetime must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="maxValidLifetime must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	MaxValidLifetime *metav1.Duration `json:"maxValidLifetime,omitempty"`
 
 	// RenewTimer is the time after which a client asks its server to renew the lease (T1), for
@@ -178,7 +178,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="renewTimer must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="renewTimer must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	RenewTimer *metav1.Duration `json:"renewTimer,omitempty"`
 
 	// RebindTimer is the time after which a client asks any server to renew the lease (T2), for
@@ -187,7 +187,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="rebindTimer must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="rebindTimer must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	RebindTimer *metav1.Duration `json:"rebindTimer,omitempty"`
 
 	// NextServer is the address of the boot server (siaddr in RFC 2131), for example 10.0.0.5.
@@ -319,7 +319,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="ddnsTtl must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="ddnsTtl must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	DDNSTTL *metav1.Duration `json:"ddnsTtl,omitempty"`
 
 	// DDNSTTLPercent is the TTL of DNS records as a fraction of the lease lifetime: 0.5 means 50%.
@@ -337,7 +337,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="ddnsTtlMin must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="ddnsTtlMin must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	DDNSTTLMin *metav1.Duration `json:"ddnsTtlMin,omitempty"`
 
 	// DDNSTTLMax is the upper limit for a TTL that Kea calculates from the lease lifetime, for
@@ -346,7 +346,7 @@ type KeaSubnetParameters struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')",message="ddnsTtlMax must be from 1s to 4294967294s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="ddnsTtlMax must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
 	DDNSTTLMax *metav1.Duration `json:"ddnsTtlMax,omitempty"`
 
 	// SharedNetworkName is the shared network that the subnet belongs to. The shared network must

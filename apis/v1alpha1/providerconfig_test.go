@@ -175,17 +175,21 @@ func TestEnvironmentCredentials(t *testing.T) {
 // TestSubnetTemplate: each field may be left out.
 func TestSubnetTemplate(t *testing.T) {
 	cases := map[string]check{
-		"Empty":           {reason: "The defaults.", object: `{}`},
-		"Everything":      {reason: "All of it.", object: `{validLifetime: 1h, pool: {first: 100, last: -2}, router: -1, evaluateAdditionalClasses: [pxe], optionData: [{name: domain-name-servers, data: 10.0.0.2}]}`},
-		"None":            {reason: "No router and no classes are not the defaults.", object: `{router: 0, evaluateAdditionalClasses: []}`},
-		"LifetimeSeconds": {reason: "As kea-operator has it.", object: `{validLifetime: 4000s}`},
-		"LifetimeNoUnit":  {reason: "A hundred what?", object: `{validLifetime: "100"}`, want: wantLifetime},
-		"LifetimeNumber":  {reason: "The message shows the form to write.", object: `{validLifetime: 4000}`, want: wantLifetime},
-		"LifetimeZero":    {reason: "No lease would last.", object: `{validLifetime: 0s}`, want: wantLifetime},
-		"LifetimeRubbish": {reason: "No duration.", object: `{validLifetime: long}`, want: wantLifetime},
-		"PoolHalf":        {reason: "Up to where?", object: `{pool: {first: 100}}`, want: "subnetTemplate.pool.last: Required value"},
-		"PoolAddress":     {reason: "It is for all networks.", object: `{pool: {first: 10.0.0.100, last: 10.0.0.200}}`, want: `subnetTemplate.pool.first in body must be of type integer: "string"`, more: true},
-		"RouterOption":    {reason: "The networks have different routers.", object: `{optionData: [{name: routers, data: 10.0.0.1}]}`, want: "optionData must not contain the option routers: set router, which is an offset in each network"},
+		"Empty":                {reason: "The defaults.", object: `{}`},
+		"Everything":           {reason: "All of it.", object: `{validLifetime: 1h, pool: {first: 100, last: -2}, router: -1, evaluateAdditionalClasses: [pxe], optionData: [{name: domain-name-servers, data: 10.0.0.2}]}`},
+		"None":                 {reason: "No router and no classes are not the defaults.", object: `{router: 0, evaluateAdditionalClasses: []}`},
+		"LifetimeSeconds":      {reason: "As kea-operator has it.", object: `{validLifetime: 4000s}`},
+		"LifetimeInfinite":     {reason: "Kea's value for a lease that never expires.", object: `{validLifetime: 4294967295s}`},
+		"LifetimeInfiniteByGo": {reason: "Go writes the infinite lifetime in hours.", object: `{validLifetime: 1193046h28m15s}`},
+		"LifetimeTooLong":      {reason: "A KeaSubnet would reject the value.", object: `{validLifetime: 4294967296s}`, want: wantLifetime},
+		"LifetimeOverflow":     {reason: "The Go type cannot decode the value.", object: `{validLifetime: 9999999999h}`, want: wantLifetime},
+		"LifetimeNoUnit":       {reason: "A hundred what?", object: `{validLifetime: "100"}`, want: wantLifetime},
+		"LifetimeNumber":       {reason: "The message shows the form to write.", object: `{validLifetime: 4000}`, want: wantLifetime},
+		"LifetimeZero":         {reason: "No lease would last.", object: `{validLifetime: 0s}`, want: wantLifetime},
+		"LifetimeRubbish":      {reason: "No duration.", object: `{validLifetime: long}`, want: wantLifetime},
+		"PoolHalf":             {reason: "Up to where?", object: `{pool: {first: 100}}`, want: "subnetTemplate.pool.last: Required value"},
+		"PoolAddress":          {reason: "It is for all networks.", object: `{pool: {first: 10.0.0.100, last: 10.0.0.200}}`, want: `subnetTemplate.pool.first in body must be of type integer: "string"`, more: true},
+		"RouterOption":         {reason: "The networks have different routers.", object: `{optionData: [{name: routers, data: 10.0.0.1}]}`, want: "optionData must not contain the option routers: set router, which is an offset in each network"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

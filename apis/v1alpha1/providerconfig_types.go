@@ -256,7 +256,7 @@ type SubnetTemplate struct {
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
-	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s')",message="validLifetime must be a duration of at least 1s, for example 1h"
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$|^4294967295s$|^1193046h28m15s$') && duration(self) >= duration('1s')",message="validLifetime must be a duration of at least 1s, for example 1h"
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
 
 	// Pool of addresses for devices without a reservation. The default is

@@ -28,7 +28,7 @@ func TestImportSubnet(t *testing.T) {
 			want: `,"minValidLifetime":"30s"`,
 		},
 		// The lifetime alone would reset the bound.
-		"RejectedBound":   {inKea: `"valid-lifetime":60,"max-valid-lifetime":4294967295`, omitted: "valid-lifetime"},
+		"RejectedBound":   {inKea: `"valid-lifetime":60,"min-valid-lifetime":0`, omitted: "valid-lifetime"},
 		"ClassWithSpaces": {inKea: `"client-classes":[" a"]`, omitted: "client-classes"},
 		"RewrittenOption": {
 			inKea:   `"option-data":[{"name":"boot-file-name","code":67,"space":"dhcp4","csv-format":true,"data":"a\\,b"}]`,

@@ -872,7 +872,7 @@ spec:
                     x-kubernetes-validations:
                     - message: validLifetime must be a duration of at least 1s, for
                         example 1h
-                      rule: type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
+                      rule: type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$|^4294967295s$|^1193046h28m15s$')
                         && duration(self) >= duration('1s')
                 type: object
               timeout:

@@ -173,11 +173,11 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'ddnsTtl must be from 1s to 4294967294s, in whole hours
+                    - message: 'ddnsTtl must be from 1s to 4294967295s, in whole hours
                         (h), minutes (m) or seconds (s): for example, write 4000s
                         instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   ddnsTtlMax:
                     description: |-
                       DDNSTTLMax is the upper limit for a TTL that Kea calculates from the lease lifetime, for
@@ -185,11 +185,11 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'ddnsTtlMax must be from 1s to 4294967294s, in whole
+                    - message: 'ddnsTtlMax must be from 1s to 4294967295s, in whole
                         hours (h), minutes (m) or seconds (s): for example, write
                         4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   ddnsTtlMin:
                     description: |-
                       DDNSTTLMin is the lower limit for a TTL that Kea calculates from the lease lifetime, for
@@ -197,11 +197,11 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'ddnsTtlMin must be from 1s to 4294967294s, in whole
+                    - message: 'ddnsTtlMin must be from 1s to 4294967295s, in whole
                         hours (h), minutes (m) or seconds (s): for example, write
                         4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   ddnsTtlPercent:
                     description: |-
                       DDNSTTLPercent is the TTL of DNS records as a fraction of the lease lifetime: 0.5 means 50%.
@@ -258,22 +258,22 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'maxValidLifetime must be from 1s to 4294967294s, in
+                    - message: 'maxValidLifetime must be from 1s to 4294967295s, in
                         whole hours (h), minutes (m) or seconds (s): for example,
                         write 4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   minValidLifetime:
                     description: MinValidLifetime is the shortest lease that a client
                       can request, for example 30m.
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'minValidLifetime must be from 1s to 4294967294s, in
+                    - message: 'minValidLifetime must be from 1s to 4294967295s, in
                         whole hours (h), minutes (m) or seconds (s): for example,
                         write 4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   nextServer:
                     description: NextServer is the address of the boot server (siaddr
                       in RFC 2131), for example 10.0.0.5.
@@ -599,11 +599,11 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'rebindTimer must be from 1s to 4294967294s, in whole
+                    - message: 'rebindTimer must be from 1s to 4294967295s, in whole
                         hours (h), minutes (m) or seconds (s): for example, write
                         4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   relay:
                     description: |-
                       Relay lists the relay agent addresses (giaddr) that select this subnet. Relays inside the
@@ -630,11 +630,11 @@ spec:
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'renewTimer must be from 1s to 4294967294s, in whole
+                    - message: 'renewTimer must be from 1s to 4294967295s, in whole
                         hours (h), minutes (m) or seconds (s): for example, write
                         4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                   reservationsGlobal:
                     description: ReservationsGlobal makes Kea also look up global
                       host reservations. Kea's default is false.
@@ -696,16 +696,16 @@ spec:
                     type: integer
                   validLifetime:
                     description: |-
-                      ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. Kea's
-                      default is 2h.
+                      ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+                      4294967295s never expires. Kea's default is 2h.
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: 'validLifetime must be from 1s to 4294967294s, in whole
+                    - message: 'validLifetime must be from 1s to 4294967295s, in whole
                         hours (h), minutes (m) or seconds (s): for example, write
                         4000s instead of 4000, and 24h instead of 1d'
                       rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
-                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967294s')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
                 required:
                 - subnet
                 type: object

@@ -43,18 +43,16 @@ func (d *decoder) report(source Source, messages ...string) {
 }
 
 func (d *decoder) decode(doc document) {
-	text, err := doc.text, doc.err
-	if err == nil && !doc.isJSON {
-		text, err = toJSON(doc)
-	}
+	doc = doc.asJSON()
 	var value any
+	err := doc.err
 	if err == nil {
-		err = json.Unmarshal(text, &value)
+		err = json.Unmarshal(doc.text, &value)
 	}
 	switch {
 	case err != nil:
 		d.report(doc.source, err.Error())
-	case value != nil:
+	case value != nil || doc.source.Item > 0:
 		d.decodeValue(doc.source, value)
 	}
 }
@@ -76,9 +74,6 @@ func toJSON(doc document) ([]byte, error) {
 	message := strings.Join(strings.Fields(strings.NewReplacer("yaml: ", "", "unmarshal errors:", "").Replace(err.Error())), " ")
 	message = yamlLine.ReplaceAllStringFunc(message, func(match string) string {
 		n, _ := strconv.Atoi(strings.Trim(match, "line :"))
-		if doc.source.Item > 0 {
-			return fmt.Sprintf("line %d of the item:", n)
-		}
 		return fmt.Sprintf("line %d:", doc.source.Line+n-1)
 	})
 	return nil, fmt.Errorf("invalid YAML: %s", message)

@@ -199,7 +199,7 @@ func TestDefaultsAndInvalidName(t *testing.T) {
 	}
 }
 
-// TestLargeList checks that a List whose items are parsed separately has the same content.
+// TestLargeList checks that a List whose items are decoded separately has the same content.
 func TestLargeList(t *testing.T) {
 	const n = 500
 	var flush, indented string
@@ -210,19 +210,38 @@ func TestLargeList(t *testing.T) {
 		inJSON = append(inJSON, jsonHost(fmt.Sprint("h", i)))
 		want = append(want, fmt.Sprintf("<stdin>:1 (document 1, item %d): KeaReservation default/h%d", i+1, i))
 	}
-	cases := map[string]struct {
-		input     string
-		documents int
-	}{
-		"Kubectl":  {"apiVersion: v1\nitems:\n" + flush + "kind: List\nmetadata:\n  resourceVersion: ''\n", n},
-		"Indented": {"apiVersion: v1\r\nkind: List\r\nitems:\r\n" + indented, n},
-		"JSON":     {`{"apiVersion": "v1", "kind": "List", "items": [` + strings.Join(inJSON, ",") + "]}", n},
-		"Anchor":   {"apiVersion: v1\nkind: List\nitems:\n" + strings.Replace(strings.Replace(flush, "- a", "- &a a", 1), "- a\n", "- *a\n", 1), 1},
+	const list = "apiVersion: v1\nkind: List\nitems:\n"
+	// withSecond replaces the second item, which begins in line 15.
+	second := listItem("", host("h1", "clientClasses:", "- a", "# comment", "- b"))
+	withSecond := func(item string) string { return list + strings.Replace(flush, second, item, 1) }
+	cases := map[string]struct{ input, problem string }{
+		"Kubectl":           {input: "apiVersion: v1\nitems:\n" + flush + "kind: List\nmetadata:\n  resourceVersion: ''\n"},
+		"Indented":          {input: "apiVersion: v1\r\nkind: List\r\nitems:\r\n" + indented},
+		"JSON":              {input: `{"apiVersion": "v1", "kind": "List", "items": [` + strings.Join(inJSON, ",") + `], "Items": [1]}`},
+		"Anchor":            {input: list + strings.Replace(strings.Replace(flush, "- a\n", "- &a a\n", 1), "- a\n", "- *a\n", 1)},
+		"DashOnItsOwnLine":  {input: withSecond("-\n " + second[1:])},
+		"UnindentedFlowMap": {input: withSecond("- " + strings.ReplaceAll(jsonHost("h1"), ", ", ",\n") + "\n")},
+		"Syntax": {
+			input:   withSecond("- kind: x\n\tname: y\n"),
+			problem: "<stdin>:1 (document 1): invalid YAML: line 16: found a tab character that violates indentation",
+		},
+		"DuplicateKey": {
+			input:   withSecond("- kind: x\n  kind: y\n"),
+			problem: `<stdin>:1 (document 1): invalid YAML: line 16: key "kind" already set in map`,
+		},
+		"EmptyItem": {
+			input:   withSecond("-\n"),
+			problem: "<stdin>:1 (document 1, item 2): the document is null: it must be a Kubernetes object with apiVersion and kind",
+		},
+		"NoAPIVersion": {input: "kind: List\nitems:\n" + flush, problem: "<stdin>:1 (document 1): apiVersion and kind must be set"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := len(split("f", []byte(tc.input))); got != tc.documents {
-				t.Errorf("want %d documents, got %d", tc.documents, got)
+			want := want
+			if tc.problem != "" {
+				want = []string{tc.problem}
+			} else if got := len(split("f", []byte(tc.input))); got != n {
+				t.Errorf("want %d documents, got %d", n, got)
 			}
 			if diff := cmp.Diff(want, describe(Read([]string{Stdin}, Options{Stdin: strings.NewReader(tc.input)}))); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

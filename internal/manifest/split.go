@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
+
+	kjson "k8s.io/apimachinery/pkg/util/json"
 )
 
 // A Source is the place of an object in the input.
@@ -35,12 +35,21 @@ type document struct {
 	source Source
 	text   []byte
 	isJSON bool
-	// err is set if the text cannot be delimited.
+	// err is set if the text cannot be delimited or parsed.
 	err error
 }
 
+// asJSON returns the document with its text in JSON.
+func (d document) asJSON() document {
+	if d.err == nil && !d.isJSON {
+		d.text, d.err = toJSON(d)
+		d.isJSON = true
+	}
+	return d
+}
+
 // split returns the documents of a file. The items of a large List become documents of their own,
-// because parsing the List in one piece would need about 30 times its size in memory.
+// so that they are validated in parallel and are not all in memory as maps at once.
 func split(file string, data []byte) []document {
 	documents, ok := splitJSON(file, data)
 	if !ok {
@@ -48,7 +57,11 @@ func split(file string, data []byte) []document {
 	}
 	var out []document
 	for _, d := range documents {
-		items := itemsOf(d)
+		var items []json.RawMessage
+		if len(d.text) >= largeDocument {
+			d = d.asJSON()
+			items = itemsOf(d)
+		}
 		if len(items) == 0 {
 			out = append(out, d)
 		}
@@ -86,6 +99,7 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 }
 
 // splitYAML splits a file at the lines that begin with "---", and drops the empty documents.
+// kubectl also splits at these lines before it calls the parser.
 func splitYAML(file string, data []byte) (out []document) {
 	var current *document
 	start, offset, number := 0, 0, 0
@@ -118,59 +132,19 @@ func isBlank(line []byte) bool {
 	return len(line) == 0 || line[0] == '#'
 }
 
-// largeDocument is the size in bytes from which the items of a List are parsed separately.
+// largeDocument is the size in bytes from which the items of a List are decoded separately.
 const largeDocument = 64 << 10
 
-// itemsOf returns the items of a large List, or nil if the document has to be parsed as a whole.
-func itemsOf(d document) [][]byte {
-	if d.err != nil || len(d.text) < largeDocument {
-		return nil
-	}
-	if !d.isJSON {
-		return yamlItems(d.text)
-	}
+// itemsOf returns the items of a List in JSON, or nil if the document is not a valid List.
+func itemsOf(d document) []json.RawMessage {
 	var list struct {
-		Kind  string            `json:"kind"`
-		Items []json.RawMessage `json:"items"`
+		APIVersion string            `json:"apiVersion"`
+		Kind       string            `json:"kind"`
+		Items      []json.RawMessage `json:"items"`
 	}
-	if json.Unmarshal(d.text, &list) != nil || list.Kind != listKind {
+	// Unlike encoding/json, this decoder does not take "Items" for "items".
+	if d.err != nil || kjson.Unmarshal(d.text, &list) != nil || list.APIVersion == "" || list.Kind != listKind {
 		return nil
 	}
-	out := make([][]byte, len(list.Items))
-	for i, item := range list.Items {
-		out[i] = item
-	}
-	return out
-}
-
-// yamlItems returns the items of a List in the block style that kubectl prints. It returns nil if
-// the text may have an anchor, which other items could refer to.
-func yamlItems(text []byte) (items [][]byte) {
-	if bytes.Contains(text, []byte(": &")) || bytes.Contains(text, []byte("- &")) {
-		return nil
-	}
-	var dash []byte // the indentation of the items, followed by "- "
-	isList, inItems := false, false
-	for line := range bytes.Lines(text) {
-		if inItems && dash == nil && !isBlank(line) {
-			dash = append(slices.Clone(line[:len(line)-len(bytes.TrimLeft(line, " "))]), "- "...)
-		}
-		switch {
-		case inItems && dash != nil && bytes.HasPrefix(line, dash):
-			item := slices.Clone(line)
-			item[len(dash)-2] = ' '
-			items = append(items, item)
-		case line[0] != ' ' && !isBlank(line):
-			key := strings.TrimSpace(string(line))
-			isList, inItems = isList || key == "kind: "+listKind, key == "items:"
-		case inItems && len(items) > 0:
-			items[len(items)-1] = append(items[len(items)-1], line...)
-		case inItems && !isBlank(line):
-			return nil
-		}
-	}
-	if !isList {
-		return nil
-	}
-	return items
+	return list.Items
 }

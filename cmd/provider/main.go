@@ -59,7 +59,9 @@ func main() {
 	case environmentErr != nil:
 		err = environmentErr
 	case err == nil:
-		err = ctx.Run()
+		if err = checkRanges(ctx); err == nil {
+			err = ctx.Run()
+		}
 	}
 	if err != nil && reportsByStatus(ctx) {
 		os.Exit(exitStatusOf(os.Stderr, err))

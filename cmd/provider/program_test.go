@@ -37,6 +37,7 @@ func TestProgramOutput(t *testing.T) {
 		"EmptyVariables":     {env: "MAX_CONCURRENT_RECONCILES= LOG_LEVEL= KEA_URL= KEA_PORT=", want: noCluster},
 		"InvalidLevel":       {args: "--log-level=loud", want: `LOG_LEVEL or --log-level is "loud"`},
 		"NegativeWorkers":    {env: "MAX_CONCURRENT_RECONCILES=-3", want: "MAX_CONCURRENT_RECONCILES or --max-concurrent-reconciles is -3"},
+		"ZeroInterval":       {args: "--poll-state-metric=0", want: "POLL_STATE_METRIC or --poll-state-metric is 0s, but must be at least 100ms"},
 		"InvalidTimeout":     {env: "KEA_URL=http://kea KEA_TIMEOUT_SECONDS=soon", want: `KEA_TIMEOUT_SECONDS is "soon"`},
 		"MissingCAFile":      {env: "KEA_URL=https://kea KEA_TLS_ENABLED=true KEA_TLS_CA_FILE=ca.crt", want: `KEA_TLS_CA_FILE "ca.crt"`},
 		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none"`},

@@ -44,8 +44,8 @@ type startCommand struct {
 	Debug    bool   `env:"DEBUG" help:"Log every reconcile, not only changes and failures."`
 	LogLevel string `default:"info" env:"LOG_LEVEL" help:"Lowest level to log: debug, info, warn or error. --debug takes precedence."`
 
-	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile."`
-	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile."`
+	Poll time.Duration `default:"30m" env:"POLL_INTERVAL" help:"How often each managed resource is reconciled when nothing has changed. This is only a fallback, because changes in Kea trigger a reconcile. 0 disables polling."`
+	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
 
 	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
 	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the KeaReservation workers."`
@@ -84,9 +84,6 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	level, err := logLevel(c.LogLevel, c.Debug)
 	if err != nil {
 		return err
-	}
-	if c.MaxConcurrentReconciles < 0 {
-		return fmt.Errorf("MAX_CONCURRENT_RECONCILES or --max-concurrent-reconciles is %d, but must not be negative", c.MaxConcurrentReconciles)
 	}
 	if c.settings, err = loadSettings(); err != nil {
 		return err
@@ -250,7 +247,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 
 func (c *startCommand) options(log logging.Logger) (lifecycle.Options, error) {
 	o := lifecycle.Options{
-		Logger: log, Poll: c.Poll, Workers: c.MaxConcurrentReconciles, PerSecond: max(1, c.MaxReconcileRate),
+		Logger: log, Poll: c.Poll, Workers: c.MaxConcurrentReconciles, PerSecond: c.MaxReconcileRate,
 		ManagementPolicies: c.EnableManagementPolicies, Metrics: lifecycle.NewMetrics(), CountInterval: c.PollStateMetric,
 	}
 	metrics.Registry.MustRegister(o.Metrics)

@@ -48,8 +48,14 @@ func (d *OptionDefinition) UnmarshalJSON(raw []byte) error {
 	if !wire.Array {
 		d.MaxValues = strings.Count(wire.RecordTypes, ",") + 1
 	}
+	if wire.Array && wire.Type == "fqdn" {
+		d.form = domainListForm
+	}
 	return nil
 }
+
+// IsDomainList reports whether the option's data is a list of domain names.
+func (d OptionDefinition) IsDomainList() bool { return d.form == domainListForm }
 
 // Defines reports whether d is the definition of an option.
 func (d OptionDefinition) Defines(o OptionData) bool {
@@ -70,7 +76,7 @@ func (o OptionData) Definition(configured []OptionDefinition) (OptionDefinition,
 	return OptionDefinition{}, false
 }
 
-// form classifies the data of a standard option for Whole and Unreadable.
+// form classifies the data of an option for Whole, Unreadable and IsDomainList.
 type form int
 
 const (

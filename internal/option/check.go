@@ -89,7 +89,7 @@ type entry struct {
 
 // checks run in order of precedence. TestCheckAgainstKea confirms each with a DHCP client.
 var checks = []func(entry) *Problem{
-	checkNeverSend, checkEmpty, checkExtraValues, checkSuboptionBytes, checkVendorBytes,
+	checkNeverSend, checkEmpty, checkExtraValues, checkDomains, checkSuboptionBytes, checkVendorBytes,
 	checkExtraBytes, checkContainer, checkComputed, checkRepeated,
 }
 

@@ -22,6 +22,7 @@ const optionDefs = `[
 	{"name": "url", "code": 1, "space": "vendor-encapsulated-options-space", "type": "string"},
 	{"name": "note", "code": 230, "type": "string"},
 	{"name": "peers", "code": 231, "type": "ipv4-address", "array": true},
+	{"name": "zones", "code": 233, "type": "fqdn", "array": true},
 	{"name": "pair", "code": 232, "type": "record", "record-types": "uint8, uint8"}]`
 
 // dhcpServer is a real Kea with a DHCP client.
@@ -106,6 +107,12 @@ func TestCheckAgainstKea(t *testing.T) {
 		"EscapedComma":       {code: 230, options: list{{Code: 230, Data: `a\,b`}}, received: "612c62"},
 		"ConfiguredArray":    {code: 231, options: list{{Code: 231, Data: "10.0.0.1,10.0.0.2"}}, received: "0a0000010a000002"},
 		"ConfiguredRecord":   {232, list{{Code: 232, Data: "1,2,3"}}, "0102", option.Refused, "takes only 2"},
+		"Semicolon":          {119, list{{Name: "domain-search", Data: "a.example;b.example"}}, "", option.Refused, `contains ";"`},
+		"OtherSeparator":     {119, list{{Code: 119, Data: "a|b"}}, "03617c6200", option.Warning, `contains "|"`},
+		"RootDomain":         {119, list{{Code: 119, Data: "."}}, "", option.Refused, "contains no domain"},
+		"DomainBytes":        {code: 119, options: list{inBytes(119, "01:61:00")}, received: "016100"},
+		"ConfiguredDomains":  {233, list{{Name: "zones", Data: "a b"}}, "", option.Refused, `contains " "`},
+		"SemicolonInText":    {code: 17, options: list{{Code: 17, Data: "a;b"}}, received: "613b62"},
 		"ExtraBytes":         {26, list{inBytes(26, "05dc05dc")}, "05dc", option.Ignored, "has 4 bytes"},
 		"TerminatedText":     {code: 17, options: list{inBytes(17, "6100")}, received: "61"},
 		"NeverSend":          {code: 42, options: list{{Code: 42, NeverSend: new(true)}}, received: absent},

@@ -127,11 +127,19 @@ func (a *answer) failure(req request) error {
 	case resultEmpty:
 		return fmt.Errorf("%s: %w", command, ErrNotFound)
 	}
-	if strings.Contains(strings.ToLower(a.Text), "unable to forward command") {
-		// The Control Agent responds with this text when it cannot reach the daemon.
+	daemon, service := req.family.Daemon(), req.family.Name("dhcp4")
+	switch text := strings.ToLower(a.Text); {
+	case strings.Contains(text, "unable to forward command"):
 		return &UnreachableError{
-			Reason: fmt.Sprintf("the Control Agent responds but cannot reach %[1]s: start %[1]s, and check the Control Agent's control-sockets", req.family.Daemon()),
+			Reason: fmt.Sprintf("the Control Agent responds but cannot reach %[1]s: start %[1]s, and check the Control Agent's control-sockets", daemon),
 		}
+	case strings.HasPrefix(text, "forwarding socket is not configured"):
+		return &UnreachableError{
+			Reason: fmt.Sprintf("the Control Agent has no socket for %[1]s: add %[2]s to the Control Agent's control-sockets, or set the URL to %[1]s's own control socket", daemon, service),
+		}
+	case strings.HasPrefix(text, "unsupported service") && strings.Contains(text, req.family.Other().Name("'dhcp4'")):
+		// Kea 3.2 checks the service of a command (HttpCommandResponseCreator::checkService).
+		return otherDaemon(req.family, command)
 	}
 	return &RejectedError{Command: command, Text: a.Text}
 }

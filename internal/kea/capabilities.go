@@ -52,8 +52,10 @@ func (c *Client) Probe(ctx context.Context) (Capabilities, error) {
 // family. That daemon answers as if it had no subnets and no leases.
 var ErrOtherDaemon = errors.New("the server serves the other version of DHCP")
 
-func (c *Client) otherDaemon(command string) error {
-	reason := fmt.Sprintf("the server is %s: set the URL to %s's control socket", c.family.Other().Daemon(), c.family.Daemon())
+func (c *Client) otherDaemon(command string) error { return otherDaemon(c.family, command) }
+
+func otherDaemon(want Family, command string) error {
+	reason := fmt.Sprintf("the server is %s: set the URL to %s's control socket", want.Other().Daemon(), want.Daemon())
 	return &MalformedError{Command: command, Reason: reason, cause: ErrOtherDaemon}
 }
 

@@ -176,6 +176,9 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 		*req.took = came.Sub(sent)
 	}
 	defer func() { _ = resp.Body.Close() }()
+	if err := redirectOf(resp); err != nil {
+		return 0, err
+	}
 	response.Reset()
 	// Preallocate from Content-Length, but do not trust it beyond firstBuffer.
 	const firstBuffer = 1 << 20

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -42,6 +43,7 @@ func TestAnswers(t *testing.T) {
 		"Empty":             {"Result 3.", 200, `[{"result": 3, "text": "none"}]`, "not found", ""},
 		"DatabaseLost":      {"Not \"not found\".", 200, `[{"result": 1, "text": "fatal database error or connectivity lost"}]`, "rejected", "connectivity"},
 		"ControlAgent":      {"A Control Agent without its kea-dhcp4.", 200, `[{"result": 1, "text": "unable to forward command to the dhcp4 service: No such file or directory. The server is likely to be offline"}]`, "unreachable", "Control Agent"},
+		"RedirectNowhere":   {"A redirect without a Location header.", 302, "", "unreachable", "HTTP 302"},
 		"Unauthorized":      {"Wrong credentials.", 401, `{"result": 401, "text": "Unauthorized"}`, "unauthorized", "check username and password"},
 		"Forbidden":         {"The listener of high availability.", 403, `{"result": 403, "text": "Forbidden"}`, "unauthorized", "control socket"},
 		"BadRequest":        {"Kea's own.", 400, `{"result": 400, "text": "Bad Request"}`, "rejected", "Bad Request"},
@@ -153,6 +155,44 @@ func TestRedirectIsNotFollowed(t *testing.T) {
 	wantClass(t, "a redirect", err, "unreachable")
 	if followed.Load() {
 		t.Error("the redirect was followed")
+	}
+}
+
+func TestRedirectTarget(t *testing.T) {
+	for location, want := range map[string]string{
+		"https://kea.invalid:8443/": "https://kea.invalid:8443/",
+		"/kea/":                     "SERVER/kea/",
+		"https://admin:s3cret@sso.invalid/login?token=s3cret#s3cret": "https://sso.invalid/login",
+		"https://sso.invalid/login;jsessionid=s3cret":                "https://sso.invalid/login…",
+		"https://sso.invalid/flow/0123456789abcdef01s3cret/start":    "https://sso.invalid/flow/…",
+	} {
+		srv := httptest.NewServer(http.RedirectHandler(location, http.StatusFound))
+		t.Cleanup(srv.Close)
+		_, err := newClient(t, kea.Config{URL: srv.URL}).Version(t.Context())
+		wantClass(t, location, err, "unreachable")
+		want = "redirects to " + strings.Replace(want, "SERVER", srv.URL, 1) + " (HTTP 302)"
+		if got := fmt.Sprint(err, errors.Unwrap(err)); !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
+			t.Errorf("got %q, want %q and no secret", got, want)
+		}
+	}
+}
+
+// TestWrongService checks the answers to a command for a daemon that the URL does not serve. The
+// first text is the answer of kea-ctrl-agent 3.0.3, and the others follow the source of Kea 3.2.
+func TestWrongService(t *testing.T) {
+	for text, want := range map[string]string{
+		"forwarding socket is not configured for the server type dhcp6": "cannot reach Kea: the Control Agent has no socket for kea-dhcp6: add dhcp6 to",
+		"unsupported service 'dhcp6', expected 'dhcp4'":                 "the server is kea-dhcp4: set the URL to kea-dhcp6's control socket",
+		"unsupported service 'dhcp6', expected 'd2'":                    "Kea refused version-get: unsupported service",
+	} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = fmt.Fprintf(w, `[{"result": 1, "text": %q}]`, text)
+		}))
+		t.Cleanup(srv.Close)
+		_, err := newClient(t, kea.Config{URL: srv.URL, Family: kea.DHCPv6}).Version(t.Context())
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
 	}
 }
 

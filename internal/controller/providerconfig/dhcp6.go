@@ -3,6 +3,7 @@
 package providerconfig
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -65,7 +66,7 @@ func clearDHCP6Status(pc config, users int64) {
 var kindNotServed = fmt.Sprintf("the provider cannot reconcile KeaReservation6s: if the CustomResourceDefinition %s is missing, %s; otherwise, %s",
 	gate.KeaReservation6s.GroupResource(), gate.KeaReservation6s.Remedy, gate.RemedyForOwnKinds)
 
-// explainSameURLs adds a hint to the error of each server that responds unexpectedly and whose
+// explainSameURLs adds a hint to the error of each server that is the other daemon and whose
 // URL is listed for both daemons. The API accepts such a URL, because a Control Agent serves both.
 func explainSameURLs(family kea.Family, spec *v1alpha1.ProviderConfigSpec, statuses []servers.ServerStatus) {
 	if spec.DHCP6 == nil {
@@ -78,7 +79,7 @@ func explainSameURLs(family kea.Family, spec *v1alpha1.ProviderConfigSpec, statu
 	for i := range statuses {
 		st := &statuses[i]
 		j := slices.IndexFunc(own, func(s v1alpha1.Server) bool { return s.Name == st.Name })
-		if j < 0 || st.Err == nil || reasonOf(st.Err) != v1alpha1.ReasonUnexpectedAnswer {
+		if j < 0 || !errors.Is(st.Err, kea.ErrOtherDaemon) {
 			continue
 		}
 		if slices.ContainsFunc(other, func(s v1alpha1.Server) bool { return s.URL == own[j].URL }) {

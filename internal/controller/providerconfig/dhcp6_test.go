@@ -84,3 +84,16 @@ func TestDHCP6Messages(t *testing.T) {
 		}
 	}
 }
+
+// TestSameURLs checks that a URL in both lists is blamed only if it reaches the other daemon.
+func TestSameURLs(t *testing.T) {
+	list := []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.invalid:8000"}}
+	spec := &v1alpha1.ProviderConfigSpec{Servers: list, DHCP6: &v1alpha1.DHCP6{Servers: list}}
+	for err, want := range map[error]bool{kea.ErrOtherDaemon: true, &kea.RejectedError{Text: "database error"}: false} {
+		statuses := []servers.ServerStatus{{Name: "kea1", Err: err}}
+		explainSameURLs(kea.DHCPv6, spec, statuses)
+		if got := statuses[0].Err; hasText(got, "list the same URL") != want {
+			t.Errorf("the error is %q, want a mention of the shared URL: %t", got, want)
+		}
+	}
+}

@@ -110,11 +110,11 @@ func TestAllocation(t *testing.T) {
 				nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: tc.annotation}
 			}
 			policy := compose.Policy{Config: ClusterConfig("default")}
-			s, err := policy.SituationOf(cluster{vm, nn, tc.children}, vm)
+			s, err := policy.SituationsOf(cluster{vm, nn, tc.children}, vm)
 			if err != nil {
 				t.Fatal(err)
 			}
-			p := policy.Decide(s)
+			p := policy.Decide(s[0])
 			if diff := cmp.Diff(tc.want, stepsOf(p)); diff != "" {
 				t.Errorf("steps: -want, +got:\n%s", diff)
 			}

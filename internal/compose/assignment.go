@@ -5,14 +5,10 @@ package compose
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
-
-	crds "github.com/vitistack/crds/pkg/v1alpha1"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -48,10 +44,10 @@ func (p *Target) String() string {
 	return fmt.Sprintf("%s with %s %s", p.Subnet, p.Config.Kind, p.Config.Name)
 }
 
-// An Assignment records whether the provider handles a NetworkConfiguration, and where its
-// reservations belong.
+// An Assignment records whether the provider handles an attachment, and where its reservations
+// belong.
 type Assignment struct {
-	// Ours is false if the provider ignores the NetworkConfiguration. Unserved is a warning for the
+	// Ours is false if the provider ignores the attachment. Unserved is a warning for the
 	// case that probably no other provider handles it either.
 	Ours     bool
 	Unserved string
@@ -62,7 +58,7 @@ type Assignment struct {
 	Waiting string
 	Wrong   string
 
-	// Guess explains which NetworkNamespace was chosen if the choice was ambiguous.
+	// Guess is Attachment.Guess.
 	Guess string
 
 	// Ignored describes an invalid setting of the NetworkNamespace that does not prevent
@@ -70,17 +66,12 @@ type Assignment struct {
 	Ignored string
 }
 
-// AssignmentOf returns the IPv4 assignment of a NetworkConfiguration whose namespace has the given
-// NetworkNamespaces.
-func (p Policy) AssignmentOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) Assignment {
-	return p.assignmentIn(kea.DHCPv4, nc, networks)
-}
-
-func (p Policy) assignmentIn(family kea.Family, nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) Assignment {
+// AssignmentOf returns the assignment of one of a NetworkConfiguration's attachments in a family.
+func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfiguration, a Attachment) Assignment {
 	if ServedByOther(nc) {
 		return Assignment{}
 	}
-	nn, guess := NetworkOf(nc, networks)
+	nn := a.Network
 	if nn == nil {
 		return Assignment{Ours: true, Waiting: missing(nc)}
 	}
@@ -88,7 +79,7 @@ func (p Policy) assignmentIn(family kea.Family, nc *vitistack.NetworkConfigurati
 		return Assignment{Unserved: unserved}
 	}
 
-	s := Assignment{Ours: true, Guess: guess}
+	s := Assignment{Ours: true, Guess: a.Guess}
 	if p.Strict && ProviderOf(nc) == "" {
 		// As in kea-operator, the user must correct this. Existing reservations are kept so that
 		// enabling strict mode does not take addresses away from running machines.
@@ -136,62 +127,6 @@ func NetworkNameOf(nc *vitistack.NetworkConfiguration) string {
 	return strings.ToLower(strings.TrimSpace(nc.Spec.NetworkNamespaceName))
 }
 
-// NetworkOf returns a NetworkConfiguration's NetworkNamespace, or nil if there is none, and a
-// message if the choice was ambiguous.
-//
-// If spec.networkNamespaceName is empty, NetworkOf prefers, in this order: a network in which the
-// machine already has an address, the network whose VLAN matches an interface name
-// (kubevirt-operator names interfaces vlan<id>), and the oldest network.
-func NetworkOf(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) (*vitistack.NetworkNamespace, string) {
-	if name := NetworkNameOf(nc); name != "" {
-		nn, _ := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return nn.Name == name })
-		return nn, ""
-	}
-	chosen, of := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return isCalledAfter(nc, nn) })
-	if chosen == nil {
-		chosen, of = oldestOf(networks, func(*vitistack.NetworkNamespace) bool { return true })
-	}
-	why := "the oldest"
-	if has, _ := oldestOf(networks, func(nn *vitistack.NetworkNamespace) bool { return hasAddressIn(nc, nn) }); has != nil && !hasAddressIn(nc, chosen) {
-		chosen, of, why = has, len(networks), "the one that contains the machine's address"
-	}
-	if of <= 1 {
-		return chosen, ""
-	}
-	return chosen, fmt.Sprintf("namespace %s has several NetworkNamespaces: using %s, %s. Set spec.networkNamespaceName to choose one", nc.Namespace, why, chosen.Name)
-}
-
-// oldestOf returns the oldest network that satisfies meant, or nil, and the number of matches.
-func oldestOf(networks []vitistack.NetworkNamespace, meant func(*vitistack.NetworkNamespace) bool) (oldest *vitistack.NetworkNamespace, of int) {
-	for i := range networks {
-		nn := &networks[i]
-		if !meant(nn) {
-			continue
-		}
-		of++
-		if oldest == nil || lifecycle.Older(nn, oldest) {
-			oldest = nn
-		}
-	}
-	return oldest, of
-}
-
-// isCalledAfter reports whether one of a machine's interfaces is named after a network's VLAN.
-func isCalledAfter(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) bool {
-	if nn.Status.VlanID == 0 {
-		return false
-	}
-	name := fmt.Sprintf("vlan%d", nn.Status.VlanID)
-	return slices.ContainsFunc(nc.Spec.NetworkInterfaces, func(in crds.NetworkConfigurationInterface) bool { return in.Name == name })
-}
-
-// hasAddressIn reports whether a machine's status shows an address in a network.
-func hasAddressIn(nc *vitistack.NetworkConfiguration, nn *vitistack.NetworkNamespace) bool {
-	return slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool {
-		return len(in.IPv4Addresses) > 0 && IsInside(in.IPv4Addresses[0], strings.TrimSpace(nn.Status.IPv4Prefix))
-	})
-}
-
 // IsInside reports whether a prefix contains an address. It returns false if either is invalid.
 func IsInside(address, prefix string) bool {
 	a, errA := netip.ParseAddr(address)
@@ -206,12 +141,14 @@ func missing(nc *vitistack.NetworkConfiguration) string {
 	return "waiting for a NetworkNamespace in namespace " + nc.Namespace
 }
 
-// ConfigFor returns the provider configuration of a NetworkConfiguration's target, or the zero Ref
-// while it has no target.
-func (p Policy) ConfigFor(nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) connection.Ref {
-	for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
-		if at := p.assignmentIn(family, nc, networks).Target; at != nil {
-			return at.Config
+// ConfigFor returns the provider configuration of the first of the attachments that has a target,
+// or the zero Ref while there is no target.
+func (p Policy) ConfigFor(nc *vitistack.NetworkConfiguration, attachments ...Attachment) connection.Ref {
+	for _, a := range attachments {
+		for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
+			if at := p.AssignmentOf(family, nc, a).Target; at != nil {
+				return at.Config
+			}
 		}
 	}
 	return connection.Ref{}

@@ -10,6 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/compose"
 	. "github.com/vitistack/provider-kea/internal/compose/composetest"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -187,14 +188,14 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"VLAN": {
 			reason: "kubevirt-operator calls the interface after the network that the machine is attached to",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, OnVLAN("vlan2200")), networks: []vitistack.NetworkNamespace{
+			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 0, VLAN(2100)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"SeveralVLANs": {
 			reason: "Of several that are meant the oldest is taken, and that is reported",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, OnVLAN("vlan2200")), networks: []vitistack.NetworkNamespace{
+			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 0), Network("b", "10.8.0.0/24", 7, VLAN(2200)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
 			}},
 			want: compose.Assignment{
@@ -204,21 +205,21 @@ func TestAssignmentOf(t *testing.T) {
 		},
 		"UnknownVLAN": {
 			reason: "An interface may be called so for another reason",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, OnVLAN("vlan0")), networks: []vitistack.NetworkNamespace{
+			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan0")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANNamed": {
 			reason: "A network that is named is meant",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, OnVLAN("vlan2200"), InNetwork("net")), networks: []vitistack.NetworkNamespace{
+			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), InNetwork("net")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANAndAddress": {
 			reason: "A machine that has its address in another network stays there",
-			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, OnVLAN("vlan2200"), WithStatus(Reported(Addressed("10.0.0.5"), Confirmed))), networks: []vitistack.NetworkNamespace{
+			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), WithStatus(Reported(Addressed("10.0.0.5"), Confirmed))), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.9/23", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
 			}},
 			want: compose.Assignment{
@@ -281,7 +282,7 @@ func TestAssignmentOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := tc.args.policy.AssignmentOf(tc.args.nc, tc.args.networks)
+			got := tc.args.policy.AssignmentOf(kea.DHCPv4, tc.args.nc, compose.AttachmentsOf(tc.args.nc, tc.args.networks)[0])
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(compose.Assignment{}, compose.Target{})); diff != "" {
 				t.Errorf("\n%s\nassignmentOf(...): -want, +got:\n%s", tc.reason, diff)
 			}

@@ -16,9 +16,10 @@ import (
 
 // A Device is a network interface with its hardware address in canonical form.
 type Device struct {
-	Name string // the interface name, for messages
-	MAC  kea.Identifier
-	Err  error // set if the interface's hardware address is invalid
+	Index int    // the position in spec.networkInterfaces
+	Name  string // the interface name, for messages
+	MAC   kea.Identifier
+	Err   error // set if the interface's hardware address is invalid
 }
 
 // DevicesOf returns one device per interface, in spec order.
@@ -26,19 +27,20 @@ func DevicesOf(nc *vitistack.NetworkConfiguration) []Device {
 	out := make([]Device, len(nc.Spec.NetworkInterfaces))
 	for i := range nc.Spec.NetworkInterfaces {
 		in := &nc.Spec.NetworkInterfaces[i]
-		out[i].Name = in.Name
+		out[i].Index, out[i].Name = i, in.Name
 		out[i].MAC, out[i].Err = macOf(in)
 	}
 	return out
 }
 
 // MACsOf returns the valid hardware addresses of a NetworkConfiguration, without duplicates.
-func MACsOf(nc *vitistack.NetworkConfiguration) []kea.Identifier {
+func MACsOf(nc *vitistack.NetworkConfiguration) []kea.Identifier { return macsOf(DevicesOf(nc)) }
+
+func macsOf(devices []Device) []kea.Identifier {
 	var out []kea.Identifier
-	for i := range nc.Spec.NetworkInterfaces {
-		mac, err := macOf(&nc.Spec.NetworkInterfaces[i])
-		if err == nil && !mac.IsZero() && !slices.Contains(out, mac) {
-			out = append(out, mac)
+	for _, d := range devices {
+		if !d.MAC.IsZero() && !slices.Contains(out, d.MAC) {
+			out = append(out, d.MAC)
 		}
 	}
 	return out

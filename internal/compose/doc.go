@@ -3,11 +3,11 @@
 // Package compose expands VitiStack's objects into managed resources. It does no I/O, and is shared
 // by the controllers and provider plan.
 //
-// A NetworkConfiguration gets a KeaReservation for each hardware address. Policy.SituationOf
-// collects the objects that matter (situation.go), and Policy.Decide returns the KeaReservations to
-// apply and to delete (plan.go). The decision depends on the machine's network (assignment.go), on
-// its existing KeaReservations (children.go), and on other machines with the same hardware address
-// (duplicates.go).
+// A NetworkConfiguration gets a KeaReservation for each hardware address. Its interfaces are grouped
+// by network (attachment.go). For each group, Policy.SituationsOf collects the objects that matter
+// (situation.go), and Policy.Decide returns the KeaReservations to apply and to delete (plan.go).
+// The decision depends on the network (assignment.go), on the existing KeaReservations
+// (children.go), and on other machines with the same hardware address (duplicates.go).
 //
 // In a dual-stack network, the same rules give it a KeaReservation6 for each hardware address
 // (child.go). Policy.IPv6SituationOf collects that second situation, and ipv6.go contains the rules

@@ -18,6 +18,8 @@ import (
 type Rival struct {
 	Machine    *vitistack.NetworkConfiguration
 	Assignment Assignment
+	// Elsewhere lists the hardware addresses of Machine to which Assignment does not apply.
+	Elsewhere []kea.Identifier
 }
 
 // An OtherChild is a KeaReservation that another NetworkConfiguration controls. The owner has been
@@ -100,7 +102,7 @@ func (s *Situation) oldestRival(at *Target, mac kea.Identifier) *vitistack.Netwo
 func (r Rival) wants(at *Target, mac kea.Identifier) bool {
 	p := r.Assignment.Target
 	return r.Assignment.Ours && p != nil && !meta.WasDeleted(r.Machine) &&
-		p.Subnet == at.Subnet && p.Config == at.Config && slices.Contains(MACsOf(r.Machine), mac)
+		p.Subnet == at.Subnet && p.Config == at.Config && slices.Contains(MACsOf(r.Machine), mac) && !slices.Contains(r.Elsewhere, mac)
 }
 
 // IsContested reports whether another NetworkConfiguration wants the same device in a

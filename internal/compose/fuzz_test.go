@@ -60,7 +60,7 @@ func FuzzNetwork(f *testing.F) {
 		if annotated {
 			nn.Annotations = map[string]string{network.AnnotationProviderConfig: config}
 		}
-		c := compose.Policy{Config: connection.DefaultRef}.AssignmentOf(nc, []vitistack.NetworkNamespace{nn})
+		c := compose.Policy{Config: connection.DefaultRef}.AssignmentOf(kea.DHCPv4, nc, compose.AttachmentsOf(nc, []vitistack.NetworkNamespace{nn})[0])
 		if c.Ours && (c.Target != nil) == (c.Waiting != "" || c.Wrong != "") {
 			t.Errorf("got %+v", c)
 		}

@@ -40,7 +40,7 @@ type IPv6Source interface {
 
 // IPv6Situation contains the input that only the decision about KeaReservation6s needs.
 type IPv6Situation struct {
-	// IPv4 is the situation of the same machine's KeaReservations.
+	// IPv4 is the situation of the same attachment's KeaReservations.
 	IPv4 *Situation
 
 	// Subnet is the state of the network's IPv6 subnet. If the network's prefix is invalid, it shows
@@ -54,28 +54,29 @@ type IPv6Situation struct {
 	ipv4Target *Target
 }
 
-// IPv6SituationOf collects the situation of a NetworkConfiguration's KeaReservation6s. ipv4 is the
-// result of SituationOf. It returns nil if the machine neither has nor can get a KeaReservation6.
+// IPv6SituationOf collects the situation of an attachment's KeaReservation6s. ipv4 is one of the
+// results of SituationsOf. It returns nil if the attachment neither has nor can get a KeaReservation6.
 func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, error) {
-	s := newSituation(from, ipv4.Machine, ipv4.Networks)
-	s.IPv6 = &IPv6Situation{IPv4: ipv4}
-	a := p.assignmentIn(kea.DHCPv6, s.Machine, s.Networks)
+	s := &Situation{Machine: ipv4.Machine, Networks: ipv4.Networks, Index: ipv4.Index, IPv6: &IPv6Situation{IPv4: ipv4}}
+	attachment := s.Attachment()
+	s.addOwned(from, attachment)
+	a := p.AssignmentOf(kea.DHCPv6, s.Machine, attachment)
 	if a.Target != nil {
 		s.IPv6.Subnet = from.SubnetState(a.Target)
 	} else if a.Wrong != "" {
-		s.IPv6.Subnet = from.SubnetState(&Target{Family: kea.DHCPv6, Config: p.ConfigFor(s.Machine, s.Networks)})
+		s.IPv6.Subnet = from.SubnetState(&Target{Family: kea.DHCPv6, Config: p.ConfigFor(s.Machine, attachment)})
 	}
 	if s.IPv6.Subnet == NoDHCPv6 && len(s.Owned) == 0 {
 		return nil, nil
 	}
-	s.IPv6.ipv4Target = p.AssignmentOf(s.Machine, s.Networks).Target
+	s.IPv6.ipv4Target = p.AssignmentOf(kea.DHCPv4, s.Machine, attachment).Target
 	if a.Target != nil && s.IPv6.Subnet == SubnetFound {
 		s.IPv6.LeasedAs = map[kea.Identifier]kea.Identifier{}
-		for _, mac := range MACsOf(s.Machine) {
+		for _, mac := range attachment.MACs() {
 			s.IPv6.LeasedAs[mac] = from.LeasedAs(s.IPv6.ipv4Target, a.Target, mac)
 		}
 	}
-	return s, s.collect(from, p, a.Target)
+	return s, s.collect(from, p, attachment, a.Target)
 }
 
 // mayCreate reports whether a device may get a new KeaReservation in a target. The successor of a

@@ -42,10 +42,11 @@ func (c cluster6) LeasedAs(_, _ *compose.Target, _ kea.Identifier) kea.Identifie
 func situation6(t *testing.T, from cluster6, ipv4 ...compose.Child) (compose.Policy, *compose.Situation) {
 	t.Helper()
 	policy := compose.Policy{Config: ClusterConfig("default")}
-	s, err := policy.SituationOf(cluster{from.machine, from.network, ipv4}, from.machine)
-	if err == nil {
-		s, err = policy.IPv6SituationOf(from, s)
+	all, err := policy.SituationsOf(cluster{from.machine, from.network, ipv4}, from.machine)
+	if err != nil {
+		t.Fatal(err)
 	}
+	s, err := policy.IPv6SituationOf(from, all[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A Plan lists the steps to take for a NetworkConfiguration.
+// A Plan lists the steps to take for one attachment of a NetworkConfiguration.
 type Plan struct {
 	Assignment Assignment
 
@@ -68,8 +68,9 @@ type Blocker struct {
 
 // Decide returns the plan for a situation. It is pure.
 func (p Policy) Decide(s *Situation) Plan {
+	a := s.Attachment()
 	out := Plan{
-		Assignment: p.assignmentIn(s.Family(), s.Machine, s.Networks),
+		Assignment: p.AssignmentOf(s.Family(), s.Machine, a),
 		Blocked:    map[kea.Identifier]Blocker{},
 	}
 	if !out.Assignment.Ours {
@@ -79,7 +80,7 @@ func (p Policy) Decide(s *Situation) Plan {
 		return out
 	}
 
-	macs := MACsOf(s.Machine)
+	macs := a.MACs()
 	if out.Assignment.Target != nil {
 		for _, mac := range macs {
 			out.decideFor(mac, s)

@@ -40,7 +40,11 @@ func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool 
 
 // Recreates reports whether a device needs a new KeaReservation in the target of gone.
 func (p Policy) Recreates(s *Situation, mac kea.Identifier, gone Child) bool {
-	c := p.assignmentIn(s.Family(), s.Machine, s.Networks)
+	a := s.Attachment()
+	if !a.has(mac) {
+		return false
+	}
+	c := p.AssignmentOf(s.Family(), s.Machine, a)
 	if !c.Ours || c.Target == nil {
 		// If the target is unknown, wait: the network will most likely return unchanged. A network
 		// that is ready without an IPv6 prefix is a single-stack network.

@@ -31,7 +31,7 @@ func TestRecreates(t *testing.T) {
 		"Moved":     {"It belongs to a network that the machine has left.", []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)}, nil, nil, false},
 		"GivenAway": {"The machine is another component's.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0, Allocation("static", ""))}, nil, nil, false},
 		"Duplicate": {"There is another one.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, []*v1alpha1.KeaReservation{Reservation(vm, here, MAC1, Moved)}, nil, false},
-		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []compose.Rival{{other, compose.Assignment{Ours: true, Target: here}}}, false},
+		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []compose.Rival{{Machine: other, Assignment: compose.Assignment{Ours: true, Target: here}}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &compose.Situation{Machine: vm, Networks: tc.networks, Owned: compose.Children(append(tc.owned, gone)), Rivals: tc.rivals}

@@ -9,8 +9,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
-// A Situation contains all the input for the decision about one NetworkConfiguration in one address
-// family.
+// A Situation contains all the input for the decision about one attachment of a
+// NetworkConfiguration in one address family.
 type Situation struct {
 	// Machine is the NetworkConfiguration.
 	Machine *vitistack.NetworkConfiguration
@@ -18,13 +18,17 @@ type Situation struct {
 	// Networks are the NetworkNamespaces in Machine's namespace.
 	Networks []vitistack.NetworkNamespace
 
+	// Index is the position of the attachment in the result of AttachmentsOf.
+	Index int
+
 	// Rivals are the other NetworkConfigurations that share a hardware address with Machine.
 	Rivals []Rival
 
 	// Named contains the existing KeaReservations whose names Machine needs.
 	Named map[string]Child
 
-	// Owned are the KeaReservations that Machine controls.
+	// Owned are the KeaReservations that Machine controls for the attachment's devices. The first
+	// attachment also has the KeaReservations of devices that Machine no longer lists.
 	Owned []Child
 
 	// Orphans are the KeaReservations that Machine may adopt (see OrphanOf).
@@ -55,6 +59,9 @@ func (s *Situation) Family() kea.Family {
 	return kea.DHCPv4
 }
 
+// Attachment returns the attachment that the situation concerns.
+func (s *Situation) Attachment() Attachment { return AttachmentsOf(s.Machine, s.Networks)[s.Index] }
+
 // A Source looks up the objects of a cluster, with the children of one family. The results must not
 // be modified.
 type Source interface {
@@ -73,28 +80,39 @@ type Source interface {
 	MarkedBy(at *Target, device kea.Identifier) string
 }
 
-// SituationOf collects the situation of a NetworkConfiguration's KeaReservations. See also
-// IPv6SituationOf.
-func (p Policy) SituationOf(from Source, nc *vitistack.NetworkConfiguration) (*Situation, error) {
+// SituationsOf collects the situation of the KeaReservations of each of a NetworkConfiguration's
+// attachments. See also IPv6SituationOf.
+func (p Policy) SituationsOf(from Source, nc *vitistack.NetworkConfiguration) ([]*Situation, error) {
 	networks, err := from.Networks(nc.Namespace)
 	if err != nil {
 		return nil, err
 	}
-	s := newSituation(from, nc, networks)
-	return s, s.collect(from, p, p.AssignmentOf(nc, networks).Target)
+	var out []*Situation
+	for i, a := range AttachmentsOf(nc, networks) {
+		s := &Situation{Machine: nc, Networks: networks, Index: i}
+		s.addOwned(from, a)
+		if err := s.collect(from, p, a, p.AssignmentOf(kea.DHCPv4, nc, a).Target); err != nil {
+			return nil, err
+		}
+		out = append(out, s)
+	}
+	return out, nil
 }
 
-func newSituation(from Source, nc *vitistack.NetworkConfiguration, networks []vitistack.NetworkNamespace) *Situation {
-	// A KeaReservation that names no interface was written by a user, whatever its owner is.
-	owned := slices.DeleteFunc(slices.Clone(from.ControlledBy(nc)), func(r Child) bool { return HWAddressOf(r).IsZero() })
-	return &Situation{Machine: nc, Networks: networks, Owned: owned}
+func (s *Situation) addOwned(from Source, a Attachment) {
+	for _, r := range from.ControlledBy(s.Machine) {
+		// A KeaReservation that names no interface was written by a user, whatever its owner is.
+		if mac := HWAddressOf(r); !mac.IsZero() && (a.has(mac) || s.Index == 0 && !slices.Contains(a.Elsewhere, mac)) {
+			s.Owned = append(s.Owned, r)
+		}
+	}
 }
 
-// collect adds the objects that concern the machine's devices. at is the machine's target, or nil.
-func (s *Situation) collect(from Source, p Policy, at *Target) error {
+// collect adds the objects that concern the attachment's devices. at is its target, or nil.
+func (s *Situation) collect(from Source, p Policy, a Attachment, at *Target) error {
 	s.Named, s.MarkedBy = map[string]Child{}, map[kea.Identifier]string{}
 	moves := at != nil && slices.ContainsFunc(s.Owned, func(observed Child) bool { return !InTarget(observed, at) })
-	for _, mac := range MACsOf(s.Machine) {
+	for _, mac := range a.MACs() {
 		if err := s.addNamed(from, ReservationName(s.Machine.Name, mac)); err != nil {
 			return err
 		}
@@ -167,7 +185,11 @@ func (s *Situation) addRivals(from Source, p Policy, mac kea.Identifier) error {
 		if err != nil {
 			return err
 		}
-		s.Rivals = append(s.Rivals, Rival{Machine: other, Assignment: p.assignmentIn(s.Family(), other, networks)})
+		for _, a := range AttachmentsOf(other, networks) {
+			if a.has(mac) {
+				s.Rivals = append(s.Rivals, Rival{Machine: other, Assignment: p.AssignmentOf(s.Family(), other, a), Elsewhere: a.Elsewhere})
+			}
+		}
 	}
 	return nil
 }

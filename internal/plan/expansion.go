@@ -88,6 +88,15 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 	if action == Unchanged {
 		entry.Message, entry.Warnings = "", []string{entry.Message}
 	}
+	// The attachments of a machine can have the same problem.
+	for _, earlier := range slices.Backward(e.remarks) {
+		if earlier.Reference != entry.Reference {
+			break
+		}
+		if entry.Message != "" && earlier.Message == entry.Message {
+			return
+		}
+	}
 	e.remarks = append(e.remarks, entry)
 }
 
@@ -101,20 +110,22 @@ func (e *expansion) expand(c Composition) error {
 		if meta.WasDeleted(nc) {
 			continue
 		}
-		s, err := policy.SituationOf(from, nc)
+		situations, err := policy.SituationsOf(from, nc)
 		if err != nil {
 			return err
 		}
-		p := policy.Decide(s)
-		e.remarkOnMachine(nc, p)
-		if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
-			return err
+		for _, s := range situations {
+			p := policy.Decide(s)
+			e.remarkOnMachine(s, p)
+			if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// expandIPv6 plans the KeaReservation6s of a machine, given the situation and plan of its IPv4
+// expandIPv6 plans the KeaReservation6s of an attachment, given the situation and plan of its IPv4
 // addresses. IPv6 never keeps a machine from being Ready, so no remark here counts as blocked.
 func (e *expansion) expandIPv6(policy compose.Policy, from *source, ipv4 *compose.Situation, ipv4Plan compose.Plan) error {
 	s, err := policy.IPv6SituationOf(from, ipv4)
@@ -123,7 +134,7 @@ func (e *expansion) expandIPv6(policy compose.Policy, from *source, ipv4 *compos
 	}
 	nc, p := s.Machine, policy.Decide(s)
 	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
-	if wrong := p.Assignment.Wrong; wrong != ipv4Plan.Assignment.Wrong && policy.ConfigFor(nc, s.Networks) == e.Config {
+	if wrong := p.Assignment.Wrong; wrong != ipv4Plan.Assignment.Wrong && policy.ConfigFor(nc, s.Attachment()) == e.Config {
 		remark(Unchanged, wrong)
 	}
 	if at := p.Assignment.Target; at != nil && at.Config == e.Config {
@@ -134,7 +145,7 @@ func (e *expansion) expandIPv6(policy compose.Policy, from *source, ipv4 *compos
 			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
 		case compose.SubnetFound, compose.NoDHCPv6:
 		}
-		for _, mac := range compose.MACsOf(nc) {
+		for _, mac := range s.Attachment().MACs() {
 			if _, reported := ipv4Plan.Blocked[mac]; !reported {
 				remark(Unchanged, p.Blocked[mac].Message)
 			}
@@ -233,12 +244,15 @@ func subnetField(r compose.Child) *string {
 	return &r.(*v1alpha1.KeaReservation).Spec.ForProvider.Subnet
 }
 
-// remarkOnMachine reports why devices of a NetworkConfiguration get no KeaReservation.
-func (e *expansion) remarkOnMachine(nc *vitistack.NetworkConfiguration, p compose.Plan) {
+// remarkOnMachine reports why devices of an attachment get no KeaReservation.
+func (e *expansion) remarkOnMachine(s *compose.Situation, p compose.Plan) {
+	nc := s.Machine
 	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
 	a := p.Assignment
 	if !a.Ours {
-		e.ignored++
+		if s.Index == 0 { // Otherwise the machine is counted already, or Kea serves another interface.
+			e.ignored++
+		}
 		remark(Unchanged, a.Unserved)
 		return
 	}
@@ -249,7 +263,7 @@ func (e *expansion) remarkOnMachine(nc *vitistack.NetworkConfiguration, p compos
 	remark(Waiting, a.Waiting)
 	remark(Unchanged, a.Guess)
 	remark(Unchanged, a.Ignored)
-	for _, d := range compose.DevicesOf(nc) {
+	for _, d := range s.Attachment().Devices {
 		switch {
 		case d.IsOtherLink() && len(compose.MACsOf(nc)) > 0:
 			remark(Unchanged, "interface "+d.Name+": "+d.Err.Error())

@@ -72,9 +72,13 @@ func InNetwork(name string) MachineOption {
 	return func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkNamespaceName = name }
 }
 
-// OnVLAN sets the interface name.
-func OnVLAN(name string) MachineOption {
-	return func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces[0].Name = name }
+// InterfaceNames sets the names of the first interfaces.
+func InterfaceNames(names ...string) MachineOption {
+	return func(nc *vitistack.NetworkConfiguration) {
+		for i, name := range names {
+			nc.Spec.NetworkInterfaces[i].Name = name
+		}
+	}
 }
 
 // Created sets the namespace, and the creation time in seconds after Epoch.

@@ -5,6 +5,7 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -71,7 +72,9 @@ func (r *reconciler) addUnreserved(requests requestSet, networks toolscache.Stor
 	}
 	for namespace := range namespaces {
 		for _, nc := range r.machines.in(namespace) {
-			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) {
+			// The condition does not cover an interface whose own network has no DHCPv6 yet.
+			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) ||
+				slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool { return len(in.IPv6Addresses) == 0 }) {
 				requests.add(nc)
 			}
 		}

@@ -119,7 +119,7 @@ func TestUntilWorthReporting(t *testing.T) {
 			if tc.has != nil {
 				s.Owned = compose.Children(tc.has(vm))
 			}
-			got := untilWorthReporting(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), Epoch.Add(now*time.Second))
+			got := untilWorthReporting(planned(s, nil), Epoch.Add(now*time.Second))
 			if got != tc.want {
 				t.Errorf("\n%s\nuntilWorthReporting(...): %s, want %s", tc.reason, got, tc.want)
 			}

@@ -138,7 +138,7 @@ func (g *guard) heldText(s *compose.Situation, p compose.Plan) string {
 	}
 	ref := connection.RefOf(p.Held[0].Child)
 	where := ref.Kind + " " + ref.Name
-	if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil {
+	if nn := s.Attachment().Network; nn != nil {
 		where = "NetworkNamespace " + nn.Name
 	}
 	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+

@@ -101,7 +101,7 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 				child := Reservation(vm, At("10.0.0.0/24"), MAC1, Holding)
 				s.Named, s.Owned = Named(child), []compose.Child{child}
 			}
-			st := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", Epoch)
+			st := statusOf(planned(s, nil), "", Epoch)
 			got := want{phase: st.Phase, message: st.Message}
 			for _, in := range st.NetworkInterfaces {
 				got.addresses = append(got.addresses, strings.Join(in.IPv4Addresses, ","))

@@ -129,11 +129,13 @@ func (r *reconciler) forget(nc types.NamespacedName) {
 	r.written.Forget(nc)
 }
 
-// A familyPlan is the plan for one address family of a NetworkConfiguration, and its outcome.
+// A familyPlan is the plan for one attachment in one address family, and its outcome.
 type familyPlan struct {
 	compose.Plan
 
 	situation *compose.Situation
+	// otherShard is set if this process does not read the kea-dhcp6 servers of the target.
+	otherShard bool
 	// held is the message about held removals, or "".
 	held string
 	// failed and err are the results of applyPlan.
@@ -147,8 +149,12 @@ func (r *reconciler) plan(ctx context.Context, s *compose.Situation) *familyPlan
 	if meta.WasDeleted(s.Machine) {
 		return out
 	}
+	if at := out.Assignment.Target; at != nil && s.IPv6 != nil && s.IPv6.Subnet == compose.SubnetUnknown {
+		serves, err := r.shard.Serves(ctx, r.kube, at.Config)
+		out.otherShard = err == nil && !serves
+	}
 	confirmed := func(ref connection.Ref) bool {
-		if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil && confirmsRemovals(nn) {
+		if nn := s.Attachment().Network; nn != nil && confirmsRemovals(nn) {
 			return true
 		}
 		return configConfirms(ctx, r.kube, ref)
@@ -159,11 +165,10 @@ func (r *reconciler) plan(ctx context.Context, s *compose.Situation) *familyPlan
 	return out
 }
 
-// execute carries out the IPv4 plan and the IPv6 plan, if there is one, and writes the status. If
-// it postpones a status write, it returns the delay.
+// execute carries out the plans and writes the status. If it postpones a status write, it returns
+// the delay.
 func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Duration, error) {
-	ipv4 := plans[0]
-	nc := ipv4.situation.Machine
+	nc := plans[0].situation.Machine
 	if meta.WasDeleted(nc) {
 		// The garbage collector deletes the KeaReservations after their owner, and their own
 		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
@@ -174,28 +179,34 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	var held string
 	var err error
 	var events []event.Event
+	var ipv4, ipv6 []*familyPlan
 	for _, p := range plans {
 		p.failed, p.err = r.applyPlan(ctx, nc, p.Plan)
 		held, err = cmp.Or(held, p.held), errors.Join(err, p.err)
 		// Conflicts are retried shortly and need no event.
 		events = append(events, eventsOf(p.situation, p.Plan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
+		if p.situation.IPv6 == nil {
+			ipv4 = append(ipv4, p)
+		} else if p.Assignment.Ours {
+			ipv6 = append(ipv6, p)
+		}
 	}
 	r.events.Record(nc, events)
-	if !ipv4.Assignment.Ours {
-		r.skipped.record(r.log, ipv4.situation)
+	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
+		r.skipped.record(r.log, ipv4[0].situation)
 		return 0, errors.Join(err, r.reportHeld(ctx, nc, held))
 	}
 
-	if after := untilWorthReporting(ipv4.situation, ipv4.Plan, r.now()); after > 0 && err == nil && held == "" {
+	if after := untilWorthReporting(ipv4, r.now()); after > 0 && err == nil && held == "" {
 		return after, nil
 	}
-	status := statusOf(ipv4.situation, ipv4.Plan, ipv4.failed, held, r.now())
+	status := statusOf(ipv4, held, r.now())
 	if !r.allocation {
 		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
 	}
 	var after time.Duration
-	if len(plans) > 1 {
-		after = addIPv6(&status, plans[1], r.now())
+	if len(ipv6) > 0 {
+		after = addIPv6(&status, ipv6, r.now())
 	} else {
 		apimeta.RemoveStatusCondition(&status.Conditions, vitistack.ConditionIPv6Reserved)
 	}

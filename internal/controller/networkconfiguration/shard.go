@@ -8,12 +8,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
+	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // serves reports whether this shard handles a NetworkConfiguration. Exactly one shard does: the one
-// that serves its target. That shard also deletes the KeaReservations in other targets, whose own
-// shards then remove the reservations from Kea.
+// that serves its first target. That shard also creates and deletes the KeaReservations in other
+// targets, whose own shards then change Kea.
 func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) (bool, error) {
 	if r.shard.All() {
 		return true, nil
@@ -22,7 +23,7 @@ func (r *reconciler) serves(ctx context.Context, nc *vitistack.NetworkConfigurat
 	if err != nil {
 		return false, err
 	}
-	return r.shard.Serves(ctx, r.kube, r.policy.ConfigFor(nc, there))
+	return r.shard.Serves(ctx, r.kube, r.policy.ConfigFor(nc, compose.AttachmentsOf(nc, there)...))
 }
 
 // onProviderConfig enqueues the NetworkConfigurations with held removals, which the user may just

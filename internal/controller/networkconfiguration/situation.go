@@ -17,17 +17,23 @@ import (
 )
 
 // situationsOf reads the situations of a NetworkConfiguration from the caches: first the IPv4
-// situation, then the IPv6 situation if there is one. The objects in the result must not be modified.
+// situations, then any IPv6 situations. The objects in the result must not be modified.
 func (r *reconciler) situationsOf(ctx context.Context, nc *vitistack.NetworkConfiguration, networks networksOf) ([]*compose.Situation, error) {
-	ipv4, err := r.policy.SituationOf(caches{r, ctx, networks, kea.DHCPv4}, nc)
+	ipv4, err := r.policy.SituationsOf(caches{r, ctx, networks, kea.DHCPv4}, nc)
 	if err != nil || r.children[kea.DHCPv6] == nil {
-		return []*compose.Situation{ipv4}, err
+		return ipv4, err
 	}
-	ipv6, err := r.policy.IPv6SituationOf(caches{r, ctx, networks, kea.DHCPv6}, ipv4)
-	if ipv6 == nil {
-		return []*compose.Situation{ipv4}, err
+	var ipv6 []*compose.Situation
+	for _, of := range ipv4 {
+		s, err := r.policy.IPv6SituationOf(caches{r, ctx, networks, kea.DHCPv6}, of)
+		if err != nil {
+			return nil, err
+		}
+		if s != nil {
+			ipv6 = append(ipv6, s)
+		}
 	}
-	return []*compose.Situation{ipv4, ipv6}, err
+	return append(ipv4, ipv6...), nil
 }
 
 // caches is the compose.Source of one reconcile and family.

@@ -32,7 +32,7 @@ func (l *skipLog) record(log logging.Logger, s *compose.Situation) {
 		}
 		return
 	}
-	if nn, _ := compose.NetworkOf(s.Machine, s.Networks); nn != nil {
+	if nn := s.Attachment().Network; nn != nil {
 		if network := client.ObjectKeyFromObject(nn).String(); l.isNew(skipReason{network: network}) {
 			log.Info("Skipping NetworkConfigurations in a network that Kea does not serve: spec.ipAllocation must have type dhcp, and its provider must be kea or empty",
 				"networkNamespace", network, "resource", name)

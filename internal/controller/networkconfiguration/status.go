@@ -26,22 +26,35 @@ import (
 // maxProblems is the maximum number of problems that a status message lists.
 const maxProblems = 8
 
-// statusOf computes the status of a NetworkConfiguration. It is pure, and preserves the creation
-// time and other controllers' conditions. held is the message about held removals, if any.
-func statusOf(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]error, held string, now time.Time) vitistack.NetworkConfigurationStatus {
-	out := *s.Machine.Status.DeepCopy()
+// statusOf computes the status of a NetworkConfiguration from the IPv4 plans of its attachments. It
+// is pure, and preserves the creation time and other controllers' conditions. held is the message
+// about held removals, if any.
+func statusOf(plans []*familyPlan, held string, now time.Time) vitistack.NetworkConfigurationStatus {
+	nc := plans[0].situation.Machine
+	out := *nc.Status.DeepCopy()
 	if out.Created.IsZero() {
 		out.Created = metav1.NewTime(now).Rfc3339Copy()
 	}
 
-	reports := deviceReports(s, p, failed)
-	out.NetworkInterfaces = interfaceStatuses(s, p.Assignment, reports)
+	var total summary
+	out.NetworkInterfaces = nil
+	if n := len(nc.Spec.NetworkInterfaces); n > 0 {
+		out.NetworkInterfaces = make([]vitistack.NetworkConfigurationInterface, n)
+	}
+	for _, p := range plans {
+		if !p.Assignment.Ours {
+			total.notes = append(total.notes, keepInterfaces(out.NetworkInterfaces, p.situation)...)
+			continue
+		}
+		reports := deviceReports(p)
+		setInterfaces(out.NetworkInterfaces, p.situation, p.Assignment, reports)
+		total.add(kea.DHCPv4, nc, p.Assignment, reports)
+	}
 
-	total := summarize(kea.DHCPv4, s.Machine, p.Assignment, reports)
 	condition := metav1.Condition{
 		Type:               vitistack.ConditionReady,
 		Status:             metav1.ConditionFalse,
-		ObservedGeneration: s.Machine.Generation,
+		ObservedGeneration: nc.Generation,
 		LastTransitionTime: metav1.NewTime(now).Rfc3339Copy(),
 	}
 	switch {
@@ -61,10 +74,10 @@ func statusOf(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]er
 	if held != "" {
 		problems = append(problems, held)
 	}
-	out.Message = messageOf(problems, total.reserved, len(reports))
+	out.Message = messageOf(problems, total.reserved, total.all)
 	condition.Message = out.Message
 	meta.SetStatusCondition(&out.Conditions, condition)
-	return withRemovalsHeld(out, s.Machine.Generation, held, now)
+	return withRemovalsHeld(out, nc.Generation, held, now)
 }
 
 // withRemovalsHeld returns the status with the RemovalsHeld condition set, or removed if held is
@@ -91,14 +104,14 @@ type summary struct {
 	// notes do not affect the phase. An example is a non-Ethernet interface on a machine that also
 	// has Ethernet interfaces.
 	notes []string
-	// reserved is the number of interfaces with a reserved address.
-	reserved int
+	// all counts the interfaces, and reserved counts the interfaces with a reserved address.
+	all, reserved int
 }
 
-// summarize combines the reports, which must be in the order of the interfaces.
-func summarize(family kea.Family, nc *vitistack.NetworkConfiguration, c compose.Assignment, reports []deviceReport) summary {
-	out := summary{}
-	if c.Wrong != "" {
+// add adds the reports of an attachment.
+func (out *summary) add(family kea.Family, nc *vitistack.NetworkConfiguration, c compose.Assignment, reports []deviceReport) {
+	out.all += len(reports)
+	if c.Wrong != "" && !slices.Contains(out.wrong, c.Wrong) { // A mistake in the spec affects every attachment.
 		out.wrong = append(out.wrong, c.Wrong)
 	}
 	if c.Waiting != "" {
@@ -110,8 +123,8 @@ func summarize(family kea.Family, nc *vitistack.NetworkConfiguration, c compose.
 	if c.Ignored != "" {
 		out.notes = append(out.notes, c.Ignored)
 	}
-	for i, r := range reports {
-		name := interfaceName(nc, i)
+	for _, r := range reports {
+		name := interfaceName(nc, r.device.Index)
 		if r.reserved != "" {
 			out.reserved++
 			if r.hasOtherLease() {
@@ -129,7 +142,6 @@ func summarize(family kea.Family, nc *vitistack.NetworkConfiguration, c compose.
 			out.waiting = append(out.waiting, name+": "+r.waiting)
 		}
 	}
-	return out
 }
 
 // interfaceName returns the name of an interface for messages.
@@ -157,21 +169,32 @@ func messageOf(problems []string, reserved, all int) string {
 	return message
 }
 
-// interfaceStatuses returns the status of each interface, in spec order.
-func interfaceStatuses(s *compose.Situation, c compose.Assignment, reports []deviceReport) []vitistack.NetworkConfigurationInterface {
-	if len(reports) == 0 {
-		return nil
-	}
+// setInterfaces sets the status of an attachment's interfaces in all, which is in spec order.
+func setInterfaces(all []vitistack.NetworkConfigurationInterface, s *compose.Situation, c compose.Assignment, reports []deviceReport) {
 	before := compose.LastReported(s.Machine)
-	out := make([]vitistack.NetworkConfigurationInterface, len(reports))
-	for i, d := range compose.DevicesOf(s.Machine) {
+	for _, r := range reports {
+		d := r.device
 		prefix := prefixOf(s, c, d, before[d.MAC])
-		if reports[i].subnet != "" {
-			prefix = oldPrefix(reports[i].subnet, before[d.MAC])
+		if r.subnet != "" {
+			prefix = oldPrefix(r.subnet, before[d.MAC])
 		}
-		out[i] = interfaceStatus(&s.Machine.Spec.NetworkInterfaces[i], reports[i], prefix, before[d.MAC])
+		all[d.Index] = interfaceStatus(&s.Machine.Spec.NetworkInterfaces[d.Index], r, prefix, before[d.MAC])
 	}
-	return out
+}
+
+// keepInterfaces is setInterfaces for a network that Kea does not serve. It keeps what another
+// provider has reported, and returns a note for each interface.
+func keepInterfaces(all []vitistack.NetworkConfigurationInterface, s *compose.Situation) (notes []string) {
+	a, before := s.Attachment(), compose.LastReported(s.Machine)
+	for _, d := range a.Devices {
+		in, out := &s.Machine.Spec.NetworkInterfaces[d.Index], &all[d.Index]
+		if last := before[d.MAC]; last != nil {
+			*out = *last
+		}
+		out.Name, out.MacAddress, out.Vlan = in.Name, in.MacAddress, in.Vlan
+		notes = append(notes, fmt.Sprintf("%s gets no reservation, because Kea does not serve NetworkNamespace %s", interfaceName(s.Machine, d.Index), a.Network.Name))
+	}
+	return notes
 }
 
 // prefixOf returns the prefix of an interface's subnet. While the target is unknown, it falls back
@@ -205,6 +228,8 @@ func oldPrefix(subnet string, before *vitistack.NetworkConfigurationInterface) s
 
 // A deviceReport is the state of one device for the status.
 type deviceReport struct {
+	device compose.Device
+
 	// lease is the device's leased address, and reserved is its reserved address. Each is empty if
 	// absent or uncertain.
 	lease, reserved string
@@ -239,10 +264,9 @@ func (r *deviceReport) hasOtherLease() bool {
 	return r.lease != "" && !slices.Contains(r.allReserved, r.lease)
 }
 
-// deviceReports returns one report per interface, in spec order. failed contains the error for each
-// device whose KeaReservation could not be applied.
-func deviceReports(s *compose.Situation, p compose.Plan, failed map[kea.Identifier]error) []deviceReport {
-	devices := compose.DevicesOf(s.Machine)
+// deviceReports returns one report for each interface of a plan's attachment, in spec order.
+func deviceReports(p *familyPlan) []deviceReport {
+	devices := p.situation.Attachment().Devices
 	out := make([]deviceReport, len(devices))
 	for i, d := range devices {
 		switch {
@@ -251,8 +275,9 @@ func deviceReports(s *compose.Situation, p compose.Plan, failed map[kea.Identifi
 		case d.MAC.IsZero():
 			out[i] = deviceReport{waiting: "waiting for macAddress to be set"}
 		default:
-			out[i] = macReport(s, p, d.MAC, failed[d.MAC])
+			out[i] = macReport(p.situation, p.Plan, d.MAC, p.failed[d.MAC])
 		}
+		out[i].device = d
 	}
 	return out
 }
@@ -412,28 +437,30 @@ const (
 // untilWorthReporting returns how long to postpone a NetworkConfiguration's first status, or 0 to
 // write it now. The status is postponed only if the sole problem is reservations that are still
 // being created, which usually takes a second.
-func untilWorthReporting(s *compose.Situation, p compose.Plan, now time.Time) time.Duration {
-	if s.Machine.Status.Phase != "" {
+func untilWorthReporting(plans []*familyPlan, now time.Time) time.Duration {
+	if plans[0].situation.Machine.Status.Phase != "" {
 		return 0
 	}
-	return untilCreated(s, p, now)
+	return untilCreated(plans, now)
 }
 
 // untilCreated returns how much longer the reservations that are being created may take, or 0 if
 // there are none or there is another problem.
-func untilCreated(s *compose.Situation, p compose.Plan, now time.Time) time.Duration {
-	if p.Assignment.Target == nil {
-		return 0
-	}
+func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
 	rest := time.Duration(0)
-	devices := compose.DevicesOf(s.Machine)
-	for i, r := range deviceReports(s, p, nil) {
-		switch {
-		case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(devices[i].MAC):
+	for _, p := range plans {
+		s, at := p.situation, p.Assignment.Target
+		if at == nil || p.err != nil || s.IPv6 != nil && s.IPv6.Subnet != compose.SubnetFound {
 			return 0
-		case r.waiting != "":
-			here, _ := ownReservations(s, p.Assignment.Target, devices[i].MAC)
-			rest = max(rest, untilOverdue(here, now))
+		}
+		for _, r := range deviceReports(p) {
+			switch {
+			case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(r.device.MAC):
+				return 0
+			case r.waiting != "":
+				here, _ := ownReservations(s, at, r.device.MAC)
+				rest = max(rest, untilOverdue(here, now))
+			}
 		}
 	}
 	return rest

@@ -20,26 +20,27 @@ import (
 // addIPv6 adds the IPv6 addresses and the condition IPv6Reserved to the result of statusOf. It is
 // pure. While reservations are being created, it keeps the last reported values to save a status
 // write, and returns how long that may last.
-func addIPv6(status *vitistack.NetworkConfigurationStatus, p *familyPlan, now time.Time) (after time.Duration) {
-	s, nc := p.situation, p.situation.Machine
-	if s.IPv6.Subnet == compose.SubnetFound && p.err == nil {
-		after = untilCreated(s, p.Plan, now)
-	}
+func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, now time.Time) time.Duration {
+	nc, after := plans[0].situation.Machine, untilCreated(plans, now)
 	// After a restart of the provider, the last report is more accurate than "unknown".
 	last := meta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionIPv6Reserved)
-	isStarting := s.IPv6.Subnet == compose.SubnetUnknown && len(s.Owned) == 0 && last != nil && last.Reason == vitistack.ReasonIPv6SubnetNotFound
+	isStarting := last != nil && last.Reason == vitistack.ReasonIPv6SubnetNotFound && slices.ContainsFunc(plans, func(p *familyPlan) bool {
+		return p.situation.IPv6.Subnet == compose.SubnetUnknown && len(p.situation.Owned) == 0 && !p.otherShard
+	})
 
-	before, reports := compose.LastReported(nc), deviceReports(s, p.Plan, p.failed)
-	for i, d := range compose.DevicesOf(nc) {
-		in := &status.NetworkInterfaces[i]
-		if after > 0 {
-			keepIPv6(in, before[d.MAC])
-		} else {
-			setIPv6(in, &reports[i], p.Assignment.Target, before[d.MAC])
+	before := compose.LastReported(nc)
+	for _, p := range plans {
+		for _, r := range deviceReports(p) {
+			in := &status.NetworkInterfaces[r.device.Index]
+			if after > 0 {
+				keepIPv6(in, before[r.device.MAC])
+			} else {
+				setIPv6(in, &r, p.Assignment.Target, before[r.device.MAC])
+			}
 		}
 	}
 	if after == 0 && !isStarting {
-		c := ipv6Condition(s, p.Assignment, reports)
+		c := ipv6Condition(plans)
 		c.Type, c.ObservedGeneration, c.LastTransitionTime = vitistack.ConditionIPv6Reserved, nc.Generation, metav1.NewTime(now).Rfc3339Copy()
 		meta.SetStatusCondition(&status.Conditions, c)
 	}
@@ -74,33 +75,53 @@ func keepIPv6(in, before *vitistack.NetworkConfigurationInterface) {
 }
 
 // ipv6Condition returns the status, reason and message of the condition IPv6Reserved.
-func ipv6Condition(s *compose.Situation, a compose.Assignment, reports []deviceReport) metav1.Condition {
-	unreserved := func(status metav1.ConditionStatus, reason, message string) metav1.Condition {
-		return metav1.Condition{Status: status, Reason: reason, Message: message}
-	}
-	if at := a.Target; at != nil && !slices.ContainsFunc(s.Owned, func(r compose.Child) bool { return compose.InTarget(r, at) }) {
-		config := at.Config.Kind + " " + at.Config.Name
-		switch s.IPv6.Subnet {
-		case compose.NoDHCPv6:
-			return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6NotReserved, config+" has no spec.dhcp6: add the kea-dhcp6 servers to it")
-		case compose.SubnetUnknown:
-			return unreserved(metav1.ConditionUnknown, vitistack.ReasonIPv6AwaitingServer, "waiting for kea-dhcp6 to answer: see the status of "+config)
-		case compose.SubnetMissing:
-			return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6SubnetNotFound, fmt.Sprintf(
-				"kea-dhcp6 has no subnet %s: add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace %s", at.Subnet, at.Network))
-		case compose.SubnetFound:
+func ipv6Condition(plans []*familyPlan) metav1.Condition {
+	var total summary
+	var reason string
+	for _, p := range plans {
+		if c := serverCondition(p); c != nil {
+			return *c
 		}
+		a, reports := p.Assignment, deviceReports(p)
+		a.Guess = "" // The Ready condition reports it.
+		total.add(kea.DHCPv6, p.situation.Machine, a, reports)
+		total.notes, reason = append(total.notes, changedIdentifiers(p.situation)...), cmp.Or(reason, waitingReason(reports))
 	}
-
-	a.Guess = "" // The Ready condition reports it.
-	total := summarize(kea.DHCPv6, s.Machine, a, reports)
 	problems := slices.Concat(total.wrong, total.waiting)
 	out := metav1.Condition{Status: metav1.ConditionTrue, Reason: vitistack.ReasonIPv6Reserved}
 	if len(problems) > 0 {
-		out = unreserved(metav1.ConditionFalse, cmp.Or(waitingReason(reports), vitistack.ReasonIPv6NotReserved), "")
+		out = metav1.Condition{Status: metav1.ConditionFalse, Reason: cmp.Or(reason, vitistack.ReasonIPv6NotReserved)}
 	}
-	out.Message = messageOf(slices.Concat(problems, total.notes, changedIdentifiers(s)), total.reserved, len(reports))
+	out.Message = messageOf(slices.Concat(problems, total.notes), total.reserved, total.all)
 	return out
+}
+
+// serverCondition returns the condition IPv6Reserved if the state of kea-dhcp6 keeps an attachment
+// from getting KeaReservation6s, and nil otherwise.
+func serverCondition(p *familyPlan) *metav1.Condition {
+	s, at := p.situation, p.Assignment.Target
+	if at == nil || slices.ContainsFunc(s.Owned, func(r compose.Child) bool { return compose.InTarget(r, at) }) {
+		return nil
+	}
+	unreserved := func(status metav1.ConditionStatus, reason, message string) *metav1.Condition {
+		return &metav1.Condition{Status: status, Reason: reason, Message: message}
+	}
+	config := at.Config.Kind + " " + at.Config.Name
+	if p.otherShard {
+		return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6NotReserved, fmt.Sprintf(
+			"%s of NetworkNamespace %s belongs to another shard: label the provider configurations of all of the machine's networks for the same shard", config, at.Network))
+	}
+	switch s.IPv6.Subnet {
+	case compose.NoDHCPv6:
+		return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6NotReserved, config+" has no spec.dhcp6: add the kea-dhcp6 servers to it")
+	case compose.SubnetUnknown:
+		return unreserved(metav1.ConditionUnknown, vitistack.ReasonIPv6AwaitingServer, "waiting for kea-dhcp6 to answer: see the status of "+config)
+	case compose.SubnetMissing:
+		return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6SubnetNotFound, fmt.Sprintf(
+			"kea-dhcp6 has no subnet %s: add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace %s", at.Subnet, at.Network))
+	case compose.SubnetFound:
+	}
+	return nil
 }
 
 // awaitingIPv6Lease returns the message for an interface whose KeaReservation6 waits for a lease.

@@ -79,9 +79,8 @@ func TestIPv6Status(t *testing.T) {
 			if tc.leasedAs != "" {
 				s.IPv6.LeasedAs = map[kea.Identifier]kea.Identifier{kea.HWAddress(MAC1): {Type: kea.TypeDUID, Value: tc.leasedAs}}
 			}
-			policy := compose.Policy{Config: ClusterConfig("default")}
-			status := statusOf(ipv4, policy.Decide(ipv4), nil, "", Epoch)
-			after := addIPv6(&status, &familyPlan{Plan: policy.Decide(s), situation: s, failed: failures{kea.HWAddress(MAC1): tc.failed}, err: tc.failed}, Epoch)
+			status := statusOf(planned(ipv4, nil), "", Epoch)
+			after := addIPv6(&status, planned(s, tc.failed), Epoch)
 
 			var condition, message string
 			if c := meta.FindStatusCondition(status.Conditions, vitistack.ConditionIPv6Reserved); c != nil {

@@ -269,8 +269,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 				child := Reservation(vm, here, MAC1, tc.child...)
 				s.Named, s.Owned = Named(child), []compose.Child{child}
 			}
-			p := compose.Policy{Config: ClusterConfig("default")}
-			got := statusOf(s, p.Decide(s), failures{kea.HWAddress(MAC1): tc.failed}, "", Epoch)
+			got := statusOf(planned(s, tc.failed), "", Epoch)
 			if diff := cmp.Diff(tc.want, want{got.Phase, got.Message, got.NetworkInterfaces[0]}, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("\n%s\nstatusOf(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -342,7 +341,7 @@ func TestStatusOf(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			s := &compose.Situation{Machine: tc.nc, Networks: networks}
-			st := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", later)
+			st := statusOf(planned(s, nil), "", later)
 			got := want{
 				phase: st.Phase, status: st.Status, message: st.Message, created: st.Created.UTC(),
 				conditions: st.Conditions, interfaces: len(st.NetworkInterfaces),
@@ -384,7 +383,7 @@ func TestStatusOfDuplicates(t *testing.T) {
 			if tc.child != nil {
 				s.Owned = []compose.Child{Reservation(vm, here, MAC1, tc.child...)}
 			}
-			got := statusOf(s, compose.Policy{Config: ClusterConfig("default")}.Decide(s), nil, "", Epoch).NetworkInterfaces[0].IPv4Addresses
+			got := statusOf(planned(s, nil), "", Epoch).NetworkInterfaces[0].IPv4Addresses
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nipv4Addresses: -want, +got:\n%s", tc.reason, diff)
 			}
@@ -398,4 +397,10 @@ func TestMessageOf(t *testing.T) {
 	if diff := cmp.Diff(want, messageOf(many, 2, 12)); diff != "" {
 		t.Errorf("A message has room for so much\nmessageOf(...): -want, +got:\n%s", diff)
 	}
+}
+
+// planned returns the plan of a machine with one attachment. failed is the error for MAC1, or nil.
+func planned(s *compose.Situation, failed error) []*familyPlan {
+	p := compose.Policy{Config: ClusterConfig("default")}.Decide(s)
+	return []*familyPlan{{Plan: p, situation: s, failed: failures{kea.HWAddress(MAC1): failed}, err: failed}}
 }

@@ -42,6 +42,6 @@ metadata:
   {{- $labels := dict "grafana_dashboard" "1" }}
   {{- include "provider-kea.monitoringMetadata" (dict "root" . "values" .Values.dashboard "name" "provider-kea-dashboard" "labels" $labels) | nindent 2 }}
 data:
-  provider-kea.json: |
+  provider-kea.json: |-
     {{- .Files.Get "files/dashboard.json" | trim | nindent 4 }}
 {{- end }}

@@ -3,8 +3,6 @@
 package connection
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -55,21 +53,7 @@ func TestLogins(t *testing.T) {
 func TestLoginOfPasswordFile(t *testing.T) {
 	t.Parallel()
 	const password = "\ufeffgrün und blau\n\n"
-	file := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(file, []byte(password), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	k := testenv.StartKea(t, testenv.KeaOptions{Username: "admin", Password: "in its file"})
-	k.Stop()
-	config, err := os.ReadFile(k.Config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	changed := strings.ReplaceAll(strings.ReplaceAll(string(config), `"password"`, `"password-file"`), "in its file", file)
-	if err := os.WriteFile(k.Config, []byte(changed), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	k.Start(t)
+	k := testenv.StartKea(t, testenv.KeaOptions{Username: "admin", Password: password})
 	logins := loginsOf([]byte("admin"), []byte(password))
 	c, err := kea.NewClient(kea.Config{URL: k.URL, Username: logins[0].Username, Password: logins[0].Password, OtherLogins: logins[1:]})
 	if err != nil {

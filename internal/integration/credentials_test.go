@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -49,7 +50,9 @@ func TestSecrets(t *testing.T) {
 
 	// Kea gets another password, and a certificate of another CA.
 	fx.kea.Stop()
-	fx.rewrite(func(config string) string { return strings.ReplaceAll(config, before, after) })
+	if err := os.WriteFile(filepath.Join(fx.kea.Dir, testenv.PasswordFile), []byte(after), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	second.files(files)
 	fx.kea.Start(t)
 	fails(v1alpha1.ReasonUnreachable, "signed by an unknown CA")
@@ -110,17 +113,5 @@ func (fx *fixture) checkUntold(secrets ...string) {
 				fx.t.Errorf("%s tells what is in a Secret", where)
 			}
 		}
-	}
-}
-
-// rewrite changes the configuration file of the site's Kea.
-func (fx *fixture) rewrite(change func(string) string) {
-	fx.t.Helper()
-	b, err := os.ReadFile(fx.kea.Config)
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	if err := os.WriteFile(fx.kea.Config, []byte(change(string(b))), 0o600); err != nil {
-		fx.t.Fatal(err)
 	}
 }

@@ -4,9 +4,11 @@ package testenv
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"strconv"
 )
 
@@ -114,23 +116,34 @@ func DefaultSubnet6() Subnet {
 	return Subnet{ID: 1, Prefix: "2001:db8:123::/64", Pools: []string{"2001:db8:123::100 - 2001:db8:123::200"}}
 }
 
-// writeKeaConfig writes the configuration of a Kea whose API is at port.
+// The files in Kea.Dir that contain KeaOptions.Username and KeaOptions.Password.
+const (
+	UserFile     = "user"
+	PasswordFile = "password"
+)
+
+// writeKeaConfig writes the configuration of a Kea whose API is at port, and its credentials.
 func writeKeaConfig(file string, o KeaOptions, port int) error {
-	b, err := json.MarshalIndent(map[string]any{"Dhcp" + o.version(): daemonConfig(o, port)}, "", "  ")
+	dir := filepath.Dir(file)
+	b, err := json.MarshalIndent(map[string]any{"Dhcp" + o.version(): daemonConfig(o, dir, port)}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("cannot write Kea's configuration as JSON: %w", err)
 	}
-	if err := os.WriteFile(file, b, 0o600); err != nil {
+	err = errors.Join(
+		os.WriteFile(file, b, 0o600),
+		os.WriteFile(filepath.Join(dir, UserFile), []byte(o.Username), 0o600),
+		os.WriteFile(filepath.Join(dir, PasswordFile), []byte(o.Password), 0o600))
+	if err != nil {
 		return fmt.Errorf("cannot write Kea's configuration: %w", err)
 	}
 	return nil
 }
 
-func daemonConfig(o KeaOptions, port int) map[string]any {
+func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 	subnets, networks := subnets(o)
 	out := map[string]any{
 		"interfaces-config":    map[string]any{"interfaces": append([]string{}, o.Interfaces...)},
-		"control-sockets":      []any{controlSocket(o, port)},
+		"control-sockets":      []any{controlSocket(o, dir, port)},
 		"lease-database":       map[string]any{"type": "memfile", "persist": o.PersistLeases},
 		"hooks-libraries":      hooks(o),
 		"subnet" + o.version(): subnets,
@@ -153,12 +166,12 @@ func daemonConfig(o KeaOptions, port int) map[string]any {
 	return out
 }
 
-func controlSocket(o KeaOptions, port int) map[string]any {
+func controlSocket(o KeaOptions, dir string, port int) map[string]any {
 	out := map[string]any{"socket-type": "http", "socket-address": o.address(), "socket-port": port}
 	if o.Username != "" {
 		out["authentication"] = map[string]any{
-			"type": "basic", "realm": "kea",
-			"clients": []any{map[string]any{"user": o.Username, "password": o.Password}},
+			"type": "basic", "realm": "kea", "directory": dir,
+			"clients": []any{map[string]any{"user-file": UserFile, "password-file": PasswordFile}},
 		}
 	}
 	if t := o.TLS; t != nil {
@@ -186,6 +199,9 @@ func (o KeaOptions) address() string {
 
 // arguments returns the extra command-line arguments for the daemon.
 func (o KeaOptions) arguments() (out []string) {
+	if o.Username == "" && o.TLS == nil {
+		out = append(out, "-X") // Kea 3.1 and newer would refuse the unprotected control socket.
+	}
 	if o.DHCPPort != 0 {
 		out = append(out, "-p", strconv.Itoa(o.DHCPPort))
 	}

@@ -3,7 +3,9 @@
 package functions
 
 import (
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -32,9 +34,20 @@ func healthCheck(t *testing.T) string {
 	return kinds["kea.crossplane.io/*"]["health.lua"]
 }
 
-// TestHealthCheck runs the script as Argo CD does, with Lua's base library alone.
+// health runs the script as Argo CD does, with Lua's base library alone. It returns the status and the message.
+func health(t *testing.T, object string) [2]string {
+	t.Helper()
+	l := lua.NewState(lua.Options{SkipOpenLibs: true})
+	defer l.Close()
+	lua.OpenBase(l)
+	l.SetTop(0)
+	if err := l.DoString("obj = " + object + "\n" + healthCheck(t)); err != nil {
+		t.Fatal(err)
+	}
+	return [2]string{l.GetField(l.Get(1), "status").String(), l.GetField(l.Get(1), "message").String()}
+}
+
 func TestHealthCheck(t *testing.T) {
-	script := healthCheck(t)
 	cases := map[string]struct {
 		reason string
 		object string // in Lua
@@ -43,7 +56,7 @@ func TestHealthCheck(t *testing.T) {
 		"New": {
 			reason: "The provider has not seen it.",
 			object: `{metadata = {generation = 1}, status = {observedGeneration = -1}}`,
-			want:   [2]string{"Progressing", "The provider has not looked at it yet"},
+			want:   [2]string{"Progressing", "The provider has not applied this generation yet"},
 		},
 		"Ready": {
 			reason: "A KeaReservation is healthy that Kea has as wanted.",
@@ -58,7 +71,7 @@ func TestHealthCheck(t *testing.T) {
 		"Changed": {
 			reason: "Its conditions are those of the version before.",
 			object: `{metadata = {generation = 3}, status = {observedGeneration = 2, conditions = {{type = "Synced", status = "True"}, {type = "Ready", status = "True"}}}}`,
-			want:   [2]string{"Progressing", "The provider has not looked at it yet"},
+			want:   [2]string{"Progressing", "The provider has not applied this generation yet"},
 		},
 		"ChangedWhileDown": {
 			reason: "A sync is not to fail because Kea is down for a while, and should say so.",
@@ -70,10 +83,10 @@ func TestHealthCheck(t *testing.T) {
 			object: `{metadata = {generation = 2}, status = {observedGeneration = 2, conditions = {{type = "Ready", status = "True"}, {type = "Synced", status = "False", message = "no"}}}}`,
 			want:   [2]string{"Degraded", "no"},
 		},
-		"AwaitingLease": {
-			reason: "The message says what it waits for.",
-			object: `{metadata = {generation = 1}, status = {observedGeneration = 1, conditions = {{type = "Synced", status = "True"}, {type = "Ready", status = "False", message = "no lease"}}}}`,
-			want:   [2]string{"Progressing", "no lease"},
+		"Paused": {
+			reason: "A paused resource is suspended, even with a change that the provider has not applied.",
+			object: `{metadata = {generation = 3}, status = {observedGeneration = 2, conditions = {{type = "Synced", status = "False", reason = "ReconcilePaused", message = "paused"}, {type = "Ready", status = "True"}}}}`,
+			want:   [2]string{"Suspended", "paused"},
 		},
 		"ProviderConfig": {
 			reason: "Provider configurations have no Synced.",
@@ -83,17 +96,53 @@ func TestHealthCheck(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			l := lua.NewState(lua.Options{SkipOpenLibs: true})
-			defer l.Close()
-			lua.OpenBase(l)
-			l.SetTop(0)
-			if err := l.DoString("obj = " + tc.object + "\n" + script); err != nil {
-				t.Fatal(err)
-			}
-			got := [2]string{l.GetField(l.Get(1), "status").String(), l.GetField(l.Get(1), "message").String()}
-			if diff := cmp.Diff(tc.want, got); diff != "" {
+			if diff := cmp.Diff(tc.want, health(t, tc.object)); diff != "" {
 				t.Errorf("%s\n%s: -want, +got:\n%s", tc.reason, tc.object, diff)
 			}
 		})
+	}
+}
+
+var (
+	// readyTable matches the tables that make generate builds from the reason constants of the provider's kinds.
+	readyTable = regexp.MustCompile(`(?s)reasons of a (?:Kea\w+|provider configuration)'s Ready condition -->(.*?)<!-- end`)
+	reasonRow  = regexp.MustCompile("(?m)^\\| `(\\w+)`")
+)
+
+// TestHealthOfReasons checks the health for every reason of the Ready condition.
+func TestHealthOfReasons(t *testing.T) {
+	want := map[string]string{}
+	for status, reasons := range map[string]string{
+		"Healthy":     "Available Reserved ProbeSucceeded",
+		"Progressing": "Creating Deleting AwaitingLease AwaitingServer SubnetNotFound NoSubnets",
+		"Degraded": `Unavailable NoFreeAddress AddressConflict AddressNotInSubnet OwnedByAnother NotAllowed AddressDiffers
+			MayServeDHCPv6 MayServeDHCPv4 HookMissing OpaqueOption IgnoredByKea Refused
+			SubnetOverlaps SubnetIDsDiffer SubnetIDInUse SharedNetworkNotFound
+			SecretUnusable Unreachable Unauthorized NoHostDatabase DatabaseReadOnly MemoryHostsNotSaved LimitExceeded
+			UnexpectedAnswer PermissionMissing HostNotAllowed Invalid`,
+	} {
+		for reason := range strings.FieldsSeq(reasons) {
+			want[reason] = status
+		}
+	}
+	tables := readyTable.FindAllString(readFile(t, "../../docs/reference/conditions.md"), -1)
+	if len(tables) < 3 {
+		t.Fatalf("want the Ready tables of at least 3 kinds in docs/reference/conditions.md, got %d", len(tables))
+	}
+	for _, row := range reasonRow.FindAllStringSubmatch(strings.Join(tables, "\n"), -1) {
+		if want[row[1]] == "" {
+			t.Errorf("Add the reason %s to this test. If it clears without a person, also add it to the script in docs/gitops.md.", row[1])
+		}
+	}
+	for reason, status := range want {
+		ready := "False"
+		if status == "Healthy" {
+			ready = "True"
+		}
+		got := health(t, fmt.Sprintf(`{metadata = {generation = 1}, status = {observedGeneration = 1, conditions = {
+			{type = "Synced", status = "True"}, {type = "Ready", status = %q, reason = %q, message = "why"}}}}`, ready, reason))
+		if got != [2]string{status, "why"} {
+			t.Errorf("%s: want %s with the condition's message, got %q", reason, status, got)
+		}
 	}
 }

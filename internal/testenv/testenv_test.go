@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -177,22 +176,14 @@ func ha(t *testing.T) map[string]any {
 	}}}
 }
 
-// TestKeaWithoutRestrictions checks that Kea's security checks are relaxed. Otherwise Kea 3.1 and
-// newer reject an HTTP socket without authentication, and a password in the configuration file.
-func TestKeaWithoutRestrictions(t *testing.T) {
-	dir := t.TempDir()
-	program := "#!/bin/sh\ncase \"$*\" in\n-v) echo 3.2.0 ;;\n*-X*) echo started ;;\n*) echo refused; exit 1 ;;\nesac\n"
-	if err := os.WriteFile(filepath.Join(dir, "kea-dhcp4"), []byte(program), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	config := filepath.Join(dir, "kea-dhcp4.json")
-	if err := writeKeaConfig(config, KeaOptions{}, 0); err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(hack("kea"), "run", config)
-	cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
-	if out, err := cmd.CombinedOutput(); err != nil || string(out) != "started\n" {
-		t.Errorf("want it to start, got %q: %v", out, err)
+// TestKeaSecurityChecks checks that -X relaxes Kea's security checks only for a control socket
+// without authentication or TLS, which Kea 3.1 and newer would reject.
+func TestKeaSecurityChecks(t *testing.T) {
+	for _, o := range []KeaOptions{{}, {Username: "admin", Password: "s3cret"}} {
+		log := StartKea(t, o).Log()
+		if relaxed := strings.Contains(log, "DHCP4_SECURITY_CHECKS_DISABLED"); relaxed != (o.Username == "") {
+			t.Errorf("with the user name %q, the checks are relaxed: %t\n%s", o.Username, relaxed, log)
+		}
 	}
 }
 

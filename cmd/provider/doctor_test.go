@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -165,6 +166,59 @@ func TestDoctorConnection(t *testing.T) {
 	doctorFinds(t, 2, "connection", login("right-s3cret", server.URL, server.URL+"/again")...)
 	if _, notes := runDoctor(t, 2, "--kea-url", server.URL, "--service-account", "provider-kea"); !strings.Contains(notes, "<namespace>/<name>") {
 		t.Errorf("want a usage error, got %q", notes)
+	}
+}
+
+// TestDoctorControlSockets checks the logins that Kea 3.1 and newer reject, and those of the guides.
+func TestDoctorControlSockets(t *testing.T) {
+	t.Parallel()
+	const user, password = "s3cret-user", "s3cret-password"
+	dir := t.TempDir()
+	for name, content := range map[string]string{"crossplane-user": user, "crossplane-password": password} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	basic := func(client string) string {
+		return `{"type": "basic", "directory": "/etc/kea", "clients": [{` + client + `}]}`
+	}
+	documented := func(page string) string {
+		text, err := os.ReadFile(filepath.Join(testenv.Root(), "docs", page))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, rest, _ := strings.Cut(string(text), `"authentication": `)
+		line, _, _ := strings.Cut(rest, "\n")
+		return line
+	}
+	for name, tc := range map[string]struct {
+		authentication string
+		severity       findings.Severity
+		message        string
+	}{
+		"InstallationGuide":  {documented("install.md"), findings.OK, ""},
+		"ConfigurationGuide": {documented("configuration.md"), findings.OK, ""},
+		"User":               {basic(`"user": "` + user + `", "password-file": "crossplane-password"`), findings.Warning, "clear-text"},
+		"Password":           {basic(`"user-file": "crossplane-user", "password": "` + password + `"`), findings.Warning, "clear-text"},
+		"None":               {"", findings.Warning, "neither authentication nor TLS"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			address, err := testenv.FreeAddress()
+			if err != nil {
+				t.Fatal(err)
+			}
+			port := int(netip.MustParseAddrPort(address).Port())
+			socket := map[string]any{"socket-type": "http", "socket-address": "127.0.0.1", "socket-port": port}
+			if name != "None" {
+				socket["authentication"] = json.RawMessage(strings.Replace(tc.authentication, "/etc/kea", dir, 1))
+			}
+			server := testenv.StartKea(t, testenv.KeaOptions{Port: port, Extra: map[string]any{"control-sockets": []any{socket}}})
+			found := doctorFinds(t, 0, "", "--kea-url", server.URL, "--username", user, "--password-file", filepath.Join(dir, "crossplane-password"))
+			expectFinding(t, found["control-sockets"], tc.severity, tc.message)
+			if strings.Contains(fmt.Sprint(found), "s3cret") {
+				t.Errorf("the report contains the credentials: %v", found)
+			}
+		})
 	}
 }
 

@@ -33,6 +33,10 @@ type Configuration struct {
 	Backend bool
 	// VolatileLeases is whether Kea keeps its leases only in memory (memfile with persist: false).
 	VolatileLeases bool
+	// ClearTextLogin is whether a control socket has a user or password in the configuration itself.
+	ClearTextLogin bool
+	// UnprotectedSocket is whether an HTTP control socket has neither authentication nor TLS.
+	UnprotectedSocket bool
 	// ServerAddresses contains the addresses that Kea is configured to listen on, and the routers and
 	// servers that the global level, the shared networks and the client classes name. It is sorted.
 	ServerAddresses []netip.Addr
@@ -172,6 +176,8 @@ func configLimits(command string) *json.Unmarshalers {
 		upTo[*className](maxClassNames, command, "references to client classes"),
 		upTo[*OptionDefinition](maxSubnets, command, "option definitions"),
 		upTo[*netip.Addr](maxPools, command, "relay addresses"),
+		upTo[*wireSocket](maxSubnets, command, "control sockets"),
+		upTo[*wireLogin](maxSubnets, command, "logins"),
 	)
 }
 
@@ -192,6 +198,7 @@ type wireConfiguration struct {
 	Subnets6       []wireSubnet       `json:"subnet6"`
 	MACSources     []string           `json:"mac-sources"`
 	NextServer     string             `json:"next-server"`
+	Sockets        []wireSocket       `json:"control-sockets"`
 	Listens        struct {
 		Interfaces []string `json:"interfaces"`
 	} `json:"interfaces-config"`
@@ -202,6 +209,36 @@ type wireConfiguration struct {
 		Type    string `json:"type"`
 		Persist *bool  `json:"persist"`
 	} `json:"lease-database"`
+}
+
+type wireSocket struct {
+	Type           string `json:"socket-type"`
+	CertFile       string `json:"cert-file"`
+	Authentication *struct {
+		Clients []wireLogin `json:"clients"`
+	} `json:"authentication"`
+}
+
+func (s wireSocket) hasClearTextLogin() bool {
+	return s.Authentication != nil && slices.ContainsFunc(s.Authentication.Clients, func(l wireLogin) bool { return bool(l.User || l.Password) })
+}
+
+func (s wireSocket) isUnprotected() bool {
+	return s.Type == "http" && s.Authentication == nil && s.CertFile == ""
+}
+
+type wireLogin struct {
+	User     present `json:"user"`
+	Password present `json:"password"`
+}
+
+// present records that a member exists without reading its value, which may be a secret.
+type present bool
+
+// UnmarshalJSONFrom skips the value.
+func (p *present) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	*p = true
+	return d.SkipValue()
 }
 
 // wireLevel contains the members that can be set globally, for a shared network and for a subnet.
@@ -316,6 +353,8 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
 	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
+	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
+	out.UnprotectedSocket = slices.ContainsFunc(w.Sockets, wireSocket.isUnprotected)
 	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
 	out.Globals = Globals{
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,

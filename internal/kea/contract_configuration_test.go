@@ -64,9 +64,9 @@ func contractConfiguration(t *testing.T, st stand) {
 	ip, prefix := netip.MustParseAddr, netip.MustParsePrefix
 	pools := []kea.Pool{{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}, {First: ip("10.123.0.100"), Last: ip("10.123.0.200")}}
 
-	// TestInheritedValues and TestOutlines cover these members.
+	// TestInheritedValues, TestOutlines and TestDoctorControlSockets cover these members.
 	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools", "SubnetDigests",
-		"Outlines", "NetworkClasses", "VolatileLeases")}, compare...)
+		"Outlines", "NetworkClasses", "VolatileLeases", "UnprotectedSocket")}, compare...)
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{

@@ -45,6 +45,8 @@ var checks = []check{
 	{code: "tls", run: checkTLS},
 	{code: "login", run: checkLogin},
 	{code: "version", needs: []need{answer}, run: checkVersion},
+	{code: "control-sockets", needs: []need{answer, configuration}, run: checkControlSockets,
+		success: "the control sockets meet the security requirements of Kea 3.1 and newer"},
 	{code: "hooks", needs: []need{answer}, run: checkHooks, success: "host_cmds, subnet_cmds and lease_cmds are loaded"},
 	{code: "configuration", needs: []need{answer}, run: checkConfiguration, inStatus: true, success: "the configuration is readable"},
 	{code: "snapshot", needs: []need{answer}, run: checkSnapshot},

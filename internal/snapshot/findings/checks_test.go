@@ -141,7 +141,7 @@ func TestCheckOneServer(t *testing.T) {
 		"NoLeases":  {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped full-pools", "without libdhcp_lease_cmds.so", 0},
 		"HostCache": {func(s *Server) { s.Capabilities.HostCache, s.Storage = true, database }, "warning hooks", "host_cache", 0},
 		"NoConfiguration": {func(s *Server) { s.Configuration, s.ConfigurationErr = nil, errors.New("forbidden") },
-			"warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped match-client-id, " +
+			"skipped control-sockets, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped match-client-id, " +
 				"skipped undefined-classes, skipped full-pools, skipped ha-server-name", "forbidden", 1},
 		"SnapshotFailed": {func(s *Server) { s.SnapshotErr = errors.New("database lost") }, "error snapshot", "database lost", 0},
 		"Clock":          {func(s *Server) { s.ClockAhead = -10*time.Minute - 7*time.Second }, "warning clock", "10 min behind", 1},
@@ -154,6 +154,7 @@ func TestCheckOneServer(t *testing.T) {
 		"Backend":        {func(s *Server) { s.Configuration.Backend = true }, "warning storage, info restart", "persist: Never", 1},
 		"SharedDatabase": {func(s *Server) { s.SharesDatabase = true }, "warning storage", "shared: true", 1},
 		"NotSaved":       {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "") }, "info restart", "persist: ConfigWrite", 0},
+		"SavingFlattens": {func(s *Server) { s.Persist = false }, "info restart", "removes its comments and replaces each <?include?>", 0},
 		"NotSavedOwned":  {func(s *Server) { s.Persist = false; s.reserve(memory, 10, 1, "", owned) }, "warning restart", "(1 object now)", 0},
 		"NotSavedDatabase": {func(s *Server) { s.Persist, s.Storage = false, database; s.reserve(database, 10, 1, "", owned) },
 			"info restart", "loses the subnets that", 0},

@@ -82,6 +82,26 @@ func checkVersion(s *Server) []Finding {
 	return report(OK, "Kea %s", s.Capabilities.Version)
 }
 
+// checkControlSockets reports the settings that Kea accepts since 3.1.0 only with the option -X
+// (BasicHttpAuthConfig::parse and HttpCommandConfig in Kea's source).
+func checkControlSockets(s *Server) []Finding {
+	const login = `"authentication": {"type": "basic", "directory": "/etc/kea", "clients": [{"user-file": "crossplane-user", "password-file": "crossplane-password"}]}`
+	var out []Finding
+	if s.Configuration.ClearTextLogin {
+		out = append(out, Finding{
+			Severity: Warning, Message: "a control socket has a clear-text user or password, which Kea 3.1 and newer reject at startup",
+			Remedy: "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file", Paste: login,
+		})
+	}
+	if s.Configuration.UnprotectedSocket {
+		out = append(out, Finding{
+			Severity: Warning, Message: "an HTTP control socket has neither authentication nor TLS, which Kea 3.1 and newer reject at startup",
+			Remedy: "before you upgrade Kea, add authentication to the socket in " + s.file(), Paste: login,
+		})
+	}
+	return out
+}
+
 func checkHooks(s *Server) []Finding {
 	withoutHook := map[string]string{
 		kea.HookHostCmds:   "the provider cannot use the server",

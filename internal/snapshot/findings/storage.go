@@ -86,7 +86,8 @@ func checkRestart(s *Server) []Finding {
 		lost.Message += fmt.Sprintf(" (%s now)", Count(len(lost.Items), "object"))
 	}
 	if saveable {
-		lost.Remedy = "to keep them, let the provider rewrite Kea's configuration file; add this to the spec of the provider configuration"
+		lost.Remedy = "to keep them, let the provider rewrite Kea's configuration file, which removes its comments and replaces each <?include?> with the included content; " +
+			"keep a copy of the file, and add this to the spec of the provider configuration"
 		lost.Paste = s.pasteHosts("persist: ConfigWrite")
 	}
 	return slices.Concat(out, []Finding{lost}, unsaveable)

@@ -1,5 +1,7 @@
 # Shows the settings of a ClusterProviderConfig. Values are the defaults unless a comment gives
 # another default. See docs/reference/fields.md.
+#
+# Without Crossplane, replace crossplane-system with the provider's namespace.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:

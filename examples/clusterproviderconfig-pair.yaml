@@ -1,6 +1,8 @@
 # A hot-standby pair with reservations in memory. Kea's HA hook does not replicate reservations, so
 # list every server, including backup servers. Use the URLs of the control sockets, because the HA
 # listeners refuse reservation commands.
+#
+# Without Crossplane, replace crossplane-system with the provider's namespace.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:

@@ -1,6 +1,8 @@
 # A minimal configuration: the URL of Kea's control socket, and credentials for it. To set up the
 # socket, see docs/install.md#prepare-kea. Resources without a providerConfigRef use the
 # ClusterProviderConfig named "default".
+#
+# Without Crossplane, replace crossplane-system with the provider's namespace.
 apiVersion: kea.crossplane.io/v1alpha1
 kind: ClusterProviderConfig
 metadata:

@@ -81,6 +81,8 @@ func startAPIServer(bin, dir string, crdPaths []string) (*envtest.Environment, e
 		ControlPlaneStartTimeout: Patience,
 		ControlPlaneStopTimeout:  stopLimit,
 	}
+	// Without this address, the API server needs a default route.
+	env.ControlPlane.GetAPIServer().Configure().Set("advertise-address", "127.0.0.1")
 	if _, err := env.Start(); err != nil {
 		// A failed Start leaves the processes that it had already started running.
 		return nil, fmt.Errorf("cannot start a Kubernetes API server: run hack/kubernetes up to see the cause: %w", errors.Join(err, env.Stop()))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
-# The targets need Go and a C compiler (for the race detector). They download or build everything
-# else once, and cache it outside the repository.
+# The targets need Go and a C compiler (for the race detector), and examples and e2e also need micromamba or
+# Helm. They download or build everything else once, and cache it outside the repository.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -141,7 +141,7 @@ endif
 # e2e-programs builds everything that the end-to-end test needs, because hack/cluster's network has no
 # internet access.
 .PHONY: e2e-programs
-e2e-programs: kea
+e2e-programs: kea helm
 	@$(MAKE) -s xpkg
 	@for name in function-patch-and-transform function-auto-ready; do test/functions/build "$$name" /dev/null; done
 	@hack/crossplane bin >/dev/null
@@ -149,7 +149,7 @@ e2e-programs: kea
 	@CGO_ENABLED=0 go -C test/e2e test -trimpath -c -o /dev/null .
 
 .PHONY: examples
-examples: ## Validate and render the examples and the Helm chart.
+examples: helm ## Validate and render the examples and the Helm chart.
 	@hack/crossplane bin >/dev/null
 	CGO_ENABLED=0 go -C test/functions $(TEST) -trimpath ./...
 
@@ -164,6 +164,10 @@ kubernetes:
 .PHONY: kea
 kea:
 	@hack/kea bin >/dev/null
+
+.PHONY: helm
+helm:
+	@for major in 3 4; do hack/helm $$major >/dev/null; done
 
 .PHONY: prometheus
 prometheus:

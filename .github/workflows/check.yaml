@@ -17,6 +17,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false} # the end-to-end test builds the released version
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: {init-shell: none} # hack/ gets Helm and Kubernetes from conda-forge
       - run: git config --global --add safe.directory '*' # the checkout belongs to another user than the container's
       - run: .ci/run
       - if: github.event_name == 'schedule'

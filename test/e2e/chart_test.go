@@ -7,12 +7,10 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,56 +19,66 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// helm runs Helm as a user does, for the provider's chart, which make push has pushed.
-func (w *world) helm(t *testing.T, command string, args ...string) (string, error) {
+// writeValues writes a values.yaml like that of docs/install.md, and returns its path.
+func (w *world) writeValues(t *testing.T) string {
 	t.Helper()
-	args = append([]string{command, providerName, "--namespace=" + providerName}, args...)
-	if command != "uninstall" {
-		values := filepath.Join(t.TempDir(), "values.yaml")
-		text := fmt.Sprintf(`
+	values := filepath.Join(t.TempDir(), "values.yaml")
+	text := fmt.Sprintf(`
 image: {repository: %s/provider-kea}
 kea: {servers: [{name: kea1, url: %q}], credentials: {username: %s, password: %s}}
 `, w.registry, w.kea.URL, username, password)
-		if err := os.WriteFile(values, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		args = slices.Concat(args, w.pushedChart(), []string{"--create-namespace", "--values=" + values})
+	if err := os.WriteFile(values, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	return runHelm(t, args...)
+	return values
 }
 
-// pushedChart returns the arguments that select the chart in the registry.
-func (w *world) pushedChart() []string {
-	return []string{"oci://" + w.registry + "/charts/provider-kea", "--plain-http", "--version=" + thisBuild[1:]}
-}
-
-// runHelm runs Helm, and logs and returns its output.
-func runHelm(t *testing.T, args ...string) (string, error) {
+// installCommand returns the arguments of the documented helm install for a version of Helm.
+func (w *world) installCommand(t *testing.T, h helm, more ...string) []string {
 	t.Helper()
-	start := time.Now()
-	out, err := exec.CommandContext(t.Context(), "helm", append(args, "--timeout=90s")...).CombinedOutput()
-	t.Logf("helm %s, %.1f s:\n%s", args[0], time.Since(start).Seconds(), out)
-	return string(out), err
+	args := w.documentedHelm(t, "helm"+string(h), more...)
+	args[slices.Index(args, "values.yaml")] = w.writeValues(t)
+	return args
 }
 
 // chartRefuses tries to install the chart beside the package.
 func chartRefuses(t *testing.T, w *world) {
-	out, err := w.helm(t, "install", "--dry-run=server")
-	if err == nil || !strings.Contains(out, "Crossplane runs the provider in this cluster") {
-		t.Errorf("helm install with Crossplane's package in the cluster: %v", err)
+	for _, h := range []helm{helm3, helm4} {
+		out, err := h.try(t, w.installCommand(t, h)...)
+		if err == nil || !strings.Contains(out, "Crossplane runs the provider in this cluster") {
+			t.Errorf("Helm %s: install with Crossplane's package in the cluster: %v", h, err)
+		}
 	}
+}
+
+// reservationInChart checks what docs/gitops.md says about a KeaReservation in a release of Helm 4.
+func reservationInChart(t *testing.T, w *world) {
+	const mac = "00:02:12:34:56:03"
+	upgrade := []string{"upgrade", "allocated", filepath.Join("testdata", "reservation"), "--install", "--wait", "--set=subnet=" + subnet + ",hwAddress=" + mac}
+	check := func(want string) {
+		t.Helper()
+		if got, err := w.held(t.Context(), mac); err != nil || got.String() != want {
+			t.Fatalf("after helm upgrade --wait, Kea reserves %s instead of %s: %v", got, want, err)
+		}
+	}
+	helm4.run(t, upgrade...)
+	check("10.123.0.70")
+	upgrade = append(upgrade, "--set=ipAddress=10.123.0.71")
+	if out, err := helm4.try(t, upgrade...); err == nil || !strings.Contains(out, "conflict") {
+		t.Errorf("want a conflict without --force-conflicts, got %v", err)
+	}
+	helm4.run(t, append(upgrade, "--force-conflicts")...)
+	check("10.123.0.71")
+	helm4.run(t, "uninstall", "allocated", "--wait")
+	w.awaitFree(t, mac)
 }
 
 // chart runs the image without Crossplane, in a cluster that has no kind of the provider any more, and which
 // the provider does not know from one without Crossplane.
-func chart(t *testing.T, w *world) {
-	must := func(command string, args ...string) {
-		t.Helper()
-		if _, err := w.helm(t, command, args...); err != nil {
-			t.Fatalf("helm %s: %v", command, err)
-		}
-	}
-	must("install")
+func (h helm) chart(t *testing.T, w *world) {
+	const namespace = "--namespace=" + providerName
+	// Helm 3's command also works with Helm 4 in an empty cluster. The release then uses server-side apply.
+	h.run(t, w.installCommand(t, helm3)...)
 	w.reservePlain(t)
 	const keptMAC, crd = "00:02:12:34:56:02", "crds/keareservations.kea.crossplane.io"
 	apply(t, fmt.Sprintf(`
@@ -82,22 +90,27 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 	finalizers := w.awaitReserved(t, "default", "kept").Finalizers
 
 	versions := kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")
-	kubectl(t, "patch", crd, "--type=json", `--patch=[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]`)
+	// upgradesCRD runs Helm over a CRD of another version, which belongs to another field manager.
+	upgradesCRD := func(args ...string) {
+		t.Helper()
+		kubectl(t, "patch", crd, "--type=json", `--patch=[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns"}]`)
+		h.run(t, args...)
+		if diff := cmp.Diff(versions, kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")); diff != "" {
+			t.Errorf("helm %s does not upgrade the CRD of KeaReservations: -want, +got:\n%s", args[0], diff)
+		}
+	}
 	// The first revision rendered this Secret. From here on it is the user's.
 	const existing = "--set=kea.credentials.existingSecret=" + providerName
 	secret := func() string {
 		return kubectl(t, "-n", providerName, "get", "secret", providerName, "--output=jsonpath={.metadata.uid} {.data}")
 	}
 	provided := secret()
-	must("upgrade", existing)
-	if diff := cmp.Diff(versions, kubectl(t, "get", crd, "--output=jsonpath={.spec.versions}")); diff != "" {
-		t.Errorf("helm upgrade does not upgrade the CRD of KeaReservations: -want, +got:\n%s", diff)
-	}
+	upgradesCRD(append([]string{"upgrade", providerName, namespace, "--values=" + w.writeValues(t), existing}, w.pushedChart()...)...)
 	if log := kubectl(t, "-n", providerName, "logs", "deployment/"+providerName); containsError(log) {
 		t.Errorf("the log has an error or a secret:\n%s", log)
 	}
 
-	must("uninstall")
+	h.run(t, "uninstall", providerName, namespace)
 	kubectl(t, "delete", "keareservations", "plain", "--timeout=10s")
 	w.awaitHeld(t, plainMAC, netip.MustParseAddr("10.123.0.50"))
 	w.awaitHeld(t, keptMAC, netip.MustParseAddr("10.123.0.51"))
@@ -106,7 +119,7 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 		t.Errorf("helm uninstall leaves something behind:\n%s", left)
 	}
 
-	must("install", "--take-ownership", "--set=kea.servers[0].name=other", existing, "--set=kea.credentials.password=")
+	upgradesCRD(w.installCommand(t, h, "--set=kea.servers[0].name=other", existing, "--set=kea.credentials.password=")...)
 	if name := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.servers[*].name}"); name != "other" {
 		t.Errorf("the ClusterProviderConfig that was kept has the server %s, and not that of the new installation", name)
 	}
@@ -122,10 +135,10 @@ spec: {forProvider: {subnet: %s, hwAddress: %q, ipAddress: 10.123.0.51}}
 	kubectl(t, "delete", crd, "--timeout=60s")
 	w.awaitFree(t, keptMAC)
 	kubectl(t, "delete", "clusterproviderconfigs", "default", "--timeout=60s")
-	must("uninstall", "--no-hooks")
+	h.run(t, "uninstall", providerName, namespace, "--no-hooks")
 	if diff := cmp.Diff(provided, secret()); diff != "" {
 		t.Errorf("Helm changed the Secret that the user named as existing: -want, +got:\n%s", diff)
 	}
-	kubectl(t, "-n", providerName, "delete", "secret", providerName)
+	kubectl(t, "delete", "namespace", providerName, "--timeout=60s")
 	kubectl(t, "delete", "--filename="+filepath.Join(testenv.Root(), "package", "crds"), "--ignore-not-found", "--timeout=60s")
 }

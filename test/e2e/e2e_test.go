@@ -47,6 +47,7 @@ func TestProvider(t *testing.T) {
 		{"MACRemoved", "A hardware address that leaves a NetworkConfiguration leaves Kea.", macRemoved},
 		{"NetworkConfigurationDeleted", "A deleted NetworkConfiguration leaves nothing in Kea.", networkConfigurationDeleted},
 		{"ForegroundDeletion", "Deleting in the foreground hangs nowhere: a KeaReservation uses its configuration until it has left Kea.", foregroundDeletion},
+		{"ReservationInChart", "Helm 4 waits until a reservation is in Kea, and changes an allocated address with --force-conflicts.", reservationInChart},
 		{"Composition", "A platform team's XR is ready with its reservation, and frees it when it is deleted.", composition},
 		{"Network", "An XR of a subnet and its machines is ready as a whole, and goes as a whole.", networkComposition},
 		{"HighAvailability", "A device gets its address from the standby when the primary is dead, and from a primary that returns empty.", highAvailability},
@@ -58,8 +59,10 @@ func TestProvider(t *testing.T) {
 		{"Reinstall", "A Provider that was deleted alone and installed again has lost nothing, and written nothing.", reinstall},
 		{"DeletedByMistake", "One that was deleted with all it has made hangs nowhere once it is back, and machines have their addresses.", deletedByMistake},
 		{"Uninstall", "What is documented leaves nothing behind.", uninstall},
-		{"Chart", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which takes nothing from Kea.", chart},
-		{"FromKeaOperator", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", fromKeaOperator},
+		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which takes nothing from Kea.", helm3.chart},
+		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},
+		{"FromKeaOperatorHelm3", "A release of kea-operator is upgraded and rolled back. The two programs never run together, and every address is kept.", helm3.fromKeaOperator},
+		{"FromKeaOperatorHelm4", "The upgrade and the rollback also work with Helm 4.", helm4.fromKeaOperator},
 	}
 	for _, s := range steps {
 		start := time.Now()

@@ -33,14 +33,10 @@ const (
 
 // fromKeaOperator upgrades a release of a stand-in for kea-operator's chart, and rolls it back. The
 // cluster has none of the provider's CRDs. The test creates the reservations that kea-operator would.
-func fromKeaOperator(t *testing.T, w *world) {
-	must := func(command string, args ...string) string {
+func (h helm) fromKeaOperator(t *testing.T, w *world) {
+	must := func(command string, args ...string) {
 		t.Helper()
-		out, err := runHelm(t, append([]string{command, operatorRelease, "--namespace=" + operatorNamespace}, args...)...)
-		if err != nil {
-			t.Fatalf("helm %s: %v", command, err)
-		}
-		return out
+		h.run(t, append([]string{command, operatorRelease, "--namespace=" + operatorNamespace}, args...)...)
 	}
 	server, err := url.Parse(w.kea.URL)
 	if err != nil {
@@ -57,15 +53,15 @@ func fromKeaOperator(t *testing.T, w *world) {
 		"--set=readinessProbe.httpGet.port=9995,readinessProbe.periodSeconds=1,service.type=NodePort")
 
 	// kea-operator reserves an address, or only a hardware address if the device has no lease yet.
-	const reservedMAC, leasedMAC = "00:02:12:34:5c:01", "00:02:12:34:5c:02"
-	addresses := map[string]netip.Addr{reservedMAC: netip.MustParseAddr("10.123.0.60"), leasedMAC: {}}
+	name, reservedMAC, leasedMAC := "migrated"+string(h), "00:02:12:34:5c:1"+string(h), "00:02:12:34:5c:2"+string(h)
+	addresses := map[string]netip.Addr{reservedMAC: netip.MustParseAddr("10.123.0.6" + string(h)), leasedMAC: {}}
 	for mac, address := range addresses {
 		if err := w.at.AddReservation(t.Context(), kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: address}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	addresses[leasedMAC] = w.wire.device(t, leasedMAC).obtain()
-	networkConfiguration(t, machines, "migrated", reservedMAC, leasedMAC)
+	networkConfiguration(t, machines, name, reservedMAC, leasedMAC)
 	checkAddresses := func(when string) {
 		t.Helper()
 		for mac, want := range addresses {
@@ -76,12 +72,12 @@ func fromKeaOperator(t *testing.T, w *world) {
 	}
 	programs.awaitRunning(t, operatorName)
 
-	notes := must("upgrade", append(w.pushedChart(), "--reset-then-reuse-values", "--set=image.repository="+w.registry+"/provider-kea", "--set=kea.hosts.dhcp4Only=true")...)
+	notes := h.run(t, w.documentedHelm(t, "replace", "--set=kea.hosts.dhcp4Only=true")...)
 	if !strings.Contains(notes, "service.type: ") {
 		t.Error("the install notes do not list service.type, which has no effect")
 	}
 	programs.awaitRunning(t, providerName)
-	w.awaitMachine(t, machines, "migrated")
+	w.awaitMachine(t, machines, name)
 	checkAddresses("after the upgrade")
 	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: machines, Name: "network"}, "Ready", corev1.ConditionTrue)
 	if got := kubectl(t, "get", "clusterproviderconfigs", "default", "--output=jsonpath={.spec.hosts.dhcp4Only}"); got != "true" {
@@ -92,12 +88,12 @@ func fromKeaOperator(t *testing.T, w *world) {
 	}
 	args := append(w.pushedChart(), "--namespace="+operatorNamespace, "--dry-run=server", "--take-ownership", "--set=kea.servers[0].name=a,kea.servers[0].url="+w.kea.URL)
 	for command, release := range map[string]string{"upgrade": operatorRelease, "install": "another"} {
-		if out, err := runHelm(t, append([]string{command, release}, args...)...); err == nil || !strings.Contains(out, "Helm cannot replace its settings") {
+		if out, err := h.try(t, append([]string{command, release}, args...)...); err == nil || !strings.Contains(out, "Helm cannot replace its settings") {
 			t.Errorf("helm %s with kea.servers, which would keep the generated settings, was not refused: %v", command, err)
 		}
 	}
 
-	must("rollback")
+	must("rollback", "1")
 	documented(t, "reschedule")
 	programs.awaitRunning(t, operatorName)
 	documented(t, "rollback")
@@ -106,6 +102,7 @@ func fromKeaOperator(t *testing.T, w *world) {
 		t.Errorf("the programs that ran, in order: -want, +got:\n%s", diff)
 	}
 	must("uninstall")
+	kubectl(t, "delete", "namespace", operatorNamespace, "--timeout=60s")
 }
 
 // A programWatch follows which programs have a pod that can write to Kea.

@@ -18,37 +18,51 @@ import (
 
 const chart = "../../charts/provider-kea"
 
-// helmDir runs hack/cluster once, because the tests call Helm many times.
-var helmDir = sync.OnceValues(func() ([]byte, error) {
-	cmd := exec.Command("../../hack/cluster", "helm")
-	cmd.Stderr = os.Stderr
-	return cmd.Output()
+// helmPaths runs hack/helm once, because the tests call Helm many times.
+var helmPaths = sync.OnceValues(func() (paths [2]string, _ error) {
+	for i, major := range []string{"3", "4"} {
+		cmd := exec.Command("../../hack/helm", major)
+		cmd.Stderr = os.Stderr
+		out, err := cmd.Output()
+		if err != nil {
+			return paths, err
+		}
+		paths[i] = strings.TrimSpace(string(out))
+	}
+	return paths, nil
 })
 
-// helm returns the path of Helm.
-func helm(t *testing.T) string {
+// helms returns the paths of Helm 3 and Helm 4.
+func helms(t *testing.T) [2]string {
 	t.Helper()
-	dir, err := helmDir()
+	paths, err := helmPaths()
 	if err != nil {
-		t.Fatalf("cannot build Helm: %v", err)
+		t.Fatalf("cannot get Helm: run make helm to see the cause: %v", err)
 	}
-	return filepath.Join(strings.TrimSpace(string(dir)), "helm")
+	return paths
 }
 
-// template returns the objects that the chart in dir renders with these values.
+// template returns the objects that the chart in dir renders with these values. Both versions of Helm must agree.
 func template(t *testing.T, values, dir string, flags ...string) map[string]map[string]any {
 	t.Helper()
-	var stderr bytes.Buffer
-	cmd := templateCommand(t, values, dir, flags...)
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil || strings.Contains(stderr.String(), "warning") {
-		t.Fatalf("helm template with %s: %v\n%s", values, err, &stderr)
+	var rendered [2]map[string]map[string]any
+	for i, helm := range helms(t) {
+		var stderr bytes.Buffer
+		cmd := templateCommand(t, helm, values, dir, flags...)
+		cmd.Stderr = &stderr
+		out, err := cmd.Output()
+		if err != nil || strings.Contains(strings.ToLower(stderr.String()), "warn") {
+			t.Fatalf("%s template with %s: %v\n%s", helm, values, err, &stderr)
+		}
+		rendered[i] = objects(t, string(out))
 	}
-	return objects(t, string(out))
+	if diff := cmp.Diff(rendered[0], rendered[1]); diff != "" {
+		t.Errorf("helm template with %s: -Helm 3, +Helm 4:\n%s", values, diff)
+	}
+	return rendered[0]
 }
 
-func templateCommand(t *testing.T, values, dir string, flags ...string) *exec.Cmd {
+func templateCommand(t *testing.T, helm, values, dir string, flags ...string) *exec.Cmd {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	if err := os.WriteFile(file, []byte(values), 0o600); err != nil {
@@ -56,7 +70,7 @@ func templateCommand(t *testing.T, values, dir string, flags ...string) *exec.Cm
 	}
 	// Without a cluster, Helm takes Kubernetes for a version that it does not run in.
 	args := []string{"template", "provider-kea", dir, "--namespace=provider-kea", "--kube-version=1.31", "--values=" + file}
-	return exec.CommandContext(t.Context(), helm(t), append(args, flags...)...)
+	return exec.CommandContext(t.Context(), helm, append(args, flags...)...)
 }
 
 // objects gives the objects of manifests by their kind and name.
@@ -76,7 +90,9 @@ func objects(t *testing.T, manifests string) map[string]map[string]any {
 }
 
 func TestChart(t *testing.T) {
-	t.Log(run(t, helm(t), "lint", "--strict", chart))
+	for _, helm := range helms(t) {
+		t.Log(run(t, helm, "version", "--short"), run(t, helm, "lint", "--strict", chart))
+	}
 
 	kubectl := filepath.Join(strings.TrimSpace(run(t, "../../hack/kubernetes", "bin")), "kubectl")
 	want := objects(t, run(t, kubectl, "kustomize", "../../cluster/standalone"))

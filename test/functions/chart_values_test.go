@@ -431,6 +431,15 @@ func TestChartNewPassword(t *testing.T) {
 	}
 }
 
+// TestChartDigitSwitches checks that 1 and 0 are valid booleans, with and without quotes.
+func TestChartDigitSwitches(t *testing.T) {
+	for value, want := range map[string]bool{`1`: true, `"1"`: true, `0`: false, `"0"`: false} {
+		if got := template(t, `dashboard: {enabled: `+value+`}`, chart)["ConfigMap/provider-kea-dashboard"] != nil; got != want {
+			t.Errorf("dashboard.enabled is %s: want %t, got %t", value, want, got)
+		}
+	}
+}
+
 // TestChartMonitoring checks that Helm does not alter the templates inside the alerts and the dashboard.
 func TestChartMonitoring(t *testing.T) {
 	got := template(t, `{prometheusRule: {enabled: true}, dashboard: {enabled: true}}`, chart)
@@ -453,6 +462,7 @@ func TestChartInvalidValues(t *testing.T) {
 		"HookServiceAccount":    {`serviceAccount: {create: false, name: provider-kea-crds}`, "a hook of this chart"},
 		"Misspelled":            {`kea: {auth: {pasword: a}}`, "pasword"},
 		"Switch":                {`kea: {tls: {insecure: "no"}}`, "insecure"},
+		"NumericSwitch":         {`kea: {tls: {insecure: 2}}`, "insecure"},
 		"Port":                  {`kea: {url: kea1, port: "80000"}`, "kea.port is 80000"},
 		"Timeout":               {`kea: {url: kea1, timeoutSeconds: 301}`, "kea.timeoutSeconds is 301"},
 		"CertificateWithoutKey": {`kea: {url: kea1, tls: {enabled: true, certFile: /crt}}`, "kea.tls.keyFile"},
@@ -463,9 +473,11 @@ func TestChartInvalidValues(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			out, err := templateCommand(t, tc.values, chart).CombinedOutput()
-			if err == nil || !strings.Contains(string(out), tc.want) {
-				t.Errorf("helm template with %s: want an error with %q, got %v:\n%.500s", tc.values, tc.want, err, out)
+			for _, helm := range helms(t) {
+				out, err := templateCommand(t, helm, tc.values, chart).CombinedOutput()
+				if err == nil || !strings.Contains(string(out), tc.want) {
+					t.Errorf("%s template with %s: want an error with %q, got %v:\n%.500s", helm, tc.values, tc.want, err, out)
+				}
 			}
 		})
 	}

@@ -20,20 +20,23 @@ var (
 	gap = regexp.MustCompile(` +`)
 )
 
+// oldestKubernetes is a release of the oldest minor version that docs/install.md supports.
+const oldestKubernetes = "1.31.4"
+
 // stopServers cleans up after a failed step. It also prints the provider's log.
 const stopServers = `trap 'cat "$STATE_DIR/provider.log" || true; kill $(jobs -p) || true; hack/kea down; hack/kubernetes down' EXIT
 `
 
 // TestTutorial runs the commands of docs/tutorial.md in one shell, and compares the output with the
-// page. Before the last step stops the servers, it also runs the README's example.
+// page. Before the last step stops the servers, it also runs the README's example. If micromamba is
+// available, the API server and kubectl have the oldest supported version.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
 	steps, outputs := blocks(t, "docs/tutorial.md", "sh"), blocks(t, "docs/tutorial.md", "text")
 	last := len(steps) - 1
 
-	// Crossplane would have created the namespace, and the reader replaces the URL and the password.
-	example := "kubectl create namespace crossplane-system\n" +
-		strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo").Replace(blocks(t, "README.md", "sh example")[0]) +
+	// The reader replaces the URL and the password. The cluster has no Crossplane.
+	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo").Replace(blocks(t, "README.md", "sh example")[0]) +
 		`kea reservation-get-by-address '{"ip-address": "10.64.3.10"}' | grep '"resource": "default/web1"'` + "\n"
 
 	address, err := testenv.FreeAddress()
@@ -42,7 +45,7 @@ func TestTutorial(t *testing.T) {
 	}
 	_, port, _ := net.SplitHostPort(address)
 	dir := t.TempDir()
-	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port}
+	sh := shell{"STATE_DIR=" + dir, "TMPDIR=" + dir, "KUBECACHEDIR=" + dir, "PORT=" + port, "CONDA_KUBERNETES=" + oldestKubernetes}
 	out := sh.succeeds(t, stopServers+strings.Join(steps[:last], "")+example+steps[last]+"trap - EXIT")
 
 	rest := normalize(out)

@@ -16,6 +16,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -153,6 +154,14 @@ func (s *suite) update(r lifecycle.Resource, changes ...change) {
 			c(s, r)
 		}
 	})
+}
+
+// patchSpec applies a merge patch to the spec. Unlike update, it can send an empty list.
+func (s *suite) patchSpec(r lifecycle.Resource, spec string) {
+	s.t.Helper()
+	if err := s.client.Patch(s.t.Context(), r, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))); err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 // configure changes the provider configuration and waits until the provider has applied the change.

@@ -200,8 +200,8 @@ func addOrUpdate(ctx context.Context, c *kea.Client, r kea.Reservation) error {
 
 // A dialect contains the values of the suite that depend on the family.
 type dialect struct {
-	// bootFileField is Kea's name of keaObject.bootFile.
-	bootFileField string
+	// bootFileField is Kea's name of keaObject.bootFile, and bootFileSpec is its name in the spec.
+	bootFileField, bootFileSpec string
 	// refusedOption is refused by Kea with refusalText. Kea does not return the data of opaqueOption.
 	refusedOption v1alpha1.OptionData
 	opaqueOption  kea.OptionData
@@ -209,11 +209,11 @@ type dialect struct {
 
 var dialects = map[kea.Family]dialect{
 	kea.DHCPv4: {
-		bootFileField: "boot-file-name", refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
+		bootFileField: "boot-file-name", bootFileSpec: "bootFileName", refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
 		opaqueOption: kea.OptionData{Code: optionVendor, CSVFormat: new(false), Data: vendorData},
 	},
 	kea.DHCPv6: {
-		bootFileField: "hostname", refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
+		bootFileField: "hostname", bootFileSpec: "hostname", refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
 		opaqueOption: kea.OptionData{Code: 94, CSVFormat: new(false), Data: "0102"}, // s46-cont-mape
 	},
 }

@@ -3,6 +3,7 @@
 package integration
 
 import (
+	"fmt"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,13 +17,47 @@ import (
 // stopped, and after it has started again.
 type restartCase func(*suite) (whileStopped, afterStart func())
 
+// newLifecycleCluster starts a cluster with all kinds, but no provider.
+func newLifecycleCluster(t *testing.T) *cluster {
+	t.Helper()
+	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
+	return c
+}
+
+// TestLifecyclePoliciesDisabled checks that an empty list of management policies allows everything
+// while management policies are disabled.
+func TestLifecyclePoliciesDisabled(t *testing.T) {
+	t.Parallel()
+	c := newLifecycleCluster(t)
+	c.start("--leader-election=false", "--no-enable-management-policies")
+	for _, kind := range lifecycleKinds {
+		t.Run(kind.name+kind.variant, func(t *testing.T) {
+			s := newSuite(t, c.environment, kind)
+			s.putInKea(handMade(handMadeFile))
+			before := s.addReady("before")
+			after := s.add("after")
+			s.patchSpec(after, `{"managementPolicies":[]}`)
+			s.await(after, notReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
+			s.deleteAndWait(before)
+			s.eventually(adoptedBy(after, firstFile))
+
+			s.patchSpec(after, fmt.Sprintf(`{"forProvider":{%q:%q}}`, s.bootFileSpec, secondFile))
+			s.eventually(adoptedBy(after, secondFile))
+			s.kea.Restart(t)
+			s.eventually(adoptedBy(after, secondFile))
+			s.deleteAndWait(after)
+			s.expect(state{})
+		})
+	}
+}
+
 // TestLifecycleProviderRestart contains the life-cycle cases in which the provider loses its memory.
 // They share one cluster and one restart.
 func TestLifecycleProviderRestart(t *testing.T) {
 	t.Parallel()
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
-	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
+	c := newLifecycleCluster(t)
 	c.start("--leader-election=false")
 	type prepared struct {
 		name                     string

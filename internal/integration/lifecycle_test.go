@@ -38,6 +38,7 @@ func TestLifecycle(t *testing.T) {
 		"WithoutUpdate":     testWithoutUpdate,
 		"WithoutDelete":     testWithoutDelete,
 		"Pause":             testPause,
+		"PausedSuccessor":   testPausedSuccessor,
 		"AbandonOneServer":  testAbandonOneServer,
 		"AbandonAllServers": testAbandonAllServers,
 		"Metrics":           testMetrics,
@@ -356,6 +357,17 @@ func testPause(s *suite) {
 	s.stays(ownedBy(r, secondFile))
 	s.update(r, paused("false"))
 	s.awaitGone(r)
+	s.expect(state{})
+}
+
+// An empty list of policies pauses a resource, so the resource inherits nothing.
+func testPausedSuccessor(s *suite) {
+	before := s.addReady("before")
+	after := s.add("after")
+	s.await(after, notReady(v1alpha1.ReasonOwnedByAnother, lifecycle.Name(before))...)
+	s.patchSpec(after, `{"managementPolicies":[]}`)
+	s.await(after, isPaused)
+	s.deleteAndWait(before)
 	s.expect(state{})
 }
 

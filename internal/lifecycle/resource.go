@@ -5,6 +5,7 @@ package lifecycle
 import (
 	"slices"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -13,11 +14,17 @@ import (
 // Name returns "namespace/name", which identifies a resource in the ownership marker.
 func Name(r Resource) string { return r.GetNamespace() + "/" + r.GetName() }
 
-// Allows reports whether the management policies of a resource allow an action.
+// Allows reports whether the management policies of a resource allow an action. As in
+// crossplane-runtime, an empty list allows every action unless it pauses the resource (see isPaused).
 func Allows(r Resource, a xpv2.ManagementAction) bool {
 	p := r.GetManagementPolicies()
-	// An empty list pauses the resource, so that Allows is not called for it.
-	return slices.Contains(p, xpv2.ManagementActionAll) || slices.Contains(p, a)
+	return len(p) == 0 || slices.Contains(p, xpv2.ManagementActionAll) || slices.Contains(p, a)
+}
+
+// isPaused reports whether a resource is paused. An empty list of management policies pauses a
+// resource only if management policies are enabled, which the Synced condition then shows.
+func isPaused(r Resource) bool {
+	return meta.IsPaused(r) || len(r.GetManagementPolicies()) == 0 && r.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused
 }
 
 // ObserveOnly reports whether the management policies of a resource allow no change in Kea.

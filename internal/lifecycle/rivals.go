@@ -159,4 +159,4 @@ func (k kind) yields(before, now Resource) bool {
 }
 
 // mayWrite reports whether a resource may change anything in Kea.
-func mayWrite(r Resource) bool { return !meta.WasDeleted(r) && !meta.IsPaused(r) && !ObserveOnly(r) }
+func mayWrite(r Resource) bool { return !meta.WasDeleted(r) && !isPaused(r) && !ObserveOnly(r) }

@@ -171,7 +171,8 @@ type fixture struct {
 	r       *scheduler
 	metrics *Metrics
 	log     logstest.Recorder
-	// statusErr is the API server's response to status writes.
+	// patchErr and statusErr are the API server's responses to patches and status writes.
+	patchErr  error
 	statusErr error
 	writes    []string
 	events    []event.Reason
@@ -193,6 +194,9 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 	p.kube = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&thing{}).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, opts ...client.PatchOption) error {
 			count("patch")
+			if p.patchErr != nil {
+				return p.patchErr
+			}
 			return c.Patch(ctx, o, patch, opts...)
 		},
 		SubResourceUpdate: func(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {

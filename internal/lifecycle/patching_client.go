@@ -66,7 +66,7 @@ func (c *patchingClient) save(ctx context.Context, mg Resource) error {
 	err = c.Patch(ctx, response, patch)
 	c.written.Add(response, err)
 	if err != nil {
-		return fmt.Errorf("cannot update managed resource: %w", err)
+		return fmt.Errorf("cannot update managed resource: %w", WriteError(err))
 	}
 	state.setStored(response)
 

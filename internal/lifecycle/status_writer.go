@@ -47,7 +47,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 		w.written.Add(mg, err)
 		if err != nil {
 			state.rerun = false
-			return client.IgnoreNotFound(err)
+			return WriteError(client.IgnoreNotFound(err))
 		}
 		state.setStored(mg)
 	}

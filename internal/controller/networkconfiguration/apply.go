@@ -21,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/gate"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
@@ -52,7 +53,7 @@ func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfigu
 func (r *reconciler) changeAllocation(ctx context.Context, c compose.AllocationChange) error {
 	patch := client.MergeFromWithOptions(c.KeaReservation, client.MergeFromWithOptimisticLock{})
 	if err := r.kube.Patch(ctx, c.Changed(), patch, client.FieldOwner(fieldOwner)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot change spec.forProvider.allocate of KeaReservation %s: %w", c.Name, err)
+		return fmt.Errorf("cannot change spec.forProvider.allocate of KeaReservation %s: %w", c.Name, lifecycle.WriteError(err))
 	}
 	return nil
 }
@@ -67,7 +68,7 @@ func (r *reconciler) apply(ctx context.Context, nc *vitistack.NetworkConfigurati
 		// existing KeaReservation may belong to another client, so it must not be modified.
 		return nil
 	case err != nil:
-		return fmt.Errorf("cannot apply %s %s: %w", compose.KindOf(at.Family), a.Name, err)
+		return fmt.Errorf("cannot apply %s %s: %w", compose.KindOf(at.Family), a.Name, lifecycle.WriteError(err))
 	}
 	r.log.Debug("Applied "+compose.KindOf(at.Family), "namespace", nc.Namespace, "name", a.Name, "networkConfiguration", nc.Name)
 	return nil
@@ -125,7 +126,7 @@ func (r *reconciler) remove(ctx context.Context, observed compose.Child) error {
 		// The roles that Crossplane generates do not let a provider delete its own resources.
 		return fmt.Errorf("cannot delete %s %s: %s: %w", kind, observed.GetName(), gate.ApplyClusterRole, err)
 	case err != nil:
-		return fmt.Errorf("cannot delete %s %s: %w", kind, observed.GetName(), err)
+		return fmt.Errorf("cannot delete %s %s: %w", kind, observed.GetName(), lifecycle.WriteError(err))
 	}
 	r.log.Debug("Deleted "+kind, "namespace", observed.GetNamespace(), "name", observed.GetName())
 	return nil

@@ -30,7 +30,8 @@ const (
 	reasonForeign event.Reason = "ForeignKeaReservation"
 	// reasonCannotAct means that a request to create, update or delete a KeaReservation failed. The
 	// event quotes the API server's error. If the error is Forbidden, check the provider's RBAC
-	// permissions and the namespace's admission policies and quotas.
+	// permissions and the namespace's admission policies and quotas. If a Usage protects a
+	// KeaReservation, restore the interface or delete the Usage.
 	reasonCannotAct event.Reason = "CannotChangeKeaReservations"
 	// reasonUnserved means that the NetworkNamespace names an unknown DHCP server, so the machine
 	// gets no reservation. If Kea serves the network, set spec.ipAllocation.provider to kea.

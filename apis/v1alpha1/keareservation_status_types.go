@@ -96,6 +96,18 @@ type OptionObservation struct {
 	CSVFormat *bool `json:"csvFormat,omitempty"`
 }
 
+// An AddressShortage counts the addresses that spec.forProvider.allocate selects, all of which are in
+// use.
+type AddressShortage struct {
+	// Reserved is the number of reserved addresses.
+	// +optional
+	Reserved int64 `json:"reserved,omitempty"`
+
+	// Leased is the number of other addresses, which are leased or declined.
+	// +optional
+	Leased int64 `json:"leased,omitempty"`
+}
+
 // KeaReservationObservation is the state last observed in Kea: every field of forProvider, plus the
 // device's subnet and lease. Fields that are not set in Kea are omitted.
 type KeaReservationObservation struct {
@@ -160,6 +172,11 @@ type KeaReservationObservation struct {
 	// Lease is the device's most recent active lease in the subnet.
 	// +optional
 	Lease *Lease `json:"lease,omitempty"`
+
+	// AddressShortage is set while every address that spec.forProvider.allocate selects is in use. The
+	// provider updates the counts only when their sum or the spec changes.
+	// +optional
+	AddressShortage *AddressShortage `json:"addressShortage,omitempty"`
 
 	// Servers lists the state of the reservation on each Kea server.
 	// +optional

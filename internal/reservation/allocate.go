@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/allocation"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -19,6 +18,10 @@ type Allocation struct {
 	// Named reports whether another resource names an address of a subnet. Kea may lack that
 	// resource's reservation, for example after a restart. Named may be nil.
 	Named func(subnet netip.Prefix, address netip.Addr) bool
+	// LastShortage is the Offer.Shortage that the resource has reported. An offer repeats it while the
+	// number of addresses stays the same. Otherwise every change in a full subnet would cause a status
+	// write for each resource that waits.
+	LastShortage allocation.Usage
 }
 
 // An Offer is a free address, or the reason why none can be allocated.
@@ -28,6 +31,8 @@ type Offer struct {
 	// State and Message are set if there is no address.
 	State   State
 	Message string
+	// Shortage is set if every address is in use.
+	Shortage allocation.Usage
 }
 
 // NeedsAllocation reports whether the device is to get a free address, because it has no address in
@@ -62,9 +67,12 @@ func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr
 	if address.IsValid() {
 		return Offer{Address: address}
 	}
-	return Offer{State: NoFreeAddress, Message: fmt.Sprintf(
-		"all %d usable addresses in %s are in use%s%d reserved, %d leased or declined): %s",
-		usage.Total, where, countsBegin, usage.Reserved, usage.Leased, remedy+rangeFields)}
+	if last := desired.Allocation.LastShortage; last.Total == usage.Total {
+		usage = last
+	}
+	return Offer{State: NoFreeAddress, Shortage: usage, Message: fmt.Sprintf(
+		"all %d usable addresses in %s are in use (%d reserved, %d leased or declined): %s",
+		usage.Total, where, usage.Reserved, usage.Leased, remedy+rangeFields)}
 }
 
 // OfferGlobal offers the address of the device's global reservation, unless another device may use
@@ -82,18 +90,7 @@ func OfferGlobal(subnet netip.Prefix, address netip.Addr, views []View, desired 
 	return Offer{Address: address}
 }
 
-const (
-	rangeFields = "spec.forProvider.allocate.first and last"
-	// countsBegin separates the cause in a message from its counts.
-	countsBegin = " ("
-)
-
-// SameShortage reports whether two messages of the state NoFreeAddress differ at most in their counts.
-func SameShortage(a, b string) bool {
-	a, _, _ = strings.Cut(a, countsBegin)
-	b, _, _ = strings.Cut(b, countsBegin)
-	return a == b
-}
+const rangeFields = "spec.forProvider.allocate.first and last"
 
 // whyEmpty explains why an allocation selects no address at all.
 func whyEmpty(subnet netip.Prefix, where string, layouts []kea.Layout, wanted kea.Pool) string {

@@ -5,6 +5,7 @@ package reservation
 import (
 	"cmp"
 
+	"github.com/vitistack/provider-kea/internal/allocation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -41,6 +42,8 @@ type Observation struct {
 	Unattributed *kea.Lease
 	// OptionWarnings describe desired options that have no effect.
 	OptionWarnings []string
+	// Shortage counts the addresses in use if the allocation found no free address.
+	Shortage allocation.Usage
 }
 
 // ServerLease is a lease that a server knows of.
@@ -57,6 +60,9 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {
 		return o
+	}
+	if o.State == NoFreeAddress {
+		o.Shortage = desired.Offer.Shortage
 	}
 	o.Lease = newestLease(views)
 	if all := byServer(views); len(all) > 0 {

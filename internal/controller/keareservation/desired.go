@@ -32,6 +32,9 @@ func desiredOf(mg lifecycle.Resource) (reservation.Desired, error) {
 	if lifecycle.ObserveOnly(mg) {
 		desired.Allocation = nil
 	}
+	if desired.Allocation != nil {
+		desired.Allocation.LastShortage = lastShortage(mg)
+	}
 	return desired, nil
 }
 

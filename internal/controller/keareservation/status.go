@@ -32,7 +32,6 @@ const (
 
 // setStatus puts an observation into the status of a resource.
 func setStatus(mg lifecycle.Resource, o apply.Observation, now time.Time, m moment) {
-	o = withLastCounts(mg, o)
 	convert.SetStatus(mg, atProvider(mg, o, now))
 	conditions := []xpv2.Condition{leaseConfirmed(o), replicated(mg, o)}
 	if c, ok := ready(mg, o, m); ok {
@@ -46,23 +45,6 @@ func setStatus(mg lifecycle.Resource, o apply.Observation, now time.Time, m mome
 	}
 	mg.SetConditions(conditions...)
 	setWarnings(mg, o)
-}
-
-// withLastCounts keeps the message of a resource that still finds no free address. Otherwise every
-// change in a full subnet would cause a status write for each resource that waits.
-func withLastCounts(mg lifecycle.Resource, o apply.Observation) apply.Observation {
-	last := mg.GetCondition(xpv2.TypeReady)
-	if o.State != reservation.NoFreeAddress || last.Reason != v1alpha1.ReasonNoFreeAddress || !reservation.SameShortage(last.Message, o.Message) {
-		return o
-	}
-	o.Servers = slices.Clone(o.Servers)
-	for i := range o.Servers {
-		if o.Servers[i].Message == o.Message {
-			o.Servers[i].Message = last.Message
-		}
-	}
-	o.Message = last.Message
-	return o
 }
 
 // setWarnings reports settings that Kea honors but that are probably mistakes.
@@ -129,6 +111,7 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 	if o.Lease != nil {
 		out.LeaseDUID = convert.Printable(o.Lease.DUID)
 	}
+	out.AddressShortage = shortageStatus(o.Shortage)
 	out.Gateway, out.DNSServers = subnetOptions(last.KeaReservationObservation, o)
 	for _, s := range o.Servers {
 		out.Servers = append(out.Servers, v1alpha1.ServerObservation{

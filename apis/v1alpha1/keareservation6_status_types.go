@@ -78,6 +78,12 @@ type KeaReservation6Observation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
+	// LostOptions names the options that the reservation was restored without, because Kea does not
+	// return their content.
+	// +optional
+	// +listType=atomic
+	LostOptions []string `json:"lostOptions,omitempty"`
+
 	// Lease is the device's most recent active lease in the subnet.
 	// +optional
 	Lease *Lease6 `json:"lease,omitempty"`

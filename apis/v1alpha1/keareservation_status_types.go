@@ -145,6 +145,12 @@ type KeaReservationObservation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
+	// LostOptions names the options that the reservation was restored without, because Kea does not
+	// return their content.
+	// +optional
+	// +listType=atomic
+	LostOptions []string `json:"lostOptions,omitempty"`
+
 	// NextServer is the address of the device's boot server.
 	// +optional
 	NextServer string `json:"nextServer,omitempty"`

@@ -114,19 +114,17 @@ func prepareOpaqueOptionLost(s *suite) (whileStopped, afterStart func()) {
 		s.eventually(adoptedBy(r, firstFile))
 		equal(s.t, "the number of options", len(s.inKea().options), 0)
 		s.awaitResourceEvent(r, "ContentLost", s.opaqueName())
-		if s.kind.name == v1alpha1.KeaSubnetKind {
-			s.checkLossWarning(r)
-		}
+		s.checkLossWarning(r)
 	}
 }
 
-// checkLossWarning checks that a KeaSubnet warns of its lost option until the spec sets the option.
+// checkLossWarning checks that a resource warns of its lost option until the spec sets the option.
 func (s *suite) checkLossWarning(r lifecycle.Resource) {
 	s.t.Helper()
-	warning := is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Message: "restored without option 43"}
+	warning := is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Message: "restored without " + s.opaqueName()}
 	s.update(r, bootFile(secondFile))
 	s.await(r, isReady, isSynced, warning)
-	s.update(r, optionData(v1alpha1.OptionData{Code: new(int32(optionVendor)), NeverSend: new(true)}))
+	s.update(r, optionData(v1alpha1.OptionData{Code: new(int32(s.opaqueOption.Code)), NeverSend: new(true)}))
 	s.await(r, isReady, isSynced)
 	equal(s.t, "the warning", r.GetCondition(v1alpha1.TypeWarning).Message, "")
 }

@@ -5,6 +5,8 @@ package lifecycle
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -19,8 +21,8 @@ const (
 	// its ownership marker, so it then counts as an orphan.
 	reasonAdopted event.Reason = "AdoptedExternalResource"
 	// reasonContentLost means that Kea lost the reservation or subnet, and the provider restored it
-	// without an option whose content Kea does not return. Set the option's data in
-	// spec.forProvider.optionData.
+	// without an option whose content Kea does not return, or that the provider removed a differing
+	// copy of a reservation from Kea's memory. Set the missing values in spec.forProvider.
 	reasonContentLost event.Reason = "ContentLost"
 )
 
@@ -36,6 +38,21 @@ func Adopted(r Resource, object string) event.Event {
 // ContentLost returns the event for an object that was restored without some of its content.
 func ContentLost(message string) event.Event {
 	return event.Warning(reasonContentLost, errors.New(message))
+}
+
+// LossMessage returns the warning about the options that an object, such as a "subnet", was restored
+// without.
+func LossMessage(object string, options []string) string {
+	return fmt.Sprintf("the %s was restored without %s, whose content Kea does not return: set the data in spec.forProvider.optionData, "+
+		"or list the option there with neverSend: true if clients do not need it", object, strings.Join(options, " and "))
+}
+
+// ReportLosses records the ContentLost event if an object lacks an option that the resource's status
+// has not reported yet.
+func ReportLosses(recorder event.Recorder, r Resource, object string, reported, lost []string) {
+	if slices.ContainsFunc(lost, func(name string) bool { return !slices.Contains(reported, name) }) {
+		recorder.Event(r, ContentLost(LossMessage(object, lost)))
+	}
 }
 
 // AnnouncesAdoption reports whether a resource that holds an object without an ownership marker emits

@@ -29,6 +29,7 @@ type change struct {
 func (s *situation) changeOf(server serverViews) change {
 	c := change{server: server}
 	v := server.primary
+	var omits []string
 	switch {
 	case v.Host != nil:
 		c.base = *v.Host
@@ -38,13 +39,14 @@ func (s *situation) changeOf(server serverViews) change {
 	default:
 		if lost := s.lost(server); lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
-			c.warnings = lostWarnings(*lost, s.desired)
+			omits = omitted(*lost, s.desired)
 		} else if last := s.desired.LastObserved; last != nil {
 			// The spec has changed since, but no spec can restore the delegated prefixes.
 			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
+			omits = omitted(*last, s.desired)
 		}
 	}
-	c.want = merged(c.base, v.Subnet.ID, s.addresses, s.desired, s.owner)
+	c.want = withLost(merged(c.base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))
 	s.addWrite(&c)
 	s.addRemoval(&c)
 	s.addMove(&c)

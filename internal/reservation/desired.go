@@ -95,6 +95,8 @@ type Desired struct {
 	// desired state and without its user-context; nil if there is none. It outlives a restart of the
 	// provider, and is restored if Kea loses the reservation while the desired state is blocked.
 	LastObserved *kea.Reservation
+	// LostOptions is the Observation.LostOptions that the resource has reported.
+	LostOptions []string
 }
 
 // Cause identifies the resource as the origin of a change in Kea, so that the change does not

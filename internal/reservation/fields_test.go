@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
@@ -103,31 +104,29 @@ func TestDecideFields(t *testing.T) {
 func TestDecideTombstone(t *testing.T) {
 	t.Parallel()
 	before := host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, opaque()))
-	const warning = "the lost reservation was restored without option 43 (vendor-encapsulated-options), " +
-		"because Kea never returned the option's content: set the option again in Kea or in spec.forProvider.optionData"
+	listsLoss := func(r *kea.Reservation) {
+		r.UserContext = ownership.WithList(r.UserContext, "lost", []string{"option 43 (vendor-encapsulated-options)"})
+	}
 	raw := kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)}
 	taken := observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)})
 	nothing := func(*reservation.View) {}
 	cases := map[string]struct {
-		reason   string
-		view     func(*reservation.View)
-		desired  reservation.Desired
-		want     kea.Reservation
-		warnings []string
+		reason  string
+		view    func(*reservation.View)
+		desired reservation.Desired
+		want    kea.Reservation
 	}{
 		"PutBack": {
-			reason:   "So it is where it comes back for a while, as its new address is another host's.",
-			view:     taken,
-			desired:  in(ip(51)),
-			want:     *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters)),
-			warnings: []string{warning},
+			reason:  "So it is where it comes back for a while, as its new address is another host's.",
+			view:    taken,
+			desired: in(ip(51)),
+			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"Restored": {
-			view:     nothing,
-			reason:   "It comes back with all that is known, and with a warning about what is not.",
-			desired:  in(none),
-			want:     *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters)),
-			warnings: []string{warning},
+			view:    nothing,
+			reason:  "It comes back with all that is known, and its marker lists what is not.",
+			desired: in(none),
+			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"SetByTheSpec": {
 			view:    nothing,
@@ -142,9 +141,17 @@ func TestDecideTombstone(t *testing.T) {
 			if diff := cmp.Diff(tc.want, onlyStep(t, p).Want, equate()); diff != "" {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}
-			if diff := cmp.Diff(tc.warnings, p.Warnings, equate()); diff != "" {
-				t.Errorf("%s\nDecide(...): warnings: -want, +got:\n%s", tc.reason, diff)
-			}
 		})
+	}
+}
+
+// TestRemovedCopyWarning checks that the removal of a copy in memory names the values that it loses.
+func TestRemovedCopyWarning(t *testing.T) {
+	t.Parallel()
+	inMemory := host(ip(50), func(r *kea.Reservation) { r.Hostname = "by-hand" })
+	p := reservation.Decide([]reservation.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(inMemory))}, in(ip(50)), me)
+	want := []string{"removed the copy in memory that hid the reservation in the database; the copy differed: hostname by-hand, wanted none"}
+	if diff := cmp.Diff(want, p.Warnings); diff != "" {
+		t.Errorf("warnings: -want, +got:\n%s", diff)
 	}
 }

@@ -24,6 +24,7 @@ func (s *situation) restoreLastGood() []Step {
 		for _, options := range [][]kea.OptionData{option.PutBack(last.OptionData, s.desired.OptionData), last.OptionData, nil} {
 			want := *last
 			want.OptionData = option.WithoutLost(options, s.desired.OptionData)
+			want = withLost(want, lostIn(want, omitted(*last, s.desired)...))
 			if !v.Refusal.covers(want) {
 				steps = append(steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: want, Restore: true})
 				break

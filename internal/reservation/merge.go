@@ -86,16 +86,3 @@ func withoutOpaque(r kea.Reservation, desired Desired) kea.Reservation {
 	r.OptionData = option.WithoutLost(r.OptionData, desired.OptionData)
 	return r
 }
-
-// lostWarnings reports which options a restored reservation lacks because Kea had not returned
-// their content and the desired reservation does not set them.
-func lostWarnings(r kea.Reservation, desired Desired) []string {
-	var out []string
-	for _, o := range r.OptionData {
-		if o.Opaque() && !slices.ContainsFunc(desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
-			out = append(out, "the lost reservation was restored without "+kea.OptionName(o)+
-				", because Kea never returned the option's content: set the option again in Kea or in spec.forProvider.optionData")
-		}
-	}
-	return out
-}

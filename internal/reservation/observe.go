@@ -40,6 +40,8 @@ type Observation struct {
 	Occupant *kea.Lease
 	// Unattributed is an active lease of the address that may or may not be the device's, or nil.
 	Unattributed *kea.Lease
+	// LostOptions names the opaque options that the reservation was restored without.
+	LostOptions []string
 	// OptionWarnings describe desired options that have no effect.
 	OptionWarnings []string
 	// Shortage counts the addresses in use if the allocation found no free address.
@@ -64,7 +66,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	if o.State == NoFreeAddress {
 		o.Shortage = desired.Offer.Shortage
 	}
-	o.Lease = newestLease(views)
+	o.Lease, o.LostOptions = newestLease(views), lostOptions(views, desired, owner)
 	if all := byServer(views); len(all) > 0 {
 		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
 		o.OptionWarnings = optionProblems(all[0], desired).Messages(option.Warning)

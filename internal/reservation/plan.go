@@ -57,7 +57,7 @@ type Plan struct {
 	Differences []Difference
 	// Servers contains the state of the reservation on each server.
 	Servers []ServerPlan
-	// Warnings name lost values that the steps cannot restore.
+	// Warnings name the values that the steps remove with a copy in memory.
 	Warnings []string
 }
 
@@ -109,9 +109,7 @@ func (s *situation) plan(f *finding) Plan {
 		if len(p.Differences) == 0 && len(s.opaqueIn(c)) == 0 {
 			p.Differences = c.differences
 		}
-		if slices.ContainsFunc(p.Steps, func(step Step) bool {
-			return step.Server == c.server.name() && step.Store == c.server.primary.Store && step.Action == Add
-		}) {
+		if slices.ContainsFunc(p.Steps, func(step Step) bool { return step.Server == c.server.name() && step.Action == Remove }) {
 			p.Warnings = append(p.Warnings, c.warnings...)
 		}
 		p.Servers = append(p.Servers, s.serverPlan(c, f))

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -47,6 +49,10 @@ type fixture struct {
 	at       int
 	injected bool
 	until    time.Time
+
+	// interrupt selects the provider's next write to Kea for an interruption.
+	interrupt atomic.Bool
+	events    []event.Reason
 }
 
 // A write is a request of the provider to the API server.

@@ -24,7 +24,7 @@ type kind struct {
 	family  kea.Family
 	newList func() resource.ManagedList
 	// newController returns the parts of the kind's controller for one provider process.
-	newController func(client.Client, lifecycle.Options) (controller, error)
+	newController func(client.Client, event.Recorder, lifecycle.Options) (controller, error)
 	// commands is the prefix of the kind's Kea commands.
 	commands string
 	// owned describes each object on the server with an index that carries this cluster's marker. A
@@ -46,8 +46,8 @@ type controller struct {
 // controllerOf returns a kind.newController from the functions that a controller package exports.
 func controllerOf[T lifecycle.Resource](
 	empty T, kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
-) func(client.Client, lifecycle.Options) (controller, error) {
-	return func(kube client.Client, o lifecycle.Options) (controller, error) {
+) func(client.Client, event.Recorder, lifecycle.Options) (controller, error) {
+	return func(kube client.Client, recorder event.Recorder, o lifecycle.Options) (controller, error) {
 		informers := testenv.Informers()
 		informer, err := informers.GetInformer(context.Background(), empty)
 		if err != nil {
@@ -56,7 +56,7 @@ func controllerOf[T lifecycle.Resource](
 		lister := lifecycle.NewLister(informers, empty, topics)
 		of := kindOf(o.Sets, lister)
 		return controller{
-			Reconciler: lifecycle.NewReconciler(kube, o, lister, of, event.NewNopRecorder()),
+			Reconciler: lifecycle.NewReconciler(kube, o, lister, of, recorder),
 			cache:      informer.(toolscache.SharedInformer).GetStore(),
 			forget: func(mg resource.Managed) {
 				if set, ok := o.Sets.Running(connection.DefaultRef); ok {

@@ -66,7 +66,7 @@ func (fx *fixture) startProvider() {
 		},
 	})
 	var err error
-	p.controller, err = fx.kind.newController(intercepted, lifecycle.Options{
+	p.controller, err = fx.kind.newController(intercepted, fx, lifecycle.Options{
 		Logger: logging.NewNopLogger(), Poll: 10 * time.Minute, ManagementPolicies: true,
 		Metrics: lifecycle.NewMetrics(), Sets: p.sets, Usage: lifecycle.NewUsageTracker(),
 	})
@@ -76,7 +76,9 @@ func (fx *fixture) startProvider() {
 	p.sets.Listen(func(connection.Ref, mirror.Changes) { p.keaChanged.Store(true) })
 	cfg := servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster}
 	for i, k := range fx.keas {
-		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", i+1), Kea: k.ClientConfig()})
+		config := k.ClientConfig()
+		config.Transport = interruptible{k, fx}
+		cfg.Servers = append(cfg.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", i+1), Kea: config})
 	}
 	if _, _, err := p.sets.Open(p.ctx, connection.DefaultRef, cfg, "1"); err != nil {
 		fx.t.Fatal(err)

@@ -88,7 +88,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		}
 	}
 	o.Servers = lastSeen(mg, o.Servers)
-	setStatus(mg, o, time.Now(), beforeWrite)
+	e.setStatus(mg, o, beforeWrite)
 	e.reportUnmarkedAdoption(mg, o)
 	e.pinned = pin(mg, o)
 	return managed.ExternalObservation{
@@ -190,13 +190,20 @@ func (e *external[T]) reserve(ctx context.Context, mg T, creating bool) error {
 	desired.LateInitialized, desired.Begun = false, hasBegun(mg)
 	if o, readErr := apply.Observe(e.scope.Servers, desired); readErr == nil && !result.Unconfirmed {
 		o.Servers = lastSeen(mg, o.Servers)
-		setStatus(mg, o, time.Now(), afterWrite)
+		e.setStatus(mg, o, afterWrite)
 		keepTransitions(mg, e.conditions)
 		if err == nil {
 			pin(mg, o)
 		}
 	}
 	return err
+}
+
+// setStatus puts an observation into the status, and records an event for newly lost options.
+func (e *external[T]) setStatus(mg T, o apply.Observation, m moment) {
+	reported := convert.StatusOf(mg).LostOptions
+	setStatus(mg, o, time.Now(), m)
+	lifecycle.ReportLosses(e.recorder, mg, "reservation", reported, convert.StatusOf(mg).LostOptions)
 }
 
 // stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that

@@ -50,6 +50,9 @@ func setStatus(mg lifecycle.Resource, o apply.Observation, now time.Time, m mome
 // setWarnings reports settings that Kea honors but that are probably mistakes.
 func setWarnings(mg lifecycle.Resource, o apply.Observation) {
 	reason, messages := v1alpha1.ReasonOptionProblem, o.OptionWarnings
+	if lost := convert.StatusOf(mg).LostOptions; len(lost) > 0 {
+		messages = slices.Insert(messages, 0, lifecycle.LossMessage("reservation", lost))
+	}
 	if reservesRouter(mg, o) {
 		reason, messages = v1alpha1.ReasonRouterAddress, slices.Insert(messages, 0, fmt.Sprintf(
 			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
@@ -110,6 +113,10 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 	out.Lease, out.LeaseDUID = leaseOf(last.Lease, o.Lease, now), ""
 	if o.Lease != nil {
 		out.LeaseDUID = convert.Printable(o.Lease.DUID)
+	}
+	out.LostOptions = nil
+	for _, name := range o.LostOptions {
+		out.LostOptions = append(out.LostOptions, bounded(name))
 	}
 	out.AddressShortage = shortageStatus(o.Shortage)
 	out.Gateway, out.DNSServers = subnetOptions(last.KeaReservationObservation, o)

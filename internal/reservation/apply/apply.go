@@ -36,7 +36,7 @@ var errContended = errors.New("cannot reserve an address yet, because other clie
 type Result struct {
 	// Adopted is true if the resource took over an existing reservation.
 	Adopted bool
-	// Warnings name the fields that could not be restored with a lost reservation.
+	// Warnings name the values that were removed with a copy in memory.
 	Warnings []string
 	// Unconfirmed means that Kea may have a new address that could not be checked for a duplicate. The
 	// address must not be published before a Refresh has succeeded.

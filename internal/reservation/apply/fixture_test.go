@@ -322,6 +322,9 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	r.desired.LateInitialized = false
 	if seen, serr := apply.Observe(fx.set, r.desired); serr == nil && !result.Unconfirmed {
 		r.see(seen)
+		for _, option := range seen.LostOptions {
+			fx.printf("%s lost %s", name, option)
+		}
 	}
 	if again {
 		return fx.reconcileOnce(name, r)

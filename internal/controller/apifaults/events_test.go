@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apifaults
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+)
+
+// Event implements event.Recorder.
+func (fx *fixture) Event(_ runtime.Object, e event.Event) { fx.events = append(fx.events, e.Reason) }
+
+// WithAnnotations implements event.Recorder.
+func (fx *fixture) WithAnnotations(...string) event.Recorder { return fx }
+
+// interruptible is the provider's connection to a Kea server.
+type interruptible struct {
+	*keatest.Server
+
+	fx *fixture
+}
+
+// RoundTrip makes the server unavailable after the write that fixture.interrupt selects. The write
+// takes effect, but the provider receives no response and cannot read the result back.
+func (k interruptible) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	response, err := k.Server.RoundTrip(r)
+	isWrite := bytes.Contains(body, []byte(`-add"`)) || bytes.Contains(body, []byte(`-update"`))
+	if err == nil && isWrite && k.fx.interrupt.CompareAndSwap(true, false) {
+		_ = response.Body.Close()
+		makeUnavailable(k.Server)
+		return nil, io.ErrUnexpectedEOF
+	}
+	return response, err
+}
+
+// interrupted returns a step that runs another step, and interrupts the write to Kea that follows.
+func interrupted(step func(*fixture)) func(*fixture) {
+	return func(fx *fixture) {
+		fx.interrupt.Store(true)
+		step(fx)
+		fx.pass(time.Minute)
+		if fx.interrupt.Load() {
+			fx.t.Fatal("the provider did not write to Kea")
+		}
+		fx.keas[0].ClearFaults()
+	}
+}
+
+// eventKinds lists how each kind creates a resource, and an unowned object that a restart of Kea loses.
+var eventKinds = []struct {
+	kind   *kind
+	create func(*fixture)
+	byHand func(*fixture, ...kea.OptionData)
+	// opaque is the code of an option whose content Kea does not return.
+	opaque uint16
+}{
+	{&reservations, reserve("a", address("10.123.0.60")), reserveWithOptions, 43},
+	{&reservations6, reserve("a", address("10.123.0.60")), reserveWithOptions, 94},
+	{&subnets, createSubnet("a", func(mg *v1alpha1.KeaSubnet) { mg.Spec.ForProvider = v1alpha1.KeaSubnetParameters{Subnet: prefix} }), addSubnetWithOptions, 43},
+}
+
+func opaque(code uint16) kea.OptionData {
+	return kea.OptionData{Code: code, CSVFormat: new(false), Data: "0102"}
+}
+
+func reserveWithOptions(fx *fixture, options ...kea.OptionData) {
+	r := kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: fx.ip("10.123.0.60"), OptionData: options}
+	fx.onKea(0, func(c *kea.Client) error { return c.AddReservation(fx.t.Context(), kea.TargetMemory, r) })
+}
+
+func addSubnetWithOptions(fx *fixture, options ...kea.OptionData) {
+	s := kea.SubnetConfig{ID: 7, Prefix: netip.MustParsePrefix(prefix), OptionData: options}
+	fx.onKea(0, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), s) })
+}
+
+// TestContentLost checks that a lost option causes one event and a lasting warning, whatever happens
+// during the restore.
+func TestContentLost(t *testing.T) {
+	for _, k := range eventKinds {
+		for name, restore := range map[string]func(*fixture){
+			"NoFault":                     restartKeas,
+			"ResponseLost":                interrupted(restartKeas),
+			"ProviderRestartsAfterWrite":  steps(interrupted(restartKeas), stopProvider),
+			"BothRestartAfterRestore":     steps(restartKeas, func(fx *fixture) { fx.pass(time.Minute) }, stopProvider, restartKeas),
+			"SpecChangesWhileBothAreDown": steps(stopProvider, restartKeas, update(func(resource.Managed) {})),
+		} {
+			t.Run(k.kind.name+"/"+name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					fx := newFixture(t, k.kind, 1)
+					k.byHand(fx, opaque(k.opaque))
+					steps(k.create, settle)(fx)
+					defer func() { fx.provider.end() }()
+					restore(fx)
+					fx.pass(2 * time.Minute)
+					if lost := slices.DeleteFunc(fx.events, func(r event.Reason) bool { return r != "ContentLost" }); len(lost) != 1 {
+						t.Errorf("%d ContentLost events, want 1", len(lost))
+					}
+					if c := fx.get("a").GetCondition(v1alpha1.TypeWarning); c.Status != corev1.ConditionTrue || !strings.Contains(c.Message, "restored without option") {
+						t.Errorf("Warning is %s %q, want the lost option", c.Status, c.Message)
+					}
+				})
+			})
+		}
+	}
+}

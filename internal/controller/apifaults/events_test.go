@@ -15,6 +15,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -89,6 +90,38 @@ func reserveWithOptions(fx *fixture, options ...kea.OptionData) {
 func addSubnetWithOptions(fx *fixture, options ...kea.OptionData) {
 	s := kea.SubnetConfig{ID: 7, Prefix: netip.MustParsePrefix(prefix), OptionData: options}
 	fx.onKea(0, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), s) })
+}
+
+// TestAdoptionEvent checks that an adoption is reported although it does not happen in the first
+// attempt, or not as the mirror predicted.
+func TestAdoptionEvent(t *testing.T) {
+	for _, k := range eventKinds {
+		byHand := func(fx *fixture) { k.byHand(fx) }
+		failUpdates := func(kind keatest.FaultKind) func(*fixture) {
+			return func(fx *fixture) {
+				fx.keas[0].Fail(keatest.Fault{Kind: kind, Command: k.kind.commands + "update", Times: 1})
+			}
+		}
+		for name, adopt := range map[string]func(*fixture){
+			"ResponseLost":       steps(byHand, settle, interrupted(k.create)),
+			"FirstWriteRejected": steps(byHand, settle, failUpdates(keatest.Reject), k.create),
+			"FirstWriteTimesOut": steps(byHand, settle, failUpdates(keatest.Hang), k.create),
+			"NotInMirror":        steps(settle, byHand, k.create),
+			"OpaqueNotInMirror":  steps(settle, func(fx *fixture) { k.byHand(fx, opaque(k.opaque)) }, k.create),
+		} {
+			t.Run(k.kind.name+"/"+name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					fx := newFixture(t, k.kind, 1)
+					defer func() { fx.provider.end() }()
+					adopt(fx)
+					fx.pass(2 * time.Minute)
+					if ready := fx.get("a").GetCondition(xpv2.TypeReady); ready.Status != corev1.ConditionTrue || !slices.Contains(fx.events, "AdoptedExternalResource") {
+						t.Errorf("Ready is %s %q and the events are %q, want True and an adoption", ready.Status, ready.Message, fx.events)
+					}
+				})
+			})
+		}
+	}
 }
 
 // TestContentLost checks that a lost option causes one event and a lasting warning, whatever happens

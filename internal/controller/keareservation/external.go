@@ -192,6 +192,9 @@ func (e *external[T]) reserve(ctx context.Context, mg T, creating bool) error {
 		o.Servers = lastSeen(mg, o.Servers)
 		e.setStatus(mg, o, afterWrite)
 		keepTransitions(mg, e.conditions)
+		if !result.Adopted {
+			e.reportUnmarkedAdoption(mg, o) // The write may have found a reservation that Observe did not know.
+		}
 		if err == nil {
 			pin(mg, o)
 		}

@@ -34,7 +34,8 @@ var errContended = errors.New("cannot reserve an address yet, because other clie
 
 // Result describes what Reserve did. It is valid even after an error.
 type Result struct {
-	// Adopted is true if the resource took over an existing reservation.
+	// Adopted is true if the resource took over an existing reservation. That includes a write without
+	// a response, because a later reconcile cannot tell that the marker is new.
 	Adopted bool
 	// Warnings name the values that were removed with a copy in memory.
 	Warnings []string
@@ -49,8 +50,8 @@ type Result struct {
 func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired) (Result, error) {
 	e := newExecutor(set, desired)
 	warnings, err := e.reserve(ctx)
-	op := e.operation()
-	e.logChange(op)
+	e.logChange(e.operation(e.accepted.steps))
+	op := e.operation(slices.Concat(e.accepted.steps, e.accepted.unanswered))
 	return Result{Adopted: op == servers.OperationAdopt, Warnings: warnings, Unconfirmed: e.unconfirmed}, err
 }
 
@@ -149,6 +150,9 @@ func (s server) executeAll(ctx context.Context, steps []reservation.Step, after 
 			continue
 		}
 		if err := s.take(ctx, step); err != nil {
+			if servers.IsUnavailable(err) {
+				s.noteUnanswered(step)
+			}
 			return err
 		}
 		s.accept(step)

@@ -37,8 +37,7 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 		w.Replaces = w.Replaces || step.Action != reservation.Add
 		w.Changes.Merge(e.mirror.PutHost(step.Store, keyOf(step.Want), result, e.desired.Cause()))
 	}
-	e.accepted.steps = p.Steps
-	w.Adopts = e.operation() == servers.OperationAdopt
+	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
 	return p.Warnings, nil
 }
 

@@ -13,8 +13,10 @@ import (
 
 // acceptedSteps collects the steps that changed Kea during one call of Reserve or Release.
 type acceptedSteps struct {
-	mu    sync.Mutex // guards steps while the servers are written in parallel
+	mu    sync.Mutex // guards the fields below while the servers are written in parallel
 	steps []reservation.Step
+	// unanswered contains the steps that may have changed Kea, although Kea did not confirm them.
+	unanswered []reservation.Step
 }
 
 // accept records that the server carried out a step. Recording a step twice is harmless.
@@ -23,6 +25,13 @@ func (s server) accept(step reservation.Step) {
 	defer s.accepted.mu.Unlock()
 	step.Server = s.Name
 	s.accepted.steps = append(s.accepted.steps, step)
+}
+
+// noteUnanswered records a step during which the server became unavailable.
+func (s server) noteUnanswered(step reservation.Step) {
+	s.accepted.mu.Lock()
+	defer s.accepted.mu.Unlock()
+	s.accepted.unanswered = append(s.accepted.unanswered, step)
 }
 
 // logChange logs the accepted steps in one line.
@@ -38,13 +47,13 @@ func (e *executor) logChange(op servers.Operation) {
 	e.set.LogChange(servers.ReservationChange(op, e.desired.Resource, host, names...))
 }
 
-// operation classifies the steps that Reserve took.
-func (e *executor) operation() servers.Operation {
+// operation classifies steps of Reserve.
+func (e *executor) operation(steps []reservation.Step) servers.Operation {
 	op := servers.OperationCreate
 	if e.desired.WasReserved || e.desired.Accepted != nil || e.desired.LastObserved != nil {
 		op = servers.OperationRestore
 	}
-	for _, step := range e.accepted.steps {
+	for _, step := range steps {
 		replaced := step.Old
 		if step.Action == reservation.Remove {
 			replaced = &step.Want // The reservation moved to another store or subnet ID.

@@ -218,7 +218,7 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 	}
 	synctest.Wait()
 	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Sets: p.sets, Usage: NewUsageTracker()}
-	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t).lister, things(l).untyped()), things(l), p)
+	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t).lister, things(l).untyped()), things(l), p, p)
 	p.metrics = o.Metrics
 	return p
 }

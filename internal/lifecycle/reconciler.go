@@ -24,23 +24,23 @@ const keaTimeout = 5 * time.Minute
 
 // NewReconciler returns the reconciler of a kind without watches or a queue, for the kind's tests.
 func NewReconciler[T Resource](kube client.Client, o Options, lister *Lister[T], of Kind[T], recorder event.Recorder) reconcile.Reconciler {
-	return newReconciler(kube, o, newKindController(kube, o, lister.lister, of.untyped()), of, recorder)
+	return newReconciler(kube, o, newKindController(kube, o, lister.lister, of.untyped()), of, recorder, recorder)
 }
 
-// newReconciler configures crossplane-runtime's managed reconciler for a kind.
-func newReconciler[T Resource](kube client.Client, o Options, c *kindController, of Kind[T], recorder event.Recorder) *scheduler {
+// newReconciler configures crossplane-runtime's managed reconciler for a kind. recorder receives the
+// runtime's events, and oneTime receives the events of the external client.
+func newReconciler[T Resource](kube client.Client, o Options, c *kindController, of Kind[T], recorder, oneTime event.Recorder) *scheduler {
 	log := o.Logger.WithValues("controller", managed.ControllerName(of.GVK.Kind))
-	recorder = newQuietRecorder(recorder)
 	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites()}
 	connector := &trackedConnector[T]{
-		connector: of.Connector(c.openScope, recorder), kind: c.kind, kube: patching, policiesEnabled: o.ManagementPolicies,
+		connector: of.Connector(c.openScope, newQuietRecorder(oneTime)), kind: c.kind, kube: patching, policiesEnabled: o.ManagementPolicies,
 	}
 
 	options := []managed.ReconcilerOption{
 		managed.WithTypedExternalConnector[T](connector),
 		managed.WithInitializers(externalNameInitializer(of)),
 		managed.WithFinalizer(finalizer{patching}),
-		managed.WithRecorder(recorder),
+		managed.WithRecorder(newQuietRecorder(recorder)),
 		managed.WithLogger(log),
 		managed.WithMetricRecorder(o.Metrics.recorder),
 		managed.WithTimeout(keaTimeout),

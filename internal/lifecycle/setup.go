@@ -97,8 +97,12 @@ func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T])
 		return fmt.Errorf("cannot count %ss: %w", c.kind.gvk.Kind, err)
 	}
 	name := managed.ControllerName(c.kind.gvk.Kind)
+	oneTime, err := NewOneTimeRecorder(mgr, name)
+	if err != nil {
+		return err
+	}
 	events := &eventHandler{kindController: c}
-	err := ctrl.NewControllerManagedBy(mgr).
+	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, c.limit, c.refOf),
@@ -106,7 +110,7 @@ func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T])
 		Watches(c.kind.empty(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
-		Complete(newReconciler(mgr.GetClient(), o, c, of, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)))) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		Complete(newReconciler(mgr.GetClient(), o, c, of, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.gvk.Kind, err)
 	}

@@ -61,6 +61,10 @@ const (
 	// subnet can attract another tenant's clients. Remove the setting, or list it in
 	// spec.access of the ClusterProviderConfig.
 	ReasonOutsideAccess xpv2.ConditionReason = "OutsideAccess"
+	// ReasonNoConnectionDetails means that spec.writeConnectionSecretToRef is set, but the kind has no
+	// connection details, so no Secret is written. Remove the field, and read the values from
+	// status.atProvider.
+	ReasonNoConnectionDetails xpv2.ConditionReason = "NoConnectionDetails"
 )
 
 // Condition types of a KeaSubnet, in addition to Ready, Synced and Replicated.

@@ -1779,6 +1779,14 @@ spec:
                         description: IPAddress is the leased IPv6 address.
                         type: string
                     type: object
+                  lostOptions:
+                    description: |-
+                      LostOptions names the options that the reservation was restored without, because Kea does not
+                      return their content.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   optionData:
                     description: OptionData lists the DHCPv6 options of the reservation.
                     items:
@@ -2468,6 +2476,21 @@ spec:
                   AtProvider is the host reservation as Kea last returned it. The values are kept while Kea is
                   unreachable.
                 properties:
+                  addressShortage:
+                    description: |-
+                      AddressShortage is set while every address that spec.forProvider.allocate selects is in use. The
+                      provider updates the counts only when their sum or the spec changes.
+                    properties:
+                      leased:
+                        description: Leased is the number of other addresses, which
+                          are leased or declined.
+                        format: int64
+                        type: integer
+                      reserved:
+                        description: Reserved is the number of reserved addresses.
+                        format: int64
+                        type: integer
+                    type: object
                   bootFileName:
                     description: BootFileName is the file that the device boots.
                     type: string
@@ -2529,6 +2552,14 @@ spec:
                         description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
+                  lostOptions:
+                    description: |-
+                      LostOptions names the options that the reservation was restored without, because Kea does not
+                      return their content.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string

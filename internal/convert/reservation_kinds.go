@@ -90,7 +90,7 @@ func StatusOf(mg resource.Managed) ReservationStatus {
 	p := &r.Status.AtProvider
 	out := ReservationStatus{DelegatedPrefixes: p.DelegatedPrefixes, KeaReservationObservation: v1alpha1.KeaReservationObservation{
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Servers: p.Servers,
+		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
 	}}
 	out.IPAddress, out.MoreAddresses = splitAddresses(p.IPAddresses)
 	if l := p.Lease; l != nil {
@@ -109,7 +109,7 @@ func SetStatus(mg resource.Managed, p ReservationStatus) {
 	r.Status.AtProvider = v1alpha1.KeaReservation6Observation{
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
 		IPAddresses: joinAddresses(p.IPAddress, p.MoreAddresses), DelegatedPrefixes: p.DelegatedPrefixes,
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Servers: p.Servers,
+		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
 	}
 	if l := p.Lease; l != nil {
 		r.Status.AtProvider.Lease = &v1alpha1.Lease6{IPAddress: l.IPAddress, DUID: p.LeaseDUID, Expires: l.Expires}

@@ -9,6 +9,7 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -39,6 +40,7 @@ func TestLifecycle(t *testing.T) {
 		"WithoutDelete":     testWithoutDelete,
 		"Pause":             testPause,
 		"PausedSuccessor":   testPausedSuccessor,
+		"ConnectionSecret":  testConnectionSecret,
 		"AbandonOneServer":  testAbandonOneServer,
 		"AbandonAllServers": testAbandonAllServers,
 		"Metrics":           testMetrics,
@@ -369,6 +371,21 @@ func testPausedSuccessor(s *suite) {
 	s.await(after, isPaused)
 	s.deleteAndWait(before)
 	s.expect(state{})
+}
+
+// writeConnectionSecretToRef creates no Secret, and causes a warning while it is set.
+func testConnectionSecret(s *suite) {
+	r := s.addReady("web", func(_ *suite, r lifecycle.Resource) {
+		r.SetWriteConnectionSecretToReference(&xpv2.LocalSecretReference{Name: "details"})
+	})
+	s.await(r, is{Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNoConnectionDetails, Message: "spec.writeConnectionSecretToRef"})
+	s.awaitStill(r)
+	if err := s.client.Get(s.t.Context(), s.key("details"), &corev1.Secret{}); !kerrors.IsNotFound(err) {
+		s.t.Errorf("getting the Secret returned %v, want NotFound", err)
+	}
+	s.patchSpec(r, `{"writeConnectionSecretToRef":null}`)
+	s.await(r, isReady, isSynced)
+	equal(s.t, "the warning", r.GetCondition(v1alpha1.TypeWarning).Message, "")
 }
 
 // deleteAbandoning deletes a resource whose server is down, and then abandons the server.

@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -28,8 +30,17 @@ type patchingClient struct {
 
 // Get copies the version of the resource that the scheduler has read.
 func (c *patchingClient) Get(ctx context.Context, _ client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	if _, isSecret := into.(*corev1.Secret); isSecret {
+		return kerrors.NewNotFound(corev1.Resource("secrets"), into.GetName()) // See Create.
+	}
 	deepCopyInto(stateFrom(ctx).stored, into)
 	into.GetObjectKind().SetGroupVersionKind(c.kind.gvk) // Metrics and the change log need the kind.
+	return nil
+}
+
+// Create discards the empty Secret that the runtime creates for spec.writeConnectionSecretToRef. No
+// kind has connection details, and the runtime has no option to disable its publisher.
+func (*patchingClient) Create(context.Context, client.Object, ...client.CreateOption) error {
 	return nil
 }
 
@@ -68,7 +79,7 @@ func (c *patchingClient) save(ctx context.Context, mg Resource) error {
 	if err != nil {
 		return fmt.Errorf("cannot update managed resource: %w", WriteError(err))
 	}
-	state.setStored(response)
+	state.stored = response
 
 	// Only this reconcile changed the spec, so its observations also apply to the new generation.
 	conditions := conditionsOf(mg)

@@ -90,8 +90,7 @@ func (s *scheduler) isFinalized(r Resource) bool {
 // removes the finalizer only in the run after a change, which would otherwise wait for a backoff or
 // a poll. There is no third run, so a change that has no effect cannot cause a busy loop.
 func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resource) (reconcile.Result, error) {
-	state := &reconcileState{}
-	state.setStored(stored)
+	state := &reconcileState{stored: stored}
 	result, err := s.runOnce(ctx, req, state)
 	succeeded := err == nil && result.RequeueAfter > 0
 	if succeeded && state.inSync && state.stored.GetResourceVersion() == stored.GetResourceVersion() {

@@ -44,14 +44,3 @@ func (s *reconcileState) track(err error) error {
 	s.err = err
 	return err
 }
-
-// setStored records a version of the resource, without spec.writeConnectionSecretToRef. No kind has
-// connection details, but the runtime would create an empty Secret. Patches are computed against
-// the recorded version, so the field stays in the API server.
-func (s *reconcileState) setStored(r Resource) {
-	if r.GetWriteConnectionSecretToReference() != nil {
-		r = deepCopy(r)
-		r.SetWriteConnectionSecretToReference(nil)
-	}
-	s.stored = r
-}

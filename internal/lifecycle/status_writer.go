@@ -49,7 +49,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 			state.rerun = false
 			return WriteError(client.IgnoreNotFound(err))
 		}
-		state.setStored(mg)
+		state.stored = mg
 	}
 	state.statusStored = true
 	return nil

@@ -14,15 +14,23 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// SetWarnings sets the Warning condition, or removes it if there are no messages. The condition
-// is absent rather than False so that a healthy resource needs no status write for it.
-func SetWarnings(status *xpv2.ConditionedStatus, generation int64, reason xpv2.ConditionReason, messages []string) {
+// SetWarnings sets the Warning condition to a kind's messages, followed by the warnings that apply to
+// every kind. Without a warning, the condition is absent rather than False, so that a healthy resource
+// needs no status write for it.
+func SetWarnings(r Resource, reason xpv2.ConditionReason, messages []string) {
+	if r.GetWriteConnectionSecretToReference() != nil {
+		if len(messages) == 0 {
+			reason = v1alpha1.ReasonNoConnectionDetails
+		}
+		messages = append(slices.Clip(messages), "this kind has no connection details, so no Secret is written: remove spec.writeConnectionSecretToRef")
+	}
+	status := fieldOf(r, "Status").FieldByName("ConditionedStatus").Addr().Interface().(*xpv2.ConditionedStatus)
 	if len(messages) == 0 {
 		status.Conditions = slices.DeleteFunc(status.Conditions, func(c xpv2.Condition) bool { return c.Type == v1alpha1.TypeWarning })
 		return
 	}
 	status.SetConditions(xpv2.Condition{
-		Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), ObservedGeneration: generation,
+		Type: v1alpha1.TypeWarning, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), ObservedGeneration: r.GetGeneration(),
 		Reason: reason, Message: kea.Printable(strings.Join(messages, "; "), kea.MaxMessage),
 	})
 }

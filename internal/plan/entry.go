@@ -126,7 +126,9 @@ func (r reconciled) addWarnings(e *Entry) {
 		e.Warnings = append(e.Warnings, c.Message)
 	}
 	for _, text := range r.outcome.Warnings {
-		e.Warnings = append(e.Warnings, printable(text))
+		if !slices.Contains(e.Warnings, printable(text)) { // The Warning condition also reports lost options.
+			e.Warnings = append(e.Warnings, printable(text))
+		}
 	}
 	if r.outcome.Adopted && e.Action == Unchanged {
 		e.Warnings = append(e.Warnings, unmarkedAdoption)

@@ -489,6 +489,14 @@ spec:
                         description: IPAddress is the leased IPv6 address.
                         type: string
                     type: object
+                  lostOptions:
+                    description: |-
+                      LostOptions names the options that the reservation was restored without, because Kea does not
+                      return their content.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   optionData:
                     description: OptionData lists the DHCPv6 options of the reservation.
                     items:

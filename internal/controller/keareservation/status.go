@@ -57,7 +57,7 @@ func setWarnings(mg lifecycle.Resource, o apply.Observation) {
 		reason, messages = v1alpha1.ReasonRouterAddress, slices.Insert(messages, 0, fmt.Sprintf(
 			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
 	}
-	lifecycle.SetWarnings(convert.ConditionsOf(mg), mg.GetGeneration(), reason, messages)
+	lifecycle.SetWarnings(mg, reason, messages)
 }
 
 // reservesRouter reports whether the address is one of the subnet's routers. The gateway in the

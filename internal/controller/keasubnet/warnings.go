@@ -21,7 +21,7 @@ func setWarnings(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
 			messages = append(messages, w.Message)
 		}
 	}
-	lifecycle.SetWarnings(&mg.Status.ConditionedStatus, mg.GetGeneration(), reason, messages)
+	lifecycle.SetWarnings(mg, reason, messages)
 }
 
 // ineffective returns the reason why a subnet that Kea has does not work, or "". An obstacle to

@@ -101,7 +101,8 @@ func (e *executor) ensure(ctx context.Context) (adopted bool, _ error) {
 	changed, reverted, err := e.execute(ctx, p.Steps)
 	e.logChange(op, changed)
 	e.logChange(servers.OperationRollBack, reverted)
-	if adopted = op == servers.OperationAdopt && len(changed) > len(reverted); adopted {
+	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
+	if adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err)); adopted {
 		// The previous owner must report the takeover, or finish its deletion.
 		e.changes.Merge(mirror.Changes{Topics: map[mirror.Topic]string{e.topic(): e.desired.Cause()}})
 	}

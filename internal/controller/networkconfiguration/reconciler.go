@@ -26,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/compose"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/network"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -241,7 +242,7 @@ func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.Network
 	err := r.kube.Patch(ctx, without, patch)
 	r.written.Add(without, err)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot remove kea-operator's finalizers: %w", err)
+		return fmt.Errorf("cannot remove kea-operator's finalizers: %w", lifecycle.WriteError(err))
 	}
 	r.log.Debug("Removed kea-operator's finalizers", "namespace", nc.Namespace, "name", nc.Name)
 	return nil
@@ -260,7 +261,7 @@ func (r *reconciler) writeStatus(ctx context.Context, nc *vitistack.NetworkConfi
 	err := r.kube.Status().Patch(ctx, with, patch)
 	r.written.Add(with, err)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot write status: %w", err)
+		return fmt.Errorf("cannot write status: %w", lifecycle.WriteError(err))
 	}
 	return nil
 }

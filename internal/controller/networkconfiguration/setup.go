@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
@@ -107,13 +106,17 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 			return compose.MarkedBy(set, at, device)
 		}
 	}
+	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerName)
+	if err != nil {
+		return err
+	}
 	s := &starter{
 		mgr:     mgr,
 		options: o,
 		gate:    g,
 		guards:  map[kea.Family]*guard{kea.DHCPv4: newGuard(o.MaxRemovalPercent), kea.DHCPv6: newGuard(o.MaxRemovalPercent)},
 		log:     o.Logger.WithValues("controller", controllerName),
-		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // Crossplane's generated roles lack events.k8s.io.
+		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, recorder, o.Logger),
 	}
 	// With Crossplane's activation policies, the KeaReservation CRD may also be installed later.
 	ours := gate.KeaReservations

@@ -73,7 +73,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, fmt.Errorf("cannot get NetworkNamespace: %w", err)
 	}
 	warnings, err := r.reconcile(ctx, nn)
-	switch {
+	switch err = lifecycle.WriteError(err); {
 	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return reconcile.Result{}, nil
 	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err):

@@ -47,7 +47,6 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 			return &reconciler{
 				configs: c, reader: mgr.GetAPIReader(), sets: sets, shard: shard, network: network, usage: usage, kinds: g, running: ctx, cluster: cluster,
 				log: log, health: healthLog{log: log},
-				recorder: event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName("connection", sets, k))), //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
 			}
 		}
 		reconcilers := []*reconciler{newReconciler(sets.DHCP4, log), newReconciler(sets.DHCP6, log.WithValues("daemon", connection.DaemonLabel(kea.DHCPv6)))}
@@ -59,6 +58,10 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 					return err
 				}
 				for _, r := range reconcilers {
+					var err error
+					if r.recorder, err = lifecycle.NewOneTimeRecorder(mgr, controllerName("connection", r.sets, k)); err != nil {
+						return err
+					}
 					if err := setupConnection(mgr, r); err != nil {
 						return fmt.Errorf("cannot set up the controller of %s: %w", k.name, err)
 					}

@@ -205,6 +205,10 @@ const (
 	// ReasonSharedNetworkNotFound means that a server does not have the shared network. Add the
 	// network to that server's configuration, or correct spec.forProvider.sharedNetworkName.
 	ReasonSharedNetworkNotFound xpv2.ConditionReason = "SharedNetworkNotFound"
+	// ReasonSettingsUnknown means that Kea has lost an adopted subnet, and the KeaSubnet has lost the
+	// status that recorded the subnet's settings, for example in a restore from a backup. Add the subnet
+	// to Kea again, or set spec.forProvider.pools and the other settings.
+	ReasonSettingsUnknown xpv2.ConditionReason = "SettingsUnknown"
 	// ReasonAwaitingServer means that the provider cannot reach one of the servers and waits. A
 	// subnet would be served by neither server of a high-availability pair, and an allocated address
 	// might already be in use on the missing server. Restore the connection, or add the missing

@@ -26,6 +26,7 @@ func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target, t
 // deleted.
 func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
 	s := emptySubnet(nn, name, at)
+	s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: "true"}
 	s.Spec.ForProvider.Subnet = at.Prefix.String()
 	s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
@@ -38,6 +39,9 @@ func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Targ
 func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
 	s := emptySubnet(nn, name, at)
 	s.Spec = *deleted.Spec.DeepCopy()
+	if value, ok := deleted.Annotations[v1alpha1.AnnotationKeySettingsInKea]; ok {
+		s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: value}
+	}
 	return s
 }
 

@@ -174,6 +174,9 @@ func (e *expansion) expandNetworks(policy compose.SubnetPolicy) {
 			wider.Generation++
 			subnets[slices.Index(subnets, p.Existing)] = wider
 			e.put(wider)
+		case p.Replacement != nil:
+			subnets = append(subnets, p.Replacement)
+			e.create(p.Replacement)
 		case p.Create != "":
 			s, err := compose.AdoptingSubnet(nn, p.Create, *at), error(nil)
 			if at.Config == e.Config && !e.hasSubnet(at.Prefix) {

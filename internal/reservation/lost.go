@@ -11,11 +11,7 @@ import (
 )
 
 // Kea does not return the content of an opaque option, so a lost reservation is restored without the
-// opaque options that the spec does not set. As for subnets, the marker lists those options. The write
-// that omits them therefore also records them, even if its response never arrives.
-
-// lostKey is the list in the marker that names the omitted options.
-const lostKey = "lost"
+// opaque options that the spec does not set. The marker lists those options.
 
 // omitted names the options of a lost reservation that cannot be restored, and those that it already
 // lacked according to the resource's status.
@@ -31,18 +27,14 @@ func omitted(lost kea.Reservation, desired Desired) []string {
 
 // lostIn returns the options that the marker or the caller lists as lost and that a reservation lacks.
 func lostIn(r kea.Reservation, more ...string) []string {
-	names := slices.DeleteFunc(slices.Concat(ownership.ListIn(r.UserContext, lostKey), more), func(name string) bool {
+	return ownership.LostIn(r.UserContext, func(name string) bool {
 		return slices.ContainsFunc(r.OptionData, func(o kea.OptionData) bool { return kea.OptionName(o) == name })
-	})
-	slices.Sort(names)
-	return slices.Compact(names)
+	}, more...)
 }
 
 // withLost returns a reservation whose marker lists exactly the given options as lost.
 func withLost(r kea.Reservation, names []string) kea.Reservation {
-	if !slices.Equal(names, ownership.ListIn(r.UserContext, lostKey)) {
-		r.UserContext = ownership.WithList(r.UserContext, lostKey, names)
-	}
+	r.UserContext = ownership.WithLost(r.UserContext, names)
 	return r
 }
 

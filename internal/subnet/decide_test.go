@@ -74,6 +74,7 @@ func TestDecide(t *testing.T) {
 	t.Parallel()
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
+	settingsInKea := func(d *subnet.Desired) { d.SettingsInKea = true }
 	cases := map[string]struct {
 		reason  string
 		desired subnet.Desired
@@ -86,6 +87,19 @@ func TestDecide(t *testing.T) {
 		"New": {
 			reason:  "A new subnet is made on every server.",
 			desired: newDesired(), views: []subnet.View{on("kea1", nil), on("kea2", nil)}, want: subnet.Pending, steps: []string{"kea1", "kea2"},
+		},
+		"SettingsUnknown": {
+			reason:  "A lost subnet is not created empty if its settings were only in Kea and in a status that is gone.",
+			desired: newDesired(settingsInKea), views: []subnet.View{on("kea1", nil)}, want: subnet.SettingsUnknown, message: "pools and options",
+		},
+		"SettingsInStatus": {
+			reason:  "A lost subnet is restored from the status.",
+			desired: newDesired(settingsInKea, func(d *subnet.Desired) { d.Last = kea.Subnet{ID: 7, Prefix: prefix} }),
+			views:   []subnet.View{on("kea1", nil)}, want: subnet.Pending, steps: []string{"kea1"},
+		},
+		"SettingsOnOtherServer": {
+			reason:  "A lost subnet is copied from another server.",
+			desired: newDesired(settingsInKea), views: []subnet.View{on("kea1", nil), on("kea2", has(id, &me))}, want: subnet.Pending, steps: []string{"kea1"},
 		},
 		"StandbyFirst": {
 			reason:  "The server that serves gets it last: its partner refuses leases of a subnet that it does not have.",

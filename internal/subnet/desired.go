@@ -36,6 +36,9 @@ type Desired struct {
 	LostOptions   []string
 	// LastMarked is Plan.Marked of the last observation.
 	LastMarked bool
+	// SettingsInKea means that Want is not enough to create the subnet: the subnet had pools or options
+	// that Want lacks.
+	SettingsInKea bool
 	// History selects the fields in the marker that are reset if Manages does not name them.
 	History ownership.History
 	// Refusals are the configurations that the servers have rejected.

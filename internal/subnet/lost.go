@@ -15,9 +15,6 @@ import (
 // restored only with the opaque options that the spec sets. The other ones are left out, because
 // clients would receive them empty, and the marker lists them until the subnet has them again.
 
-// lostKey is the list in the marker that names the options that were left out.
-const lostKey = "lost"
-
 // Restorable returns a subnet that was read from Kea in a form that can be written back. Opaque
 // options get their content from the spec, or are left out and recorded as lost.
 func Restorable(observed kea.SubnetConfig, desired Desired) kea.SubnetConfig {
@@ -44,20 +41,15 @@ func without(s kea.SubnetConfig, options []kea.OptionData) kea.SubnetConfig {
 
 // withLost adds names to the lost options in the marker, and removes those that the subnet has again.
 func withLost(s kea.SubnetConfig, names ...string) kea.SubnetConfig {
-	s.UserContext = ownership.WithList(s.UserContext, lostKey, lostIn(s, names...))
+	s.UserContext = ownership.WithLost(s.UserContext, lostIn(s, names...))
 	return s
 }
 
 // lostIn returns the options that the marker or the caller lists as lost and that the subnet lacks.
 func lostIn(s kea.SubnetConfig, more ...string) []string {
-	names := slices.Concat(ownership.ListIn(s.UserContext, lostKey), more)
-	if len(names) == 0 {
-		return nil
-	}
-	present := optionNames(s, func(kea.OptionData) bool { return true })
-	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(present, name) })
-	slices.Sort(names)
-	return slices.Compact(names)
+	return ownership.LostIn(s.UserContext, func(name string) bool {
+		return slices.Contains(optionNames(s, func(kea.OptionData) bool { return true }), name)
+	}, more...)
 }
 
 // withLosses returns the wanted subnet of a server with an up-to-date list of lost options. A server

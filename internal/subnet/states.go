@@ -30,6 +30,8 @@ const (
 	NetworkNotFound State = "NetworkNotFound"
 	// OpaqueOption means that a change would erase an option whose content Kea does not return.
 	OpaqueOption State = "OpaqueOption"
+	// SettingsUnknown means that neither a server nor the status has the settings that the spec omits.
+	SettingsUnknown State = "SettingsUnknown"
 	// Refused means that Kea rejected the change, or that a check found it harmful.
 	Refused State = "Refused"
 )
@@ -57,6 +59,10 @@ var states = map[State]Info{
 	Overlaps:       {Reason: "SubnetOverlaps", Remedy: "choose another prefix, or remove the other subnet"},
 	NetworkNotFound: {
 		Reason: "SharedNetworkNotFound", Remedy: "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName", Retried: true,
+	},
+	SettingsUnknown: {
+		Reason: "SettingsUnknown",
+		Remedy: "add the subnet to Kea again, or set spec.forProvider.pools (an empty list is allowed) together with optionData, the former subnetId and the other settings",
 	},
 	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea"},
 }

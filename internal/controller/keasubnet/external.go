@@ -5,7 +5,6 @@ package keasubnet
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -47,15 +46,9 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (manage
 	}
 	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
 	desired.Adopt, desired.Spare = rivals.Adoption(samePrefix(mg))
-	desired.NoCreate = !allows(mg, xpv2.ManagementActionCreate)
+	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
 	return &external{scope: scope, desired: desired, rivals: rivals, recorder: c.recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
-}
-
-// allows reports whether the management policies allow an action. An empty list of policies reaches
-// the external client only if management policies are disabled.
-func allows(mg *v1alpha1.KeaSubnet, action xpv2.ManagementAction) bool {
-	return len(mg.GetManagementPolicies()) == 0 || lifecycle.Allows(mg, action)
 }
 
 // samePrefix returns a function that reports whether another KeaSubnet names the prefix of mg.
@@ -85,13 +78,14 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed
 		return managed.ExternalObservation{}, err
 	}
 	lifecycle.SetRetained(mg, p.Retained)
+	noteSettingsInKea(mg, p)
 	missing := p.Observed == nil && p.State == subnet.Pending
 	if missing && !e.desired.ObserveOnly {
 		if err := e.scope.CheckNew(); err != nil {
 			return managed.ExternalObservation{}, err
 		}
 	}
-	mayUpdate := allows(mg, xpv2.ManagementActionUpdate)
+	mayUpdate := lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 	mayWrite := p.Observed != nil && mayUpdate || p.Observed == nil && !e.desired.NoCreate
 	if mayWrite && (len(p.Steps) > 0 || subnet.InfoOf(p.State).Retried) {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
@@ -202,8 +196,6 @@ func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 }
 
 func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
-	if slices.ContainsFunc(p.LostOptions, func(name string) bool { return !slices.Contains(e.desired.LostOptions, name) }) {
-		e.recorder.Event(mg, lifecycle.ContentLost(lossMessage(p.LostOptions)))
-	}
+	lifecycle.ReportLosses(e.recorder, mg, "subnet", e.desired.LostOptions, p.LostOptions)
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

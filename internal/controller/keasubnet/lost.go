@@ -6,14 +6,9 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
-
-// lossMessage returns the warning about options that a subnet was restored without.
-func lossMessage(names []string) string {
-	return "the subnet was restored without " + strings.Join(names, " and ") + ", whose content Kea does not return: " +
-		"set the data in spec.forProvider.optionData, or list the option there with neverSend: true if clients do not need it"
-}
 
 // withLossWarning returns the warnings of a plan, preceded by the warning about lost options. That
 // warning comes first so that the length limit of the condition cannot cut it off.
@@ -21,7 +16,7 @@ func withLossWarning(p subnet.Plan) []subnet.Warning {
 	if len(p.LostOptions) == 0 {
 		return p.Warnings
 	}
-	loss := subnet.Warning{Reason: string(v1alpha1.ReasonOptionProblem), Message: lossMessage(p.LostOptions)}
+	loss := subnet.Warning{Reason: string(v1alpha1.ReasonOptionProblem), Message: lifecycle.LossMessage("subnet", p.LostOptions)}
 	return append([]subnet.Warning{loss}, p.Warnings...)
 }
 

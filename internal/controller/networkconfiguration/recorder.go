@@ -13,7 +13,8 @@ import (
 // Reasons of events about a NetworkConfiguration.
 const (
 	// reasonNetworkGuess means that spec.networkNamespaceName is not set and several
-	// NetworkNamespaces match, so the provider chose one. Set spec.networkNamespaceName.
+	// NetworkNamespaces match, so the provider chose one. Set spec.networkNamespaceName, or follow the
+	// event's message if the machine's interfaces are in different networks.
 	reasonNetworkGuess event.Reason = "SeveralNetworkNamespaces"
 	// reasonMisconfigured means that the NetworkConfiguration or its NetworkNamespace has a missing
 	// or invalid value. Correct the field or annotation that the event names.

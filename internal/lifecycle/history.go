@@ -15,11 +15,17 @@ import (
 func HistoryOf(r Resource, state CreationState) ownership.History {
 	// A resource from a backup has the external-create-pending annotation of its original.
 	copied := state == CreationStarted && meta.GetExternalCreatePending(r).Before(r.GetCreationTimestamp().Time)
-	h := ownership.History{New: state < CreationStarted || copied}
-	if list := r.GetAnnotations()[v1alpha1.AnnotationKeyRetainedFields]; list != "" {
+	list, recorded := r.GetAnnotations()[v1alpha1.AnnotationKeyRetainedFields]
+	h := ownership.History{New: state < CreationStarted && !recorded || copied}
+	if list != "" {
 		h.Retained = strings.Split(list, ",")
 	}
 	return h
+}
+
+// AssumeOwnMarker gives a resource without a status the history of the resource that wrote the marker.
+func AssumeOwnMarker(r Resource) {
+	meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyRetainedFields: ""})
 }
 
 // SetRetained records History.Retained. Call it in Observe, so that the finalizer's patch saves the

@@ -77,10 +77,13 @@ func (o Options) inferCluster(ctx context.Context, items []*item) (others []life
 		if m.Cluster != cluster {
 			continue
 		}
-		switch r := planned[m.key()].(type) {
-		case nil:
+		r := planned[m.key()]
+		if r == nil {
 			others = append(others, m.placeholder())
-		case *v1alpha1.KeaSubnet:
+			continue
+		}
+		lifecycle.AssumeOwnMarker(r)
+		if r, ok := r.(*v1alpha1.KeaSubnet); ok {
 			// The stored status would identify a subnet whose prefix the manifest widens.
 			if prefix := prefixOf(r); prefix.Bits() < m.subnet.Prefix.Bits() && prefix.Overlaps(m.subnet.Prefix) {
 				r.Status.AtProvider.SubnetID, r.Status.AtProvider.Subnet = new(int64(m.subnet.ID)), m.subnet.Prefix.String()

@@ -82,6 +82,8 @@ type Desired struct {
 	// WasReserved means that Kea had the resource's reservation at the last observation. An
 	// unmarked reservation then belongs to this resource.
 	WasReserved bool
+	// History selects the fields in the marker that are reset if the desired state omits them.
+	History ownership.History
 	// Begun means that a write to Kea has been started for the resource at least once.
 	Begun bool
 	// Abandon names servers that a deletion does not wait for.

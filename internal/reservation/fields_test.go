@@ -70,10 +70,10 @@ func TestDecideFields(t *testing.T) {
 			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
 		},
 		"TakenOver": {
-			reason:   "What the former owner managed and this one does not is reset.",
+			reason:   "A field that only the former owner managed keeps its value.",
 			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(vm02, "hostname")},
 			change:   adopt,
-			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), NextServer: "10.0.0.7", UserContext: marked(me)},
+			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), Hostname: "theirs", NextServer: "10.0.0.7", UserContext: marked(me)},
 		},
 	}
 	for name, tc := range cases {

@@ -28,7 +28,7 @@ func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desir
 	r.SubnetID, r.Identifier = subnetID, desired.Device
 	r.SetAddresses(addresses...)
 
-	before := ownership.ManagedFields(&base)
+	before := desired.History.Managed(base.UserContext, owner)
 	var manages []string
 	for _, f := range r.TextFields() {
 		switch want := desired.Texts[f.Name]; {
@@ -53,6 +53,23 @@ func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desir
 	manages = append(manages, option.Marks(r.OptionData, desired.OptionData)...)
 	r.UserContext = ownership.WithMark(r.UserContext, owner, manages)
 	return r
+}
+
+// retained returns the fields that only a predecessor has managed, according to all copies of the
+// reservation that a plan can start from.
+func retained(views []View, desired Desired, owner ownership.Owner) []string {
+	history, base := desired.History, kea.Reservation{}
+	for _, v := range views {
+		for _, r := range []*kea.Reservation{v.Former, v.Tombstone, v.Host} {
+			if r != nil {
+				history, base = history.Observing(r.UserContext, owner), *r
+			}
+		}
+	}
+	if len(history.Retained) == 0 {
+		return nil
+	}
+	return history.RetainedBeside(ownership.ManagedIn(merged(base, base.SubnetID, nil, desired, owner).UserContext))
 }
 
 // settled returns want with Kea's value in each managed field that still equals what Kea once

@@ -42,6 +42,8 @@ type Observation struct {
 	Unattributed *kea.Lease
 	// LostOptions names the opaque options that the reservation was restored without.
 	LostOptions []string
+	// Retained is History.Retained for the next observation.
+	Retained []string
 	// OptionWarnings describe desired options that have no effect.
 	OptionWarnings []string
 	// Shortage counts the addresses in use if the allocation found no free address.
@@ -61,8 +63,10 @@ type ServerLease struct {
 func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o := Observation{Plan: Decide(views, desired, owner)}
 	if o.State == NotAllowed {
+		o.Retained = desired.History.Retained
 		return o
 	}
+	o.Retained = retained(views, desired, owner)
 	if o.State == NoFreeAddress {
 		o.Shortage = desired.Offer.Shortage
 	}

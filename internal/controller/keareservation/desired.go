@@ -25,7 +25,7 @@ func desiredOf(mg lifecycle.Resource) (reservation.Desired, error) {
 	}
 	desired.Adopt, desired.Abandon = lifecycle.Adopts(mg), lifecycle.Abandoned(mg)
 	desired.Begun, desired.Accepted, desired.LastObserved = hasBegun(mg), acceptedOf(mg), lastObservedOf(mg)
-	desired.LostOptions = convert.StatusOf(mg).LostOptions
+	desired.LostOptions, desired.History = convert.StatusOf(mg).LostOptions, lifecycle.HistoryOf(mg, creationStateOf(mg))
 	desired.SetPublished(convert.StatusOf(mg).Addresses())
 	// A resource that was restored from a backup has no status, but its address is long established.
 	isNew := !meta.GetExternalCreatePending(mg).IsZero() && !lifecycle.IsRestored(mg)

@@ -81,6 +81,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	if o.State == reservation.NotAllowed {
 		e.stopWaiting(mg)
 	}
+	lifecycle.SetRetained(mg, o.Retained)
 	found := exists(mg, o, e.last)
 	if !found && !lifecycle.ObserveOnly(mg) {
 		if err := e.scope.CheckNew(); err != nil {

@@ -232,7 +232,7 @@ func Owners(set *servers.Set, desired reservation.Desired) []string {
 	for _, s := range set.All() {
 		names = append(names, s.Name)
 	}
-	return set.Mirror.Owners(names, mirror.Query{Device: desired.Device, Subnet: desired.SubnetOn})
+	return set.Mirror.Owners(names, mirror.Query{Device: desired.Device, Subnet: desired.SubnetOn}, desired.Grant.FormerClusters)
 }
 
 // key returns the device's key on the server of a view.

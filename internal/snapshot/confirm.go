@@ -29,6 +29,9 @@ func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings m
 			delete(doubtful, kea.TargetDatabase)
 		}
 	}
+	if !settings.Database && (had || r.DatabaseLost()) && r.databaseRemoved(ctx) {
+		delete(doubtful, kea.TargetDatabase)
+	}
 	for place, keys := range doubtful {
 		for _, k := range keys {
 			if err := r.confirmGone(ctx, kea.Store{Server: r.name, Place: place}, k); err != nil {

@@ -202,6 +202,18 @@ func (s *Source) CheckDatabase(ctx context.Context) error {
 	return err
 }
 
+// databaseRemoved reports whether Kea confirms that its configuration no longer has a hosts-database.
+// The database then does not count as lost.
+func (s *Source) databaseRemoved(ctx context.Context) bool {
+	if !errors.Is(s.CheckDatabase(ctx), ErrNoDatabase) {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.databaseCheck = databaseCheck{}
+	return true
+}
+
 // DatabaseLost reports whether the latest CheckDatabase failed.
 func (s *Source) DatabaseLost() bool {
 	s.mu.RLock()

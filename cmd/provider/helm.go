@@ -33,7 +33,7 @@ import (
 // helmCommands are the commands that the Helm chart runs.
 type helmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaReservation6s, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaReservation6s, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
 }
 
 // applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.
@@ -97,7 +97,8 @@ func forEachCRD(f func(*unstructured.Unstructured) error) error {
 
 // removeFinalizersCommand is the chart's post-delete hook. Uninstalling the chart leaves
 // KeaReservations, KeaSubnets and provider configurations in place, and their finalizers would
-// block deletion once the provider is gone.
+// block deletion once the provider is gone. After a Crossplane Provider was deleted, it keeps the next
+// provider from deleting their objects from Kea.
 type removeFinalizersCommand struct {
 	Namespace string `required:"" env:"POD_NAMESPACE" help:"Namespace in which the provider was installed."`
 }
@@ -123,13 +124,7 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 	if client.IgnoreNotFound(err) != nil && !kerrors.IsForbidden(err) { // Older charts' roles do not allow this request.
 		return fmt.Errorf("cannot check whether the provider's Deployment in the namespace %s exists: %w", namespace, err)
 	}
-	// A running provider would add the finalizers again.
-	err = wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
-		pods := &corev1.PodList{}
-		err := c.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{"app.kubernetes.io/name": "provider-kea"})
-		return err == nil && len(pods.Items) == 0, err
-	})
-	if err != nil {
+	if err = awaitPodsExited(ctx, c, namespace); err != nil {
 		return fmt.Errorf("cannot confirm that the provider's pods in the namespace %s have exited: %w", namespace, err)
 	}
 	for gvk, finalizer := range map[schema.GroupVersionKind]string{
@@ -151,6 +146,29 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 		return fmt.Errorf("cannot delete the leader election Lease: %w", err)
 	}
 	return nil
+}
+
+// awaitPodsExited waits until the namespace has no pod of the chart or of the Crossplane package. A
+// running provider would add the finalizers again.
+func awaitPodsExited(ctx context.Context, c client.Client, namespace string) error {
+	var awaited string
+	return wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
+		for _, label := range []string{"app.kubernetes.io/name", "pkg.crossplane.io/provider"} {
+			pods := &corev1.PodList{}
+			if err := c.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{label: "provider-kea"}); err != nil {
+				return false, err
+			}
+			if len(pods.Items) == 0 {
+				continue
+			}
+			if name := pods.Items[0].Name; name != awaited {
+				awaited = name
+				_, _ = fmt.Fprintf(os.Stderr, "Waiting for the provider's pod %s/%s to exit.\n", namespace, name)
+			}
+			return false, nil
+		}
+		return true, nil
+	})
 }
 
 // removeFinalizer removes a finalizer from all objects of a kind. It lists the objects in pages

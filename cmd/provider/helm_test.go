@@ -158,6 +158,16 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	if diff := cmp.Diff(before, finalizers()); diff != "" {
 		t.Errorf("removeFinalizers(...) while the provider runs: -want, +got:\n%s", diff)
 	}
+	// A pod of the Crossplane package has another label.
+	pod.Labels = map[string]string{"pkg.crossplane.io/provider": "provider-kea"}
+	if err := c.Update(t.Context(), pod); err != nil {
+		t.Fatal(err)
+	}
+	soon, cancel = context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if err := removeFinalizers(soon, c, "default"); err == nil {
+		t.Error("removeFinalizers(...) does not wait for the pod of the Crossplane package")
+	}
 	if err := c.Delete(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,7 @@ func TestProvider(t *testing.T) {
 		{"Protected", "A ClusterUsage keeps the Provider from being deleted by mistake.", protected},
 		{"ChartRefuses", "The Helm chart is not installed beside the package.", chartRefuses},
 		{"Reinstall", "A Provider that was deleted alone and installed again has lost nothing, and written nothing.", reinstall},
-		{"DeletedByMistake", "One that was deleted with all it has made hangs nowhere once it is back, and machines have their addresses.", deletedByMistake},
+		{"DeletedByMistake", "The documented recovery of a deleted Provider keeps every subnet and reservation in Kea.", deletedByMistake},
 		{"Uninstall", "What is documented leaves nothing behind.", uninstall},
 		{"ChartHelm3", "Without Crossplane, the same image is installed, upgraded and removed with Helm, which takes nothing from Kea.", helm3.chart},
 		{"ChartHelm4", "The chart also works with Helm 4.", helm4.chart},

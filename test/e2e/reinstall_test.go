@@ -6,17 +6,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -73,15 +78,18 @@ func (w *world) deleteLeftRevisions(t *testing.T) {
 	}
 }
 
-// deletedByMistake deletes the Provider with everything that it has made, which
-// Kubernetes begins and cannot end: nobody is left who would take the reservations
-// out of Kea.
+// deletedByMistake deletes the Provider, and with it the CRDs and all resources. The documented recovery
+// must not change a subnet or reservation in Kea.
 func deletedByMistake(t *testing.T, w *world) {
+	const namespace = "recovered"
+	networkNamespace(t, namespace, `kea.crossplane.io/allocate: "true"`)
+	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {"ipv4Prefix": "10.70.0.0/24"}}`)
+	kubectl(t, "-n", namespace, "annotate", "networknamespace", "network", "kea.crossplane.io/subnet=managed")
+	networkConfiguration(t, namespace, machine, "00:02:12:34:70:01")
+	w.awaitMachine(t, namespace, machine)
+	subnets := w.subnets(t)
 	before, old, last := w.state(t), w.uids(t), w.thePod(t)
-	config := &v1alpha1.ClusterProviderConfig{}
-	if err := w.client.Get(t.Context(), client.ObjectKey{Name: "default"}, config); err != nil {
-		t.Fatal(err)
-	}
+
 	kubectl(t, "delete", providers, providerName)
 	w.awaitGone(t, pod, client.ObjectKeyFromObject(last))
 	apply(t, file(t, "_output", "install.yaml"))
@@ -93,41 +101,50 @@ func deletedByMistake(t *testing.T, w *world) {
 		return nil
 	})
 	documented(t, "repair")
+	testenv.Eventually(t, "Kubernetes to delete the CRDs of the old revision", func(context.Context) error {
+		if left := kubectl(t, "get", "crds", "-o", "jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}"); left != "" {
+			return errors.New(left)
+		}
+		return nil
+	})
 	kubectl(t, "annotate", "providerrevisions.pkg.crossplane.io", "--all", "e2e=now") // a user would wait a minute until Crossplane looks again
 	w.awaitHealthy(t)
-	testenv.Eventually(t, "a new ClusterProviderConfig", func(ctx context.Context) error {
-		w.configure(t)
-		pc := &v1alpha1.ClusterProviderConfig{}
-		err := w.client.Get(ctx, client.ObjectKey{Name: "default"}, pc)
-		if err == nil && pc.UID == config.UID {
-			err = errors.New("it is still the old one")
-		}
-		return err
-	})
-	testenv.Eventually(t, "the machine's KeaReservations to be made anew", func(context.Context) error {
+	w.configure(t)
+	w.reservePlain(t)
+	testenv.Eventually(t, "the machines to have new KeaReservations", func(context.Context) error {
 		now := w.uids(t)
 		for uid := range old {
 			delete(now, uid)
 		}
-		if len(now) != 2 {
-			return fmt.Errorf("%d are new, and not 2", len(now))
+		if len(now) != 4 {
+			return fmt.Errorf("%d KeaReservations are new, want 3 of the machines and the one that was applied", len(now))
 		}
 		return nil
 	})
-	// The machine's status can still be Ready from before the deletion, so wait for Kea itself.
-	testenv.Eventually(t, "Kea to contain the machine's reservations again", func(ctx context.Context) error {
-		after, err := w.look(ctx)
+	w.awaitCondition(t, v1alpha1.KeaSubnetGroupVersionKind, client.ObjectKey{Namespace: namespace, Name: "network"}, string(v1alpha1.TypeReplicated), corev1.ConditionTrue)
+	kubectl(t, "wait", "keareservations", "--all", "--all-namespaces", "--for=condition=Ready", "--timeout=2m")
+	if diff := cmp.Diff(before.Reservations, w.state(t).Reservations) + cmp.Diff(subnets, w.subnets(t)); diff != "" {
+		t.Errorf("Kea's reservations and subnets: -before, +after:\n%s", diff)
+	}
+	kubectl(t, "delete", "namespace", namespace, "--timeout=2m")
+}
+
+// subnets returns Kea's subnets without their ownership markers.
+func (w *world) subnets(t *testing.T) (out []string) {
+	t.Helper()
+	all, err := w.at.Subnets(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range all {
+		config, err := w.at.SubnetConfig(t.Context(), s.ID)
 		if err != nil {
-			return err
+			t.Fatal(err)
 		}
-		for _, mac := range []string{eth0, eth1} {
-			if diff := cmp.Diff(before.Reservations[mac], after.Reservations[mac]); diff != "" {
-				return fmt.Errorf("the reservation of %s: -before, +after:\n%s", mac, diff)
-			}
-		}
-		return nil
-	})
-	w.awaitMachine(t, machines, "fleet")
+		delete(config.UserContext, kea.MarkerKey)
+		out = append(out, config.Members().String())
+	}
+	return out
 }
 
 // uids tells the KeaReservations that there are from those that had their names.
@@ -183,6 +200,13 @@ func documented(t *testing.T, task string) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", commands)
 	cmd.Dir = testenv.Root()
+	if strings.Contains(commands, " provider ") {
+		dir := t.TempDir()
+		if err := os.Symlink(filepath.Join(cmd.Dir, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), filepath.Join(dir, "provider")); err != nil {
+			t.Fatal(err)
+		}
+		cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
+	}
 	out, err := cmd.CombinedOutput()
 	t.Log("\n" + string(out))
 	if err != nil {

@@ -20,7 +20,7 @@ type restartCase func(*suite) (whileStopped, afterStart func())
 // newLifecycleCluster starts a cluster with all kinds, but no provider.
 func newLifecycleCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c := newEmptyCluster(t, allCRDs...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
 	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
 	return c

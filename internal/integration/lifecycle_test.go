@@ -31,6 +31,7 @@ func TestLifecycle(t *testing.T) {
 		"OpaqueOptionLost":  testOpaqueOptionLost,
 		"RenameCreateFirst": testRenameCreateFirst,
 		"RenameDeleteFirst": testRenameDeleteFirst,
+		"Recreated":         testRecreated,
 		"Drift":             testDrift,
 		"RestartBeforeSave": testRestartBeforeSave,
 		"Refusal":           testRefusal,
@@ -210,6 +211,25 @@ func testRenameDeleteFirst(s *suite) {
 	s.kea.Restart(s.t)
 	s.eventually(adoptedBy(after, secondFile))
 	awaitDependent()
+}
+
+// A resource that is recreated under the same name resets no field of its predecessor, even if it only
+// observes the object at first. It resets a field that its own spec has set.
+func testRecreated(s *suite) {
+	omitBootFile := fmt.Sprintf(`{"forProvider":{%q:null}}`, s.bootFileSpec)
+	s.deleteAndWait(s.addReady("web", policies(withoutDelete...)))
+	r := s.add("web", paused("true"), policies(observe...))
+	s.patchSpec(r, omitBootFile)
+	s.update(r, paused("false"))
+	s.await(r, isReady, isSynced)
+	s.update(r, policies(xpv2.ManagementActionAll))
+	s.await(r, isReady, isSynced)
+	s.stays(ownedBy(r, firstFile))
+
+	s.update(r, bootFile(secondFile))
+	s.eventually(ownedBy(r, secondFile))
+	s.patchSpec(r, omitBootFile)
+	s.eventually(ownedBy(r, ""))
 }
 
 // Every change in Kea is repaired, also while the provider writes other objects.

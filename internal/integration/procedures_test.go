@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// A procedure is a task in the manual that changes a cluster or Kea.
+type procedure struct {
+	name string
+	// page and heading locate the instructions in docs.
+	page, heading string
+	steps         func(*site)
+	// changes lists the entries that must change, with a part of their new values. Nothing else may change.
+	changes siteState
+
+	// disruptive means that the steps stop the provider or affect the whole cluster.
+	disruptive bool
+	// unmanaged means that the site is not managed after the steps.
+	unmanaged bool
+}
+
+var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, printer: removed, guest: removed}
+
+// procedures are in the order in which the disruptive ones run. Those that delete CRDs come last, because
+// the garbage collector needs up to 30 seconds to find a recreated CRD.
+var procedures = []procedure{
+	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
+	{name: "RenameReservation", page: "reservations.md", heading: "Renaming a KeaReservation", steps: renamePrinter},
+	{
+		name: "SwapAddresses", page: "reservations.md", heading: "Swapping two addresses", steps: swapAddresses,
+		changes: siteState{printer: `"ip-address":"10.70.0.5"`, vm2: "is offered 10.70.0.2 "},
+	},
+	{name: "RenameSubnet", page: "subnets.md", heading: "Adopting an existing subnet", steps: func(s *site) { renameSubnet(s) }},
+	{name: "UndoSubnetDeletion", page: "subnets.md", heading: "Deletion", steps: undoSubnetDeletion},
+	{name: "DeleteSubnetWithLeases", page: "subnets.md", heading: "Deletion", steps: deleteSubnetWithLeases, changes: noNetwork},
+	{name: "DeleteSubnetAfterLeases", page: "subnets.md", heading: "Deletion", steps: deleteSubnetAfterLeases, changes: noNetwork},
+	{name: "DeleteGeneratedSubnet", page: "vitistack.md", heading: "Subnets", steps: deleteGeneratedSubnet, changes: siteState{siteSubnet: `"comment":"edited"`}},
+	{name: "RecreateNetwork", page: "vitistack.md", heading: "Subnets", steps: recreateNetwork},
+	{name: "DeleteGeneratedReservations", page: "vitistack.md", heading: "Deleting generated KeaReservations", steps: deleteGeneratedReservations},
+	{
+		name: "AllocateBeforeBoot", page: "vitistack.md", heading: "Addresses before the first boot", steps: allocateBeforeBoot,
+		changes: siteState{mac: "is offered 10.70.0."},
+	},
+	{
+		name: "WidenNetwork", page: "reservations.md", heading: "Resizing the subnet", steps: widenNetwork,
+		changes: siteState{siteSubnet: "10.70.0.4-10.70.1.254"},
+	},
+	{
+		name: "MoveMachines", page: "vitistack.md", heading: "Changing a machine's address or network", steps: moveMachines,
+		changes: siteState{"subnet 172425344": "10.71.0.4-10.71.0.254", vm1: "is offered 10.71.0.4 ", vm2: "is offered 10.71.0.5 "},
+	},
+	{name: "EnlargePool", page: "operations.md", heading: "When a subnet is nearly full", steps: enlargePool, changes: siteState{siteSubnet: "10.70.0.3-10.70.0.254"}},
+	{name: "KeepOrphan", page: "operations.md", heading: "Keeping an orphan", steps: keepOrphan},
+	{name: "DeleteOrphan", page: "operations.md", heading: "Deleting an orphan", steps: deleteOrphan, changes: siteState{printer: removed}},
+	{name: "KeepOrphanedSubnet", page: "operations.md", heading: "Orphaned subnets", steps: keepOrphanedSubnet},
+	{name: "UndoConfigDeletion", page: "configuration.md", heading: "Deletion", steps: undoConfigDeletion},
+	{name: "EnableConfigWrite", page: "configuration.md", heading: "Surviving a Kea restart", steps: enableConfigWrite},
+	{name: "EnableAndDisableDHCPv6", page: "configuration.md", heading: "DHCPv6 servers", steps: enableAndDisableDHCPv6},
+	{name: "AddAndRemoveServer", page: "several-servers.md", heading: "Adding, replacing or removing a server", steps: addAndRemoveServer},
+	{name: "ReplaceServer", page: "several-servers.md", heading: "Adding, replacing or removing a server", steps: replaceServer},
+	{name: "AbandonServer", page: "several-servers.md", heading: "Completing a blocked deletion", steps: abandonServer, changes: siteState{printer: removed}},
+	{name: "MoveToDatabaseAndBack", page: "several-servers.md", heading: "Moving reservations between memory and a database", steps: moveToDatabaseAndBack},
+
+	{name: "Rebuild", page: "operations.md", heading: "Rebuilding a cluster", steps: rebuild, disruptive: true},
+	{name: "RebuildAfterReplacements", page: "operations.md", heading: "Rebuilding a cluster", steps: rebuildAfterReplacements, disruptive: true},
+	{name: "MoveToAnotherCluster", page: "operations.md", heading: "Moving to another cluster", steps: moveToAnotherCluster, disruptive: true},
+	{name: "MoveOneMachine", page: "operations.md", heading: "Moving to another cluster", steps: moveOneMachine, disruptive: true},
+	{name: "MoveToAnotherShard", page: "operations.md", heading: "Several processes", steps: moveToAnotherShard, disruptive: true},
+	{name: "RestoreEtcd", page: "operations.md", heading: "Restoring an etcd backup", steps: restoreEtcd, disruptive: true},
+	{name: "RestoreWithOwnerReferences", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreWithOwnerReferences, disruptive: true},
+	{name: "RestoreWithoutOwnerReferences", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreWithoutOwnerReferences, disruptive: true},
+	{name: "RestoreLostAdoptedSubnet", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreLostAdoptedSubnet, disruptive: true},
+	{name: "RemoveSubnetFinalizer", page: "subnets.md", heading: "Deletion", steps: removeSubnetFinalizer, disruptive: true},
+	{name: "RemoveHelmRelease", page: "install.md", heading: "Removing only the Helm release", steps: removeHelmRelease, disruptive: true},
+	{name: "RollBackAndInstall", page: "install.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall, disruptive: true},
+	{name: "ProviderDeletedByMistake", page: "install.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake, disruptive: true},
+	{name: "Uninstall", page: "install.md", heading: "Uninstalling", steps: uninstall, changes: noNetwork, disruptive: true, unmanaged: true},
+}
+
+// TestProcedures follows each procedure of the manual on a new site, and compares Kea's subnets,
+// reservations and offers before and after. The steps that need Crossplane or Helm are imitated here,
+// and the end-to-end test runs them with those programs.
+func TestProcedures(t *testing.T) {
+	t.Parallel()
+	for _, p := range procedures {
+		if !p.disruptive {
+			t.Run(p.name, func(t *testing.T) {
+				t.Parallel()
+				p.check(t, nil)
+			})
+		}
+	}
+	t.Run("Disruptive", func(t *testing.T) {
+		t.Parallel()
+		own := newEmptyCluster(t, allCRDs...)
+		own.kubeconfig = own.plane.Kubeconfig
+		for _, p := range procedures {
+			if p.disruptive {
+				t.Run(p.name, func(t *testing.T) {
+					own.t = t
+					t.Cleanup(own.deleteAll) // The provider is stopped first.
+					own.start("--leader-election=false")
+					p.check(t, own)
+				})
+			}
+		}
+	})
+}
+
+func (p procedure) check(t *testing.T, own *cluster) {
+	if !regexp.MustCompile(`(?m)^#+ ` + regexp.QuoteMeta(p.heading) + `$`).MatchString(manualPage(t, p.page)) {
+		t.Errorf("docs/%s has no section %q: update the procedure", p.page, p.heading)
+	}
+	s := newSite(t, own)
+	var before siteState
+	testenv.Eventually(t, "Kea to be read", func(ctx context.Context) (err error) {
+		before, err = s.state(ctx)
+		return err
+	})
+	if want := "is offered 10.70.0.4 with [10 70 0 1] [10 0 0 53] vm1 00000fa0 bios.0"; !strings.HasSuffix(before[vm1], want) {
+		t.Fatalf("before the procedure, the first machine has %q, want %q", before[vm1], want)
+	}
+	p.steps(s)
+	if !p.unmanaged {
+		s.awaitManaged()
+	}
+	testenv.Eventually(t, "only the expected changes in Kea", func(ctx context.Context) error {
+		after, err := s.state(ctx)
+		if err != nil {
+			return err
+		}
+		return before.differences(after, p.changes)
+	})
+}

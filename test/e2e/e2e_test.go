@@ -23,6 +23,7 @@ func TestMain(m *testing.M) {
 // TestProvider is the life of an installation. Each step goes on where the one
 // before it has ended, so the first that fails is the last that runs.
 func TestProvider(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	t.Cleanup(func() { w.explain(t) })
 	// Crossplane takes half a minute for them, and the first steps do not need them.

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// storedSubnets has a subnet that the provider creates, a subnet that it adopts, and a reservation.
+const storedSubnets = `
+apiVersion: kea.crossplane.io/v1alpha1
+kind: ClusterProviderConfig
+metadata: {name: default}
+spec:
+  servers: [{name: kea1, url: URL4}]
+  snapshotInterval: 1s
+  # DHCP6
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaSubnet
+metadata: {name: created}
+spec:
+  forProvider:
+    subnet: 10.70.0.0/24
+    pools: [{first: 10.70.0.100, last: 10.70.0.200}]
+    optionData: [{name: routers, data: 10.70.0.1}]
+    validLifetime: 1h
+    bootFileName: removed.0
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaSubnet
+metadata: {name: adopted}
+spec: {forProvider: {subnet: 10.123.0.0/24}}
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {name: static}
+spec: {forProvider: {subnet: 10.70.0.0/24, hwAddress: "00:02:12:34:71:01", ipAddress: 10.70.0.10, bootFileName: removed.0}}
+`
+
+// storedIdentifiers has an allocated address under a client-id, and an IPv6 reservation under a DUID.
+const storedIdentifiers = `---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {name: allocated}
+spec: {forProvider: {subnet: 10.70.0.0/24, identifier: {type: client-id, value: "01:02:03:aa"}, allocate: {}}}
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation6
+metadata: {name: ipv6}
+spec:
+  forProvider: {subnet: "2001:db8:123::/64", identifier: {type: duid, value: "00:03:00:01:02:00:00:00:00:01"}, ipAddresses: ["2001:db8:123::50"], hostname: ipv6}
+`
+
+// TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
+// The step Upgrade of TestProvider covers the first version.
+func TestStoredData(t *testing.T) {
+	t.Parallel()
+	for commit, manifest := range map[string]string{
+		"7501b3e": storedSubnets,
+		"e15a08e": strings.Replace(storedSubnets, "# DHCP6", "dhcp6: {servers: [{name: kea1, url: URL6}]}", 1) + storedIdentifiers,
+	} {
+		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })
+	}
+}
+
+func upgradeStoredData(t *testing.T, commit, manifest string) {
+	build := exec.CommandContext(t.Context(), filepath.Join(testenv.Root(), "hack", "released"), "build", commit)
+	build.Stderr = os.Stderr
+	out, err := build.Output()
+	if err != nil {
+		t.Fatalf("cannot build the released version: %v", err)
+	}
+	tree, dir := strings.TrimSpace(string(out)), t.TempDir()
+	current, err := testenv.BuildProvider(dir, false)
+	kubeconfig := filepath.Join(dir, "kubeconfig")
+	if err := errors.Join(err, os.WriteFile(kubeconfig, testenv.StartControlPlane(t, filepath.Join(tree, "package", "crds")).Kubeconfig, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	run := func(stdin string, args ...string) {
+		t.Helper()
+		if _, err := tryKubectl(stdin, append(args, "--kubeconfig="+kubeconfig)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	await := func(state string) {
+		t.Helper()
+		run("", "wait", "managed", "--all", "--for="+state, "--timeout="+testenv.Patience.String())
+	}
+	kea4, kea6 := &world{kea: testenv.StartKea(t, testenv.KeaOptions{})}, &world{kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
+	content := keaContent(t, kea4.kea, kea6.kea)
+
+	stop := runProvider(t, filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), kubeconfig)
+	run(strings.NewReplacer("URL4", kea4.kea.URL, "URL6", kea6.kea.URL).Replace(manifest), "apply", "-f", "-")
+	await("condition=Replicated")
+	await("condition=Ready")
+	stop()
+	before, err := content(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	awaitContent := func(what, want string) {
+		t.Helper()
+		testenv.Eventually(t, what, func(ctx context.Context) error {
+			got, err := content(ctx)
+			if diff := cmp.Diff(want, got); err == nil && diff != "" {
+				err = errors.New("-want, +got:\n" + diff)
+			}
+			return err
+		})
+	}
+
+	from4, from6 := len(kea4.kea.Log()), len(kea6.kea.Log())
+	run("", "apply", "--server-side", "--force-conflicts", "-f", filepath.Join(testenv.Root(), "package", "crds"))
+	runProvider(t, current, kubeconfig)
+	run("", "annotate", "managed", "--all", "crossplane.io/reconcile-requested-at=upgraded")
+	await("jsonpath={.status.lastHandledReconcileAt}=upgraded")
+	await("condition=Ready")
+	if writes := append(kea4.writes(from4), kea6.writes(from6)...); len(writes) > 0 {
+		t.Errorf("the upgrade changes Kea:\n%s", strings.Join(writes, "\n"))
+	}
+
+	kea4.kea.Restart(t)
+	kea6.kea.Restart(t)
+	awaitContent("the restore of everything that the released version wrote", before)
+
+	for _, resource := range []string{"keasubnets/created", "keareservations/static"} {
+		run("", "patch", resource, "--type=merge", `--patch={"spec": {"forProvider": {"bootFileName": null}}}`)
+	}
+	testenv.Eventually(t, "the reset of a field that the released version managed", func(ctx context.Context) error {
+		got, err := content(ctx)
+		if err == nil && strings.Contains(got, "removed.0") {
+			err = errors.New(got)
+		}
+		return err
+	})
+}
+
+// runProvider runs a provider program until the test ends or stop is called.
+func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
+	t.Helper()
+	var log strings.Builder
+	cmd := exec.Command(program, "--metrics-bind-address=0", "--health-probe-bind-address=0")
+	cmd.Env, cmd.Stderr = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig), &log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	stop = sync.OnceFunc(func() {
+		_ = cmd.Process.Signal(syscall.SIGTERM)
+		_ = cmd.Wait()
+		if t.Failed() {
+			t.Logf("the provider's log:\n%s", &log)
+		}
+	})
+	t.Cleanup(stop)
+	return stop
+}
+
+// keaContent returns a function that describes the IPv4 subnets and all reservations, with their markers.
+func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (string, error) {
+	t.Helper()
+	at4, err4 := kea.NewClient(kea.Config{URL: dhcp4.URL})
+	at6, err6 := kea.NewClient(kea.Config{URL: dhcp6.URL, Family: kea.DHCPv6})
+	if err := errors.Join(err4, err6); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { at4.Close(); at6.Close() })
+	return func(ctx context.Context) (string, error) {
+		all := map[string]json.Marshaler{}
+		subnets, err := at4.Subnets(ctx)
+		for _, s := range subnets {
+			config, readErr := at4.SubnetConfig(ctx, s.ID)
+			all[s.Prefix.String()], err = config, errors.Join(err, readErr)
+		}
+		for _, at := range []*kea.Client{at4, at6} {
+			for page, err := range at.ReservationPages(ctx, 1000) {
+				if err != nil {
+					return "", err
+				}
+				for _, r := range page.Reservations() {
+					all[r.Identifier.String()] = r
+				}
+			}
+		}
+		text, marshalErr := json.MarshalIndent(all, "", " ")
+		return string(text), errors.Join(err, marshalErr)
+	}
+}

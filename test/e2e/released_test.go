@@ -62,7 +62,6 @@ metadata: {namespace: NAME, name: by-prefix, annotations: {kea.crossplane.io/ado
 spec:
   managementPolicies: ["*"]
   providerConfigRef: {kind: ClusterProviderConfig, name: NAME}
-  writeConnectionSecretToRef: {name: connection}
   forProvider:
     subnet: 10.123.0.0/24
     hwAddress: 00-02-12-34-62-AN
@@ -82,6 +81,14 @@ metadata: {namespace: NAME, name: by-id}
 spec:
   providerConfigRef: {kind: ProviderConfig, name: own}
   forProvider: {subnetId: 1, hwAddress: "00:02:12:34:62:bN", clientClasses: [], optionData: [], hostname: ""}
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {namespace: NAME, name: with-secret}
+spec:
+  providerConfigRef: {kind: ClusterProviderConfig, name: NAME}
+  writeConnectionSecretToRef: {name: connection}
+  forProvider: {subnet: 10.123.0.0/24, hwAddress: "00:02:12:34:62:0N", ipAddress: 10.123.0.3N}
 `
 
 // A tenancy is a namespace with everyField.
@@ -99,7 +106,7 @@ var (
 )
 
 func (n tenancy) manifest(w *world) string {
-	return strings.NewReplacer("NAME", n.name, "URL", w.kea.URL, "AN", "A"+n.number, "bN", "b"+n.number, "0N", "0"+n.number).Replace(everyField)
+	return strings.NewReplacer("NAME", n.name, "URL", w.kea.URL, "AN", "A"+n.number, "bN", "b"+n.number, "0N", "0"+n.number, "3N", "3"+n.number).Replace(everyField)
 }
 
 // make makes the tenancy and waits until its reservations are in Kea.
@@ -128,6 +135,7 @@ stringData: {tls.crt: %[4]q, tls.key: %[5]q}
 	w.wire.device(t, "00:02:12:34:62:b"+n.number).obtain()
 	w.awaitReserved(t, n.name, "by-prefix")
 	w.awaitReserved(t, n.name, "by-id")
+	w.awaitReserved(t, n.name, "with-secret")
 }
 
 // applyAgain applies the same manifests as their owner did, and fails if that is refused or changes something.

@@ -74,8 +74,12 @@ func (w *world) look(ctx context.Context) (state, error) {
 			return s, err
 		}
 		for _, o := range l.Items {
-			dropSecretWarning(&o)
 			var content any = o.Object
+			if _, set, _ := unstructured.NestedMap(o.Object, "spec", "writeConnectionSecretToRef"); set {
+				// The released version has no warning for this field, so the conditions differ.
+				observed, _, _ := unstructured.NestedMap(o.Object, "status", "atProvider")
+				content = []any{o.GetGeneration(), observed}
+			}
 			if kind.Kind == v1alpha1.ProviderConfigKind || kind.Kind == v1alpha1.ClusterProviderConfigKind {
 				// A pod that starts corrects the counts in the status, which are written with other changes only.
 				conditions, _, _ := unstructured.NestedSlice(o.Object, "status", "conditions")
@@ -85,21 +89,6 @@ func (w *world) look(ctx context.Context) (state, error) {
 		}
 	}
 	return s, nil
-}
-
-// dropSecretWarning removes the warning about spec.writeConnectionSecretToRef, which the released
-// version does not report, and the metadata that changes with it. Other resources stay as they are.
-func dropSecretWarning(o *unstructured.Unstructured) {
-	if _, set, _ := unstructured.NestedMap(o.Object, "spec", "writeConnectionSecretToRef"); !set {
-		return
-	}
-	conditions, _, _ := unstructured.NestedSlice(o.Object, "status", "conditions")
-	conditions = slices.DeleteFunc(conditions, func(c any) bool {
-		return c.(map[string]any)["reason"] == string(v1alpha1.ReasonNoConnectionDetails)
-	})
-	_ = unstructured.SetNestedSlice(o.Object, conditions, "status", "conditions")
-	o.SetResourceVersion("")
-	o.SetManagedFields(nil)
 }
 
 // writes are the lines of Kea's log, from an offset on, that tell of commands that do more than read.

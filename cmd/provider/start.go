@@ -219,7 +219,7 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	o6.Sets = families.DHCP6
 	lister6 := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, keareservation.TopicsOf)
 	reservations6 := keareservation.Setup(mgr, g, o6, lister6)
-	networknamespace.Setup(mgr, g, networknamespace.Options{
+	err = networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                log,
 		DefaultProviderConfig: defaultConfig,
 		StrictProvider:        c.Composition.strictProvider(c.settings),
@@ -228,6 +228,9 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 		Subnets:               subnets,
 		RateLimiter:           ratelimiter.NewController(),
 	})
+	if err != nil {
+		return err
+	}
 	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
 		Logger:                  log,
 		DefaultProviderConfig:   defaultConfig,

@@ -88,10 +88,13 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	Setup(mgr, g, Options{
+	err = Setup(mgr, g, Options{
 		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets,
 		Subnets: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil }),
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"golang.org/x/sync/errgroup"
 	"k8s.io/client-go/util/workqueue"
@@ -58,11 +57,12 @@ type Options struct {
 
 // Setup registers the controller with the gate, which runs it while the required CRDs and
 // permissions exist. Call Setup before the manager starts.
-func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
-	s := &starter{
-		Options: o, mgr: mgr, unread: newUnread(o.Sets),
-		events: network.NewRecorder(vitistack.NetworkNamespaceKind, event.NewAPIRecorder(mgr.GetEventRecorderFor(controllerName)), o.Logger), //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
+	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerName)
+	if err != nil {
+		return err
 	}
+	s := &starter{Options: o, mgr: mgr, unread: newUnread(o.Sets), events: network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger)}
 	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), gate.KeaSubnets
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.
 	subnets.Created = true
@@ -74,6 +74,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) {
 		},
 		Run: s.run,
 	})
+	return nil
 }
 
 // A starter starts the controller whenever its CRDs and permissions become available.

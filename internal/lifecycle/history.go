@@ -15,10 +15,11 @@ import (
 func HistoryOf(r Resource, state CreationState) ownership.History {
 	// A resource from a backup has the external-create-pending annotation of its original.
 	copied := state == CreationStarted && meta.GetExternalCreatePending(r).Before(r.GetCreationTimestamp().Time)
-	list, recorded := r.GetAnnotations()[v1alpha1.AnnotationKeyRetainedFields]
-	h := ownership.History{New: state < CreationStarted && !recorded || copied}
-	if list != "" {
+	h := ownership.History{New: state < CreationStarted || copied}
+	if list, annotated := r.GetAnnotations()[v1alpha1.AnnotationKeyRetainedFields]; list != "" {
 		h.Retained = strings.Split(list, ",")
+	} else if annotated {
+		h.New = false // See AssumeOwnMarker.
 	}
 	return h
 }

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 	"github.com/vitistack/provider-kea/internal/vitistack"
 )
@@ -237,6 +238,30 @@ func restoreLostAdoptedSubnet(s *site) {
 		s.t.Errorf("Kea has the subnets %v, want only the hand-made subnet: %v", subnets, err)
 	}
 	edit(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider = settings })
+}
+
+// migrateFromKeaOperator starts from the state that kea-operator leaves: Kea has the network's subnet and
+// reservations without ownership markers, and the cluster has only VitiStack's objects.
+func migrateFromKeaOperator(s *site) {
+	ctx, id := s.t.Context(), uint32(*s.keaSubnet().Status.AtProvider.SubnetID)
+	s.loseResources()
+	config, err := s.at.SubnetConfig(ctx, id)
+	hosts, hostsErr := s.at.ReservationsIn(ctx, id)
+	config.UserContext = nil
+	errs := []error{err, hostsErr, s.at.UpdateSubnet(ctx, config)}
+	for _, h := range hosts {
+		h.UserContext = nil
+		errs = append(errs, s.at.UpdateReservation(ctx, kea.TargetMemory, h))
+	}
+	if err := errors.Join(errs...); err != nil {
+		s.t.Fatal(err)
+	}
+	s.applyManifests()
+	plan := "provider plan --provider-config=ClusterProviderConfig/" + s.namespace
+	s.run(fmt.Sprintf("KEA_URL=%s provider doctor\n%s || [ $? = 1 ]", s.kea.URL, plan)) // Status 1 means pending changes.
+	s.startProvider()
+	s.awaitManaged()
+	s.run(plan + " | grep 'No changes'")
 }
 
 // removeSubnetFinalizer ends the deletion of the generated KeaSubnet before the provider can replace it.

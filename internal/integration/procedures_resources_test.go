@@ -24,6 +24,21 @@ var (
 
 func adoptCamera(s *site) { s.create(s.reservation("camera", params{HWAddress: camera})) }
 
+func importHandMade(s *site) {
+	s.run(fmt.Sprintf("provider import --provider-config=ClusterProviderConfig/%[1]s --namespace=%[1]s > kea.yaml\nkubectl apply -f kea.yaml", s.namespace))
+	s.reservationOf(camera)
+}
+
+func revokeAccess(s *site) {
+	n := s.keaSubnet()
+	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		spec.Access = []v1alpha1.Access{{Subnets: []string{"10.64.0.0/16"}}}
+	})
+	for _, r := range []conditioned{n, s.reservationOf(vm1), s.reservationOf(printer)} {
+		s.await(r, notReady(v1alpha1.ReasonNotAllowed, "")...)
+	}
+}
+
 func renamePrinter(s *site) {
 	renamed := s.reservation("renamed", params{Subnet: sitePrefix, HWAddress: printer})
 	s.create(renamed)

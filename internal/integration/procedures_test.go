@@ -32,6 +32,8 @@ var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, print
 // the garbage collector needs up to 30 seconds to find a recreated CRD.
 var procedures = []procedure{
 	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
+	{name: "Import", page: "cli.md", heading: "provider import", steps: importHandMade},
+	{name: "RevokeAccess", page: "tenants.md", heading: "Restricting subnets", steps: revokeAccess, unmanaged: true},
 	{name: "RenameReservation", page: "reservations.md", heading: "Renaming a KeaReservation", steps: renamePrinter},
 	{
 		name: "SwapAddresses", page: "reservations.md", heading: "Swapping two addresses", steps: swapAddresses,
@@ -77,6 +79,7 @@ var procedures = []procedure{
 	{name: "RestoreWithOwnerReferences", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreWithOwnerReferences, disruptive: true},
 	{name: "RestoreWithoutOwnerReferences", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreWithoutOwnerReferences, disruptive: true},
 	{name: "RestoreLostAdoptedSubnet", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreLostAdoptedSubnet, disruptive: true},
+	{name: "MigrateFromKeaOperator", page: "kea-operator.md", heading: "Migrate an installation", steps: migrateFromKeaOperator, disruptive: true},
 	{name: "RemoveSubnetFinalizer", page: "subnets.md", heading: "Deletion", steps: removeSubnetFinalizer, disruptive: true},
 	{name: "RemoveHelmRelease", page: "install.md", heading: "Removing only the Helm release", steps: removeHelmRelease, disruptive: true},
 	{name: "RollBackAndInstall", page: "install.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall, disruptive: true},

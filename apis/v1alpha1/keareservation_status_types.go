@@ -145,6 +145,11 @@ type KeaReservationObservation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
+	// LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+	// metadata.generation of the spec that the reservation matched.
+	// +optional
+	LostAtGeneration int64 `json:"lostAtGeneration,omitempty"`
+
 	// LostOptions names the options that the reservation was restored without, because Kea does not
 	// return their content.
 	// +optional

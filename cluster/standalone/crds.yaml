@@ -1779,6 +1779,12 @@ spec:
                         description: IPAddress is the leased IPv6 address.
                         type: string
                     type: object
+                  lostAtGeneration:
+                    description: |-
+                      LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+                      metadata.generation of the spec that the reservation matched.
+                    format: int64
+                    type: integer
                   lostOptions:
                     description: |-
                       LostOptions names the options that the reservation was restored without, because Kea does not
@@ -2552,6 +2558,12 @@ spec:
                         description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
+                  lostAtGeneration:
+                    description: |-
+                      LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+                      metadata.generation of the spec that the reservation matched.
+                    format: int64
+                    type: integer
                   lostOptions:
                     description: |-
                       LostOptions names the options that the reservation was restored without, because Kea does not

@@ -91,6 +91,7 @@ func StatusOf(mg resource.Managed) ReservationStatus {
 	out := ReservationStatus{DelegatedPrefixes: p.DelegatedPrefixes, KeaReservationObservation: v1alpha1.KeaReservationObservation{
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
 		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
+		LostAtGeneration: p.LostAtGeneration,
 	}}
 	out.IPAddress, out.MoreAddresses = splitAddresses(p.IPAddresses)
 	if l := p.Lease; l != nil {
@@ -110,6 +111,7 @@ func SetStatus(mg resource.Managed, p ReservationStatus) {
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
 		IPAddresses: joinAddresses(p.IPAddress, p.MoreAddresses), DelegatedPrefixes: p.DelegatedPrefixes,
 		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
+		LostAtGeneration: p.LostAtGeneration,
 	}
 	if l := p.Lease; l != nil {
 		r.Status.AtProvider.Lease = &v1alpha1.Lease6{IPAddress: l.IPAddress, DUID: p.LeaseDUID, Expires: l.Expires}

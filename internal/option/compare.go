@@ -123,3 +123,10 @@ func hexDigits(data string) (string, bool) {
 	raw, err := hex.DecodeString(s)
 	return hex.EncodeToString(raw), err == nil
 }
+
+// Unnamed returns the observed entries for which want has no entry.
+func Unnamed(observed, want []kea.OptionData) []kea.OptionData {
+	return slices.DeleteFunc(slices.Clone(observed), func(o kea.OptionData) bool {
+		return slices.ContainsFunc(want, func(w kea.OptionData) bool { return sameEntry(o, w) })
+	})
+}

@@ -55,6 +55,13 @@ func merged(base kea.Reservation, subnetID uint32, addresses []netip.Addr, desir
 	return r
 }
 
+// Omits reports whether r has a field, other than its addresses, that the desired state does not manage.
+func (desired Desired) Omits(r kea.Reservation) bool {
+	omitsText := func(f kea.TextField) bool { return *f.Text != "" && desired.Texts[f.Name] == nil }
+	return slices.ContainsFunc(r.TextFields(), omitsText) || len(r.ClientClasses) > 0 && desired.ClientClasses == nil ||
+		len(option.Unnamed(r.OptionData, desired.OptionData)) > 0 || len(r.DelegatedPrefixes()) > 0
+}
+
 // retained returns the fields that only a predecessor has managed, according to all copies of the
 // reservation that a plan can start from.
 func retained(views []View, desired Desired, owner ownership.Owner) []string {

@@ -59,6 +59,9 @@ func setExternalName(mg lifecycle.Resource) error {
 // nil otherwise. After a restart, this tells the provider how Kea normalized the spec.
 func acceptedOf(mg lifecycle.Resource) *kea.Reservation {
 	p := convert.StatusOf(mg)
+	if p.LostAtGeneration != 0 && p.LostAtGeneration == mg.GetGeneration() {
+		return convert.ReservationFromStatus(p)
+	}
 	reserved := func(s v1alpha1.ServerObservation) bool { return s.State == v1alpha1.ServerStateReserved }
 	differs := func(s v1alpha1.ServerObservation) bool { return !reserved(s) && s.State != v1alpha1.ServerStateUnknown }
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() || !slices.ContainsFunc(p.Servers, reserved) || slices.ContainsFunc(p.Servers, differs) {

@@ -109,6 +109,9 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 		found := out
 		out = last
 		out.SubnetID, out.Subnet, out.Servers = found.SubnetID, found.Subnet, nil
+		if acceptedOf(mg) != nil {
+			out.LostAtGeneration = mg.GetGeneration()
+		}
 	}
 	out.Lease, out.LeaseDUID = leaseOf(last.Lease, o.Lease, now), ""
 	if o.Lease != nil {
@@ -137,11 +140,11 @@ func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
 		return true
 	}
 	if o.State == reservation.SubnetNotFound {
-		// After a restart of Kea, the subnet may be restored a moment later. A spec that Kea has
-		// accepted is sufficient to restore the reservation then; any other spec may be refused.
-		// No spec contains the delegated prefixes.
+		// After a restart of Kea, the subnet may be restored a moment later. The spec is sufficient to
+		// restore the reservation then if Kea has accepted the spec and it names every field.
 		last := lastObservedOf(mg)
-		return last != nil && (acceptedOf(mg) == nil || len(last.DelegatedPrefixes()) > 0)
+		desired, _ := convert.DesiredReservation(mg)
+		return last != nil && (acceptedOf(mg) == nil || desired.Omits(*last))
 	}
 	return o.State == reservation.Pending || len(o.Steps) > 0
 }

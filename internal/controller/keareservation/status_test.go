@@ -462,3 +462,24 @@ func TestStatusKeepsLastGood(t *testing.T) {
 		}
 	}
 }
+
+// While the subnet is missing, the status is the only copy of the fields that the spec omits.
+func TestStatusKeepsUnmanagedFields(t *testing.T) {
+	mg := wanted(policies("*"))
+	mg.Generation = 1
+	setStatus(mg, seen(reservation.Reserved, func(o *apply.Observation) {
+		o.Observed, o.Servers = observed(ip50), []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: reservation.Reserved, Exists: true}}
+		o.Observed.BootFileName = "hand-made.0"
+	}), someTime, beforeWrite)
+	for range 2 {
+		setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+	}
+	if r := acceptedOf(mg); r == nil || r.BootFileName != "hand-made.0" {
+		t.Errorf("the reservation to restore is %+v, want the hand-made boot file", r)
+	}
+	mg.Generation++
+	setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+	if r := acceptedOf(mg); r != nil {
+		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
+	}
+}

@@ -134,7 +134,7 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	var flags []string
-	for _, command := range []string{"cli", "startCommand", "orphansCommand", "targetFlags", "doctorCommand", "importCommand", "planCommand"} {
+	for _, command := range []string{"cli", "startCommand", "orphansCommand", "removeFinalizersCommand", "targetFlags", "doctorCommand", "importCommand", "planCommand"} {
 		for _, row := range s.flags(command) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}

@@ -133,7 +133,7 @@ var states = map[State]Info{
 	},
 	OwnedByAnother: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address",
+		Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead",
 	},
 	OwnedBySibling: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,

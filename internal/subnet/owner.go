@@ -48,7 +48,7 @@ func checkOwner(s *situation) *finding {
 	case ownership.OwnedBySibling:
 		remedy = "if this KeaSubnet replaces that one, delete the old one; the subnet stays in Kea and this KeaSubnet inherits it"
 	case ownership.OwnedByAnother:
-		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over`
+		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
 	default:
 		remedy = "this namespace may not take it over; choose another prefix, or " + askAdmin
 	}

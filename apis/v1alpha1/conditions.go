@@ -109,7 +109,8 @@ const (
 	// ReasonOwnedByAnother means that the object in Kea belongs to another resource. If that
 	// resource is in the same namespace, delete it, and this resource inherits the object.
 	// Otherwise, set the annotation kea.crossplane.io/adopt to "true". If spec.access is set, the
-	// annotation requires adopt: Any.
+	// annotation requires adopt: Any. In a rebuilt cluster, set spec.formerClusterUIDs in the
+	// ClusterProviderConfig instead.
 	ReasonOwnedByAnother xpv2.ConditionReason = "OwnedByAnother"
 	// ReasonNotAllowed means that spec.access of the ClusterProviderConfig does not allow this
 	// namespace to use the subnet, to adopt the existing object, or to use a relay, interface or
@@ -205,9 +206,10 @@ const (
 	// ReasonSharedNetworkNotFound means that a server does not have the shared network. Add the
 	// network to that server's configuration, or correct spec.forProvider.sharedNetworkName.
 	ReasonSharedNetworkNotFound xpv2.ConditionReason = "SharedNetworkNotFound"
-	// ReasonSettingsUnknown means that Kea has lost an adopted subnet, and the KeaSubnet has lost the
-	// status that recorded the subnet's settings, for example in a restore from a backup. Add the subnet
-	// to Kea again, or set spec.forProvider.pools and the other settings.
+	// ReasonSettingsUnknown means that Kea has lost a subnet with settings that the spec omits, and the
+	// KeaSubnet has lost the status that recorded them, for example in a restore from a backup. Add the
+	// subnet to Kea again. Alternatively, add the settings to the spec, and then remove the annotation
+	// kea.crossplane.io/settings-in-kea.
 	ReasonSettingsUnknown xpv2.ConditionReason = "SettingsUnknown"
 	// ReasonAwaitingServer means that the provider cannot reach one of the servers and waits. A
 	// subnet would be served by neither server of a high-availability pair, and an allocated address

@@ -8,7 +8,7 @@ const (
 	// AnnotationKeyRetainedFields lists, separated by commas, the fields that an earlier resource of the
 	// same name managed and that this resource has never set. They keep their values in Kea.
 	AnnotationKeyRetainedFields = Group + "/retained-fields"
-	// AnnotationKeySettingsInKea is "true" on a KeaSubnet whose pools or options are in Kea and in its
-	// status, but not in its spec. If both copies are lost, the provider does not create an empty subnet.
+	// AnnotationKeySettingsInKea names the settings of a KeaSubnet that are in Kea and in its status, but
+	// not in its spec. If both copies are lost, the provider does not create the subnet without them.
 	AnnotationKeySettingsInKea = Group + "/settings-in-kea"
 )

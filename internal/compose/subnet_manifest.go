@@ -26,7 +26,7 @@ func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target, t
 // deleted.
 func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
 	s := emptySubnet(nn, name, at)
-	s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: "true"}
+	s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: "all settings"}
 	s.Spec.ForProvider.Subnet = at.Prefix.String()
 	s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,

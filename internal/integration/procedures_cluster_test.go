@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -232,12 +233,16 @@ func restoreLostAdoptedSubnet(s *site) {
 	s.kea.Restart(s.t)
 	s.restore(backup)
 	n := s.network("net", subnetParams{})
-	s.await(n, notReady(v1alpha1.ReasonSettingsUnknown, "spec.forProvider.pools")...)
+	s.await(n, is{
+		Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSettingsUnknown,
+		Message: "(pools, evaluateAdditionalClasses, option 3 (routers), option 6 (domain-name-servers))",
+	})
 	subnets, err := s.at.Subnets(s.t.Context())
 	if err != nil || len(subnets) != 1 {
 		s.t.Errorf("Kea has the subnets %v, want only the hand-made subnet: %v", subnets, err)
 	}
 	edit(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider = settings })
+	s.run("kubectl annotate keasubnets net " + v1alpha1.AnnotationKeySettingsInKea + "-")
 }
 
 // migrateFromKeaOperator starts from the state that kea-operator leaves: Kea has the network's subnet and
@@ -314,4 +319,39 @@ func uninstall(s *site) {
 	s.run(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
 		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")
 	}), "\n"))
+}
+
+// restartEverything restarts Kea while the provider is stopped, so that only the resources can restore Kea's content.
+func (s *site) restartEverything() {
+	s.t.Helper()
+	s.provider.stop()
+	s.kea.Restart(s.t)
+	s.startProvider()
+}
+
+// undoSubnetDeletionAfterRestart undoes a deletion that was blocked while Kea lost the subnet.
+func undoSubnetDeletionAfterRestart(s *site) {
+	written := renameSubnet(s)
+	s.delete(written)
+	s.awaitBlockedDeletion(written, "To undo the deletion")
+	s.restartEverything()
+	testenv.Eventually(s.t, "the subnet to be restored", func(ctx context.Context) error {
+		_, err := s.at.SubnetConfig(ctx, uint32(*written.Status.AtProvider.SubnetID))
+		return err
+	})
+	s.run(s.quoted("subnets.md", `"finalizers"`))
+}
+
+// reinstallAndRestart leaves the edits to generated resources only in their status.
+func reinstallAndRestart(s *site) {
+	s.loseResources()
+	s.applyManifests()
+	s.startProvider()
+	s.awaitManaged()
+	subnet, pause := s.keaSubnet(), "kubectl annotate keasubnets --all "+meta.AnnotationKeyReconciliationPaused
+	s.run(pause + "=true") // The reservations are reconciled before their subnet is back.
+	s.await(subnet, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	s.restartEverything()
+	s.await(s.reservationOf(vm1), notReady(v1alpha1.ReasonSubnetNotFound, "")...)
+	s.run(pause + "-")
 }

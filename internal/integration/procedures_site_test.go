@@ -83,7 +83,7 @@ func newSite(t *testing.T, own *cluster) *site {
 // startKea starts a Kea with the hand-made configuration, and makes it the site's Kea.
 func (s *site) startKea(o testenv.KeaOptions) {
 	s.t.Helper()
-	o.Subnets = []testenv.Subnet{testenv.DefaultSubnet()}
+	o.Subnets, o.PersistLeases = []testenv.Subnet{testenv.DefaultSubnet()}, true
 	o.Subnets[0].Reservations = []object{{"hw-address": camera, "ip-address": "10.123.0.9", "hostname": "camera"}}
 	o.Extra = object{"client-classes": []object{
 		{"name": "ipxeclients"}, {"name": "ueficlients"},

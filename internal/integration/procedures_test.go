@@ -81,6 +81,8 @@ var procedures = []procedure{
 	{name: "RestoreLostAdoptedSubnet", page: "operations.md", heading: "Restoring resources from a backup", steps: restoreLostAdoptedSubnet, disruptive: true},
 	{name: "MigrateFromKeaOperator", page: "kea-operator.md", heading: "Migrate an installation", steps: migrateFromKeaOperator, disruptive: true},
 	{name: "RemoveSubnetFinalizer", page: "subnets.md", heading: "Deletion", steps: removeSubnetFinalizer, disruptive: true},
+	{name: "UndoSubnetDeletionAfterRestart", page: "subnets.md", heading: "Deletion", steps: undoSubnetDeletionAfterRestart, disruptive: true},
+	{name: "ReinstallAndRestart", page: "operations.md", heading: "Rebuilding a cluster", steps: reinstallAndRestart, disruptive: true},
 	{name: "RemoveHelmRelease", page: "install.md", heading: "Removing only the Helm release", steps: removeHelmRelease, disruptive: true},
 	{name: "RollBackAndInstall", page: "install.md", heading: "Rolling back to kea-operator", steps: rollBackAndInstall, disruptive: true},
 	{name: "ProviderDeletedByMistake", page: "install.md", heading: "The Provider was deleted by mistake", steps: providerDeletedByMistake, disruptive: true},

@@ -73,15 +73,6 @@ func checkHook(s *situation) *finding {
 	return nil
 }
 
-// checkSettingsKnown finds a lost subnet whose resource has lost its status too, as in a restore from a
-// backup. Creating the subnet from the spec would give its clients no pool and no router.
-func checkSettingsKnown(s *situation) *finding {
-	if !s.desired.SettingsInKea || s.desired.Last.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
-		return nil
-	}
-	return &finding{SettingsUnknown, "Kea has lost the subnet, and neither the spec nor the status contains its pools and options"}
-}
-
 // checkIDs finds a subnet whose ID differs between servers, or from the spec. Leases refer to the
 // ID, so servers with different IDs refuse each other's leases.
 func checkIDs(s *situation) *finding {

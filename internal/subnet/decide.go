@@ -29,6 +29,8 @@ type Plan struct {
 	Marked bool
 	// Retained is History.Retained for the next plan.
 	Retained []string
+	// Unmanaged names the important settings of Observed that stay in Kea although the spec omits them.
+	Unmanaged []string
 	// Foreign means that the subnet exists and the resource may not manage it.
 	Foreign bool
 	// Serves means that every server had the subnet, in any form, when it was last read.
@@ -140,6 +142,9 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		p.Servers = append(p.Servers, on)
 	}
 	p.Overlaps, p.Warnings = s.overlaps(), s.warnings()
+	if v := s.firstWithSubnet(); v != nil {
+		p.Unmanaged = s.unmanagedSettings(s.wants[v.Server])
+	}
 	f, partner := s.check(), missingPartner(s.available, haServer)
 	switch {
 	case f != nil:

@@ -74,7 +74,7 @@ func TestDecide(t *testing.T) {
 	t.Parallel()
 	theirs := ownership.Owner{Cluster: "c1", Resource: "db/web"}
 	network := "floor-1"
-	settingsInKea := func(d *subnet.Desired) { d.SettingsInKea = true }
+	settingsInKea := func(d *subnet.Desired) { d.SettingsInKea = "pools, relay" }
 	cases := map[string]struct {
 		reason  string
 		desired subnet.Desired
@@ -90,7 +90,7 @@ func TestDecide(t *testing.T) {
 		},
 		"SettingsUnknown": {
 			reason:  "A lost subnet is not created empty if its settings were only in Kea and in a status that is gone.",
-			desired: newDesired(settingsInKea), views: []subnet.View{on("kea1", nil)}, want: subnet.SettingsUnknown, message: "pools and options",
+			desired: newDesired(settingsInKea), views: []subnet.View{on("kea1", nil)}, want: subnet.SettingsUnknown, message: "(pools, relay)",
 		},
 		"SettingsInStatus": {
 			reason:  "A lost subnet is restored from the status.",

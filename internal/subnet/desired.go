@@ -36,9 +36,8 @@ type Desired struct {
 	LostOptions   []string
 	// LastMarked is Plan.Marked of the last observation.
 	LastMarked bool
-	// SettingsInKea means that Want is not enough to create the subnet: the subnet had pools or options
-	// that Want lacks.
-	SettingsInKea bool
+	// SettingsInKea describes the settings that the subnet had and Want lacks, or is "" if there are none.
+	SettingsInKea string
 	// History selects the fields in the marker that are reset if Manages does not name them.
 	History ownership.History
 	// Refusals are the configurations that the servers have rejected.

@@ -61,8 +61,8 @@ var states = map[State]Info{
 		Reason: "SharedNetworkNotFound", Remedy: "add the network to the server's configuration, or correct spec.forProvider.sharedNetworkName", Retried: true,
 	},
 	SettingsUnknown: {
-		Reason: "SettingsUnknown",
-		Remedy: "add the subnet to Kea again, or set spec.forProvider.pools (an empty list is allowed) together with optionData, the former subnetId and the other settings",
+		Reason: "SettingsUnknown", Retried: true,
+		Remedy: "add the subnet to Kea again, or add the settings to spec.forProvider and then remove the annotation kea.crossplane.io/settings-in-kea",
 	},
 	OpaqueOption: {Reason: "OpaqueOption", Remedy: "a change would erase it: set its data in spec.forProvider.optionData, as hexadecimal digits with csvFormat: false, or remove it in Kea"},
 }

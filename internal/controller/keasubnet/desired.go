@@ -3,10 +3,13 @@
 package keasubnet
 
 import (
+	"strings"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/subnet"
 )
@@ -15,18 +18,17 @@ import (
 func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 	desired, err := convert.DesiredSubnet(mg)
 	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
-	desired.SettingsInKea = mg.Spec.ForProvider.Pools == nil && mg.Annotations[v1alpha1.AnnotationKeySettingsInKea] == "true"
+	desired.SettingsInKea = mg.Annotations[v1alpha1.AnnotationKeySettingsInKea]
 	return desired, err
 }
 
-// noteSettingsInKea annotates a KeaSubnet whose spec omits the pools, while the subnet has pools or
-// options that the spec lacks.
+// noteSettingsInKea updates the annotation that names the settings that the spec omits.
 func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
-	spec := &mg.Spec.ForProvider
-	if p.Observed == nil || p.Foreign || spec.Pools != nil || lifecycle.ObserveOnly(mg) {
-		return
-	}
-	if len(p.Observed.Pools) > 0 || len(p.Observed.OptionData) > len(spec.OptionData) {
-		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: "true"})
+	switch {
+	case p.Observed == nil || p.Foreign || lifecycle.ObserveOnly(mg):
+	case len(p.Unmanaged) == 0:
+		meta.RemoveAnnotations(mg, v1alpha1.AnnotationKeySettingsInKea)
+	default:
+		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: kea.Printable(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)})
 	}
 }

@@ -118,6 +118,11 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.
 			return managed.ExternalDelete{}, err
 		}
 	}
+	if e.missingForClients(ctx, mg) {
+		if _, err := apply.Ensure(ctx, e.scope.Servers, e.desired); err != nil {
+			return managed.ExternalDelete{}, fmt.Errorf("cannot restore the subnet, which is still in use: %w", err)
+		}
+	}
 	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.toRelease(mg), lifecycle.ConfirmsRemovals(mg))
 }
 
@@ -130,7 +135,7 @@ func (e *external) Disconnect(context.Context) error {
 // remains reports whether Delete has work to do or an error to report.
 func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) (bool, error) {
 	if !e.hasSuccessor(mg) {
-		return apply.Remains(ctx, e.scope.Servers, e.toRelease(mg)), nil
+		return apply.Remains(ctx, e.scope.Servers, e.toRelease(mg)) || e.missingForClients(ctx, mg), nil
 	}
 	if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
 		return true, nil
@@ -160,7 +165,23 @@ func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("cannot check that the subnet exists for the KeaSubnet that replaces this one: %w", err)
 	}
-	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate, nil
+	return e.restores(p), nil
+}
+
+// missingForClients reports whether Kea has lost the subnet of a deleted resource while reservations or
+// leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
+// restarted too.
+func (e *external) missingForClients(ctx context.Context, mg *v1alpha1.KeaSubnet) bool {
+	if !e.desired.Held || lifecycle.ConfirmsRemovals(mg) || !apply.InUse(e.scope.Servers, e.desired.Last.ID) {
+		return false
+	}
+	p, err := e.plan(ctx)
+	return err == nil && e.restores(p) // Release reports unavailable servers.
+}
+
+// restores reports whether a plan restores the subnet from the status.
+func (e *external) restores(p subnet.Plan) bool {
+	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate
 }
 
 // handOver leaves the subnet to the successor, and restores it first if it is missing.

@@ -36,6 +36,14 @@ func Remains(ctx context.Context, set *servers.Set, desired subnet.Desired) bool
 	return err != nil || len(own)+len(lost) > 0
 }
 
+// InUse reports whether a server had reservations or active leases under a subnet ID when it was last read.
+func InUse(set *servers.Set, id uint32) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		c := set.Mirror.Content(s.Name, id, time.Now())
+		return len(c.Hosts)+len(c.Leases) > 0
+	})
+}
+
 // Release deletes the subnet from all servers on which it belongs to the resource.
 // It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
 // true, leases and unmarked reservations do not block the deletion, and are lost.
@@ -240,7 +248,7 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 	}
 	namespace, name, _ := strings.Cut(me.Resource, "/")
 	text += strings.Join(parts, ", ") + ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
-		" and apply the KeaSubnet again. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
+		" and apply the KeaSubnet again, or the NetworkNamespace that generated it. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
 	if len(l.leased) > 0 {
 		text += ", but running devices renew their leases"
 	}

@@ -78,16 +78,9 @@ type KeaReservation6Observation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
-	// LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
-	// metadata.generation of the spec that the reservation matched.
+	// Problems is set only while the reservation has one of the listed problems.
 	// +optional
-	LostAtGeneration int64 `json:"lostAtGeneration,omitempty"`
-
-	// LostOptions names the options that the reservation was restored without, because Kea does not
-	// return their content.
-	// +optional
-	// +listType=atomic
-	LostOptions []string `json:"lostOptions,omitempty"`
+	Problems *ReservationProblems `json:"problems,omitempty"`
 
 	// Lease is the device's most recent active lease in the subnet.
 	// +optional

@@ -96,6 +96,26 @@ type OptionObservation struct {
 	CSVFormat *bool `json:"csvFormat,omitempty"`
 }
 
+// ReservationProblems records the details of rare problems. The fields share one pointer in the status,
+// which keeps each cached resource small.
+type ReservationProblems struct {
+	// LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+	// metadata.generation of the spec that the reservation matched.
+	// +optional
+	LostAtGeneration int64 `json:"lostAtGeneration,omitempty"`
+
+	// LostOptions names the options that the reservation was restored without, because Kea does not
+	// return their content.
+	// +optional
+	// +listType=atomic
+	LostOptions []string `json:"lostOptions,omitempty"`
+
+	// AddressShortage is set while every address that a KeaReservation's spec.forProvider.allocate selects
+	// is in use. The provider updates the counts only when their sum or the spec changes.
+	// +optional
+	AddressShortage *AddressShortage `json:"addressShortage,omitempty"`
+}
+
 // An AddressShortage counts the addresses that spec.forProvider.allocate selects, all of which are in
 // use.
 type AddressShortage struct {
@@ -145,17 +165,6 @@ type KeaReservationObservation struct {
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
 
-	// LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
-	// metadata.generation of the spec that the reservation matched.
-	// +optional
-	LostAtGeneration int64 `json:"lostAtGeneration,omitempty"`
-
-	// LostOptions names the options that the reservation was restored without, because Kea does not
-	// return their content.
-	// +optional
-	// +listType=atomic
-	LostOptions []string `json:"lostOptions,omitempty"`
-
 	// NextServer is the address of the device's boot server.
 	// +optional
 	NextServer string `json:"nextServer,omitempty"`
@@ -184,10 +193,9 @@ type KeaReservationObservation struct {
 	// +optional
 	Lease *Lease `json:"lease,omitempty"`
 
-	// AddressShortage is set while every address that spec.forProvider.allocate selects is in use. The
-	// provider updates the counts only when their sum or the spec changes.
+	// Problems is set only while the reservation has one of the listed problems.
 	// +optional
-	AddressShortage *AddressShortage `json:"addressShortage,omitempty"`
+	Problems *ReservationProblems `json:"problems,omitempty"`
 
 	// Servers lists the state of the reservation on each Kea server.
 	// +optional

@@ -7,6 +7,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -25,6 +26,8 @@ type ReservationSpec struct {
 // ReservationStatus is the status.atProvider of either kind. IPAddress is the first address.
 type ReservationStatus struct {
 	v1alpha1.KeaReservationObservation
+	// ReservationProblems is the value of Problems, which SetStatus sets from it.
+	v1alpha1.ReservationProblems
 
 	MoreAddresses     []string
 	DelegatedPrefixes []v1alpha1.DelegatedPrefix
@@ -85,14 +88,15 @@ func SetSpecAddresses(mg resource.Managed, addresses []netip.Addr) {
 func StatusOf(mg resource.Managed) ReservationStatus {
 	r, ok := mg.(*v1alpha1.KeaReservation6)
 	if !ok {
-		return ReservationStatus{KeaReservationObservation: mg.(*v1alpha1.KeaReservation).Status.AtProvider}
+		p := &mg.(*v1alpha1.KeaReservation).Status.AtProvider
+		return ReservationStatus{KeaReservationObservation: *p, ReservationProblems: ptr.Deref(p.Problems, v1alpha1.ReservationProblems{})}
 	}
 	p := &r.Status.AtProvider
 	out := ReservationStatus{DelegatedPrefixes: p.DelegatedPrefixes, KeaReservationObservation: v1alpha1.KeaReservationObservation{
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
-		LostAtGeneration: p.LostAtGeneration,
+		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Problems: p.Problems, Servers: p.Servers,
 	}}
+	out.ReservationProblems = ptr.Deref(p.Problems, v1alpha1.ReservationProblems{})
 	out.IPAddress, out.MoreAddresses = splitAddresses(p.IPAddresses)
 	if l := p.Lease; l != nil {
 		out.Lease, out.LeaseDUID = &v1alpha1.Lease{IPAddress: l.IPAddress, Expires: l.Expires}, l.DUID
@@ -102,6 +106,10 @@ func StatusOf(mg resource.Managed) ReservationStatus {
 
 // SetStatus replaces status.atProvider of a reservation resource with the fields that its kind has.
 func SetStatus(mg resource.Managed, p ReservationStatus) {
+	p.Problems = nil
+	if p.LostAtGeneration != 0 || len(p.LostOptions) > 0 || p.AddressShortage != nil {
+		p.Problems = new(p.ReservationProblems)
+	}
 	r, ok := mg.(*v1alpha1.KeaReservation6)
 	if !ok {
 		mg.(*v1alpha1.KeaReservation).Status.AtProvider = p.KeaReservationObservation
@@ -110,8 +118,7 @@ func SetStatus(mg resource.Managed, p ReservationStatus) {
 	r.Status.AtProvider = v1alpha1.KeaReservation6Observation{
 		SubnetID: p.SubnetID, Subnet: p.Subnet, HWAddress: p.HWAddress, Identifier: p.Identifier,
 		IPAddresses: joinAddresses(p.IPAddress, p.MoreAddresses), DelegatedPrefixes: p.DelegatedPrefixes,
-		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, LostOptions: p.LostOptions, Servers: p.Servers,
-		LostAtGeneration: p.LostAtGeneration,
+		Hostname: p.Hostname, ClientClasses: p.ClientClasses, OptionData: p.OptionData, Problems: p.Problems, Servers: p.Servers,
 	}
 	if l := p.Lease; l != nil {
 		r.Status.AtProvider.Lease = &v1alpha1.Lease6{IPAddress: l.IPAddress, DUID: p.LeaseDUID, Expires: l.Expires}

@@ -514,21 +514,6 @@ spec:
                   AtProvider is the host reservation as Kea last returned it. The values are kept while Kea is
                   unreachable.
                 properties:
-                  addressShortage:
-                    description: |-
-                      AddressShortage is set while every address that spec.forProvider.allocate selects is in use. The
-                      provider updates the counts only when their sum or the spec changes.
-                    properties:
-                      leased:
-                        description: Leased is the number of other addresses, which
-                          are leased or declined.
-                        format: int64
-                        type: integer
-                      reserved:
-                        description: Reserved is the number of reserved addresses.
-                        format: int64
-                        type: integer
-                    type: object
                   bootFileName:
                     description: BootFileName is the file that the device boots.
                     type: string
@@ -590,20 +575,6 @@ spec:
                         description: IPAddress is the leased IPv4 address.
                         type: string
                     type: object
-                  lostAtGeneration:
-                    description: |-
-                      LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
-                      metadata.generation of the spec that the reservation matched.
-                    format: int64
-                    type: integer
-                  lostOptions:
-                    description: |-
-                      LostOptions names the options that the reservation was restored without, because Kea does not
-                      return their content.
-                    items:
-                      type: string
-                    type: array
-                    x-kubernetes-list-type: atomic
                   nextServer:
                     description: NextServer is the address of the device's boot server.
                     type: string
@@ -654,6 +625,40 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  problems:
+                    description: Problems is set only while the reservation has one
+                      of the listed problems.
+                    properties:
+                      addressShortage:
+                        description: |-
+                          AddressShortage is set while every address that a KeaReservation's spec.forProvider.allocate selects
+                          is in use. The provider updates the counts only when their sum or the spec changes.
+                        properties:
+                          leased:
+                            description: Leased is the number of other addresses,
+                              which are leased or declined.
+                            format: int64
+                            type: integer
+                          reserved:
+                            description: Reserved is the number of reserved addresses.
+                            format: int64
+                            type: integer
+                        type: object
+                      lostAtGeneration:
+                        description: |-
+                          LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+                          metadata.generation of the spec that the reservation matched.
+                        format: int64
+                        type: integer
+                      lostOptions:
+                        description: |-
+                          LostOptions names the options that the reservation was restored without, because Kea does not
+                          return their content.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   serverHostname:
                     description: ServerHostname is the name of the device's boot server.
                     type: string

@@ -489,20 +489,6 @@ spec:
                         description: IPAddress is the leased IPv6 address.
                         type: string
                     type: object
-                  lostAtGeneration:
-                    description: |-
-                      LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
-                      metadata.generation of the spec that the reservation matched.
-                    format: int64
-                    type: integer
-                  lostOptions:
-                    description: |-
-                      LostOptions names the options that the reservation was restored without, because Kea does not
-                      return their content.
-                    items:
-                      type: string
-                    type: array
-                    x-kubernetes-list-type: atomic
                   optionData:
                     description: OptionData lists the DHCPv6 options of the reservation.
                     items:
@@ -550,6 +536,40 @@ spec:
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
+                  problems:
+                    description: Problems is set only while the reservation has one
+                      of the listed problems.
+                    properties:
+                      addressShortage:
+                        description: |-
+                          AddressShortage is set while every address that a KeaReservation's spec.forProvider.allocate selects
+                          is in use. The provider updates the counts only when their sum or the spec changes.
+                        properties:
+                          leased:
+                            description: Leased is the number of other addresses,
+                              which are leased or declined.
+                            format: int64
+                            type: integer
+                          reserved:
+                            description: Reserved is the number of reserved addresses.
+                            format: int64
+                            type: integer
+                        type: object
+                      lostAtGeneration:
+                        description: |-
+                          LostAtGeneration is set while this status shows a reservation that Kea has lost. It is the
+                          metadata.generation of the spec that the reservation matched.
+                        format: int64
+                        type: integer
+                      lostOptions:
+                        description: |-
+                          LostOptions names the options that the reservation was restored without, because Kea does not
+                          return their content.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   servers:
                     description: Servers lists the state of the reservation on each
                       Kea server.

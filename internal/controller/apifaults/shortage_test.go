@@ -43,7 +43,7 @@ func TestWritesDuringShortage(t *testing.T) {
 		expect("a change of the counts and a restart", 0, "(2 reserved, 1 leased")
 
 		stored := fx.get("a").(*v1alpha1.KeaReservation)
-		stored.Status.AtProvider.AddressShortage = nil
+		stored.Status.AtProvider.Problems = nil
 		fx.must(fx.api.Status().Update(t.Context(), stored))
 		expect("an upgrade from a version without addressShortage", 1, "(3 reserved, 0 leased")
 

@@ -11,7 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// shortageStatus returns status.atProvider.addressShortage, which is nil without a shortage.
+// shortageStatus returns status.atProvider.problems.addressShortage, which is nil without a shortage.
 func shortageStatus(u allocation.Usage) *v1alpha1.AddressShortage {
 	if u.Total == 0 {
 		return nil

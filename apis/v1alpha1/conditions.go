@@ -57,10 +57,19 @@ const (
 	// the subnet and its shared network, so Kea could not start with this configuration.
 	// Set the field to the shared network's value.
 	ReasonSharedNetworkConflict xpv2.ConditionReason = "SharedNetworkConflict"
-	// ReasonOutsideAccess means that an existing relay, interface or shared network of the
-	// subnet can attract another tenant's clients. Remove the setting, or list it in
-	// spec.access of the ClusterProviderConfig.
+	// ReasonOutsideAccess means that an existing relay, interface or shared network of a subnet, or
+	// the circuit-id or flex-id of an existing reservation, can attract another tenant's clients.
+	// Remove the setting, or list it in spec.access of the ClusterProviderConfig.
 	ReasonOutsideAccess xpv2.ConditionReason = "OutsideAccess"
+	// ReasonIdentifierProblem means that the identifier is unlikely to match a client, or that Kea's
+	// leases do not show it, so an allocation renumbers a client that is already running. Correct the
+	// identifier, or set spec.forProvider.ipAddress to the client's current address.
+	ReasonIdentifierProblem xpv2.ConditionReason = "IdentifierProblem"
+
+	// ReasonHidesReservation means that Kea uses this reservation instead of another reservation of the
+	// same client, so edits of the other reservation have no effect. Make such edits in this resource.
+	ReasonHidesReservation xpv2.ConditionReason = "HidesReservation"
+
 	// ReasonNoConnectionDetails means that spec.writeConnectionSecretToRef is set, but the kind has no
 	// connection details, so no Secret is written. Remove the field, and read the values from
 	// status.atProvider.
@@ -91,6 +100,21 @@ const (
 	// the subnet. Start the machine so that it requests a lease, or set
 	// spec.forProvider.ipAddress or spec.forProvider.allocate.
 	ReasonAwaitingLease xpv2.ConditionReason = "AwaitingLease"
+	// ReasonNoLeaseToPin means that ipAddress is not set, and Kea cannot give the client a lease in the
+	// subnet that shows its identifier. Set spec.forProvider.ipAddress, or change the pool or setting
+	// named in the message.
+	ReasonNoLeaseToPin xpv2.ConditionReason = "NoLeaseToPin"
+
+	// ReasonOtherReservation means that another reservation matches the client, and Kea prefers it or
+	// its settings cannot be copied. Manage that reservation instead, by naming its subnet and
+	// identifier, or delete it in Kea.
+	ReasonOtherReservation xpv2.ConditionReason = "OtherReservation"
+
+	// ReasonWouldLoseAddress means that the reservation is not written, because the client would lose
+	// its current address without getting the reserved one, or an allocation would renumber it. Set
+	// spec.forProvider.ipAddress, or change the setting named in the message.
+	ReasonWouldLoseAddress xpv2.ConditionReason = "WouldLoseAddress"
+
 	// ReasonNoFreeAddress means that spec.forProvider.allocate selects no free address. Free an
 	// address, enlarge the pools, or set a larger range in allocate.first and allocate.last. The
 	// provider proceeds as soon as an address is free.
@@ -113,8 +137,9 @@ const (
 	// ClusterProviderConfig instead.
 	ReasonOwnedByAnother xpv2.ConditionReason = "OwnedByAnother"
 	// ReasonNotAllowed means that spec.access of the ClusterProviderConfig does not allow this
-	// namespace to use the subnet, to adopt the existing object, or to use a relay, interface or
-	// shared network. Ask the administrator to extend spec.access, or change the resource.
+	// namespace to use the subnet, to adopt or hide the existing object, or to use a relay,
+	// interface, shared network or type of identifier. Ask the administrator to extend spec.access, or
+	// change the resource.
 	ReasonNotAllowed xpv2.ConditionReason = "NotAllowed"
 	// ReasonAddressDiffers means that Kea has an unowned reservation for the client with a
 	// different address. Set spec.forProvider.ipAddress to that address, or set the annotation

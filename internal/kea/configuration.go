@@ -47,6 +47,8 @@ type Configuration struct {
 	Outlines map[uint32]Outline
 	// NetworkClasses contains the client classes of every shared network by name.
 	NetworkClasses map[string]ClassLists
+	// NetworkMembers contains the sorted subnet IDs of every shared network by name.
+	NetworkMembers map[string][]uint32
 	// SubnetDigests contains the digest of every subnet by ID.
 	SubnetDigests map[uint32]SubnetDigest
 	// Selectors contains the subnets that have relay addresses or an interface, their own or their
@@ -88,14 +90,22 @@ type Class struct {
 	OnlyAdditional bool
 	// Boots is whether the class sets a boot file or a boot server.
 	Boots bool
+	// Tested is whether the class has a test expression.
+	Tested bool
 }
 
 // Defines reports whether a class is defined or built in. Kea and its hooks assign the built-in
 // classes without a definition (Kea ARM, "Built-in Client Classes").
 func (g Globals) Defines(class string) bool {
 	_, defined := g.Classes[class]
+	return defined || slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || g.DependsOnRequest(class)
+}
+
+// DependsOnRequest reports whether Kea or a hook can assign a class according to the content of a
+// request, before Kea chooses a pool.
+func (g Globals) DependsOnRequest(class string) bool {
 	hasPrefix := func(prefix string) bool { return strings.HasPrefix(class, prefix) }
-	return defined || slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN", "BOOTP"}, class) ||
+	return g.Classes[class].Tested && !g.Classes[class].OnlyAdditional || class == "BOOTP" ||
 		slices.ContainsFunc([]string{"VENDOR_CLASS_", "HA_", "AFTER_", "EXTERNAL_", "SPAWN_"}, hasPrefix)
 }
 
@@ -303,6 +313,8 @@ type wirePool struct {
 type wireClass struct {
 	Name           string       `json:"name"`
 	Options        levelOptions `json:"option-data"`
+	Test           string       `json:"test"`
+	TemplateTest   string       `json:"template-test"`
 	OnlyAdditional bool         `json:"only-in-additional-list"`
 	BootFileName   string       `json:"boot-file-name"`
 	NextServer     string       `json:"next-server"`
@@ -311,7 +323,7 @@ type wireClass struct {
 func (c *wireClass) class() Class {
 	// Kea returns 0.0.0.0 for a class without next-server.
 	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
-	return Class{OnlyAdditional: c.OnlyAdditional, Boots: c.BootFileName != "" || hasServer || c.Options.boots}
+	return Class{OnlyAdditional: c.OnlyAdditional, Boots: c.BootFileName != "" || hasServer || c.Options.boots, Tested: c.Test+c.TemplateTest != ""}
 }
 
 // wireHost contains the options of a reservation, and the identifier to name them by.

@@ -174,6 +174,35 @@ func (m *identifiers) identifier() Identifier {
 	return Identifier{}
 }
 
+// DUID returns the DUID inside a client-id of type 255, which consists of a four-byte IAID and a DUID
+// (RFC 4361, section 6.1). It returns the zero value for any other identifier.
+func (i Identifier) DUID() Identifier {
+	const beforeDUID = len("FF00000000")
+	if i.Type != TypeClientID || !strings.HasPrefix(i.Value, "FF") || len(i.Value) <= beforeDUID {
+		return Identifier{}
+	}
+	return Identifier{TypeDUID, Identifier{Value: i.Value[beforeDUID:]}.Bytes()}
+}
+
+// EmbeddedMAC returns the Ethernet address inside a client-id of type 1 (RFC 2132, section 9.14) or a
+// link-layer DUID (RFC 8415, sections 11.2 and 11.4). It returns the zero value for any other identifier.
+func (i Identifier) EmbeddedMAC() Identifier {
+	const mac = len("00:00:00:00:00:00")
+	has := func(prefix string, rest int) bool {
+		return strings.HasPrefix(i.Value, prefix) && len(i.Value) == len(prefix)+rest
+	}
+	switch {
+	case i.Type == TypeClientID && has("01", 2*macBytes):
+		return HWAddress(i.Bytes()[len("01:"):])
+	case i.Type == TypeClientID:
+		return i.DUID().EmbeddedMAC()
+	case i.Type == TypeDUID && (has("00:03:00:01:", mac) || has("00:01:00:01:", len("00:00:00:00:")+mac)):
+		return HWAddress(i.Value[len(i.Value)-mac:])
+	default:
+		return Identifier{}
+	}
+}
+
 // IsGroup reports whether a hardware address is a multicast or broadcast address, which IEEE 802
 // marks with the lowest bit of the first byte. i must come from ParseHWAddress.
 func (i Identifier) IsGroup() bool { return strings.ContainsRune("13579bdf", rune(i.Value[1])) }

@@ -2,6 +2,8 @@
 
 package kea
 
+import "slices"
+
 // ClosedClass is a client class that Kea does not define. The provider restricts a subnet to this
 // class while the subnet must not serve clients yet.
 const ClosedClass = "provider-kea-closed"
@@ -75,6 +77,7 @@ func (w *wireSubnet) outline(network *wireNetwork, globalMatchClientID *bool) Ou
 // addOutlines adds the outlines of all subnets, and the client classes of the shared networks.
 func (c *Configuration) addOutlines(w *wireConfiguration) {
 	c.Outlines, c.NetworkClasses = map[uint32]Outline{}, map[string]ClassLists{}
+	c.NetworkMembers = map[string][]uint32{}
 	add := func(network *wireNetwork) {
 		for i := range network.Subnets {
 			c.Outlines[network.Subnets[i].ID] = network.Subnets[i].outline(network, w.MatchClientID)
@@ -83,8 +86,22 @@ func (c *Configuration) addOutlines(w *wireConfiguration) {
 	add(&wireNetwork{Subnets: w.Subnets})
 	for i := range w.Networks {
 		add(&w.Networks[i])
-		c.NetworkClasses[Printable(w.Networks[i].Name, maxName)] = w.Networks[i].lists()
+		name := Printable(w.Networks[i].Name, maxName)
+		c.NetworkClasses[name] = w.Networks[i].lists()
+		for j := range w.Networks[i].Subnets {
+			c.NetworkMembers[name] = append(c.NetworkMembers[name], w.Networks[i].Subnets[j].ID)
+		}
+		slices.Sort(c.NetworkMembers[name])
 	}
+}
+
+// NetworkOf returns the sorted IDs of a subnet and of the other subnets in its shared network. The caller
+// must not modify them.
+func (c *Configuration) NetworkOf(subnetID uint32) []uint32 {
+	if members := c.NetworkMembers[c.Outlines[subnetID].SharedNetwork]; slices.Contains(members, subnetID) {
+		return members
+	}
+	return []uint32{subnetID}
 }
 
 // SubnetList returns the subnets as subnet4-list would, in no particular order.

@@ -44,3 +44,5 @@ func checkAllowed(s *situation) *finding {
 	}
 	return &finding{state: NotAllowed, message: message}
 }
+
+func accessWarnings(*situation) []Warning { return nil }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/allocation"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -44,8 +43,8 @@ type Observation struct {
 	LostOptions []string
 	// Retained is History.Retained for the next observation.
 	Retained []string
-	// OptionWarnings describe desired options that have no effect.
-	OptionWarnings []string
+	// Cautions are the contents of the Warning condition.
+	Cautions []Warning
 	// Shortage counts the addresses in use if the allocation found no free address.
 	Shortage allocation.Usage
 }
@@ -73,7 +72,10 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 	o.Lease, o.LostOptions = newestLease(views), lostOptions(views, desired, owner)
 	if all := byServer(views); len(all) > 0 {
 		o.Subnet, o.Anonymous = all[0].primary.Subnet, all[0].primary.Anonymous
-		o.OptionWarnings = optionProblems(all[0], desired).Messages(option.Warning)
+		// Unreachable servers count too. Otherwise every outage would change the status.
+		lastKnown := situation{desired: desired, owner: owner, allViews: views, servers: all}
+		lastKnown.setAddresses(o.Addresses())
+		o.Cautions = lastKnown.warnings()
 	}
 	available, unavailable := split(views)
 	for _, s := range append(byServer(available), byServer(unavailable)...) {

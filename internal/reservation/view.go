@@ -41,6 +41,8 @@ type View struct {
 	Identifiers []string
 	// OptionDefinitions are the entries of option-def; nil if they are unknown.
 	OptionDefinitions []kea.OptionDefinition
+	// Configuration is the server's whole configuration; nil if it is unknown.
+	Configuration *kea.Configuration
 
 	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no
 	// longer read the reservation; Host is then its last known content.

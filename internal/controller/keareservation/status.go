@@ -3,6 +3,7 @@
 package keareservation
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -49,15 +50,22 @@ func setStatus(mg lifecycle.Resource, o apply.Observation, now time.Time, m mome
 
 // setWarnings reports settings that Kea honors but that are probably mistakes.
 func setWarnings(mg lifecycle.Resource, o apply.Observation) {
-	reason, messages := v1alpha1.ReasonOptionProblem, o.OptionWarnings
-	if lost := convert.StatusOf(mg).LostOptions; len(lost) > 0 {
-		messages = slices.Insert(messages, 0, lifecycle.LossMessage("reservation", lost))
+	var reasons []xpv2.ConditionReason
+	var messages []string
+	add := func(reason xpv2.ConditionReason, message string) {
+		reasons, messages = append(reasons, reason), append(messages, message)
 	}
 	if reservesRouter(mg, o) {
-		reason, messages = v1alpha1.ReasonRouterAddress, slices.Insert(messages, 0, fmt.Sprintf(
+		add(v1alpha1.ReasonRouterAddress, fmt.Sprintf(
 			"%s is the address of the subnet's router: choose another spec.forProvider.ipAddress, unless this device is the router", o.Address))
 	}
-	lifecycle.SetWarnings(mg, reason, messages)
+	if lost := convert.StatusOf(mg).LostOptions; len(lost) > 0 {
+		add(v1alpha1.ReasonOptionProblem, lifecycle.LossMessage("reservation", lost))
+	}
+	for _, w := range o.Cautions {
+		add(xpv2.ConditionReason(w.Reason), w.Message)
+	}
+	lifecycle.SetWarnings(mg, cmp.Or(reasons...), messages)
 }
 
 // reservesRouter reports whether the address is one of the subnet's routers. The gateway in the

@@ -102,7 +102,7 @@ func (e *executor) view(v mirror.View, unavailable bool) reservation.View {
 		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants, Unattributed: v.Unattributed,
 	}
 	if c := v.Settings.Configuration; c != nil {
-		out.OptionDefinitions = c.Globals.OptionDefinitions
+		out.Configuration, out.OptionDefinitions = c, c.Globals.OptionDefinitions
 	}
 	if p, known := v.Settings.Policies[v.Subnet.ID]; known && v.SubnetFound {
 		out.Policy = &p

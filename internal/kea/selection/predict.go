@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package selection
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A Client is one identity of a machine. Firmware and operating system can be different clients.
+type Client struct {
+	// Identifiers contains at most one identifier of each type. In DHCPv4, it includes the DUID inside
+	// the client-id. In DHCPv6, it includes the hardware address if Kea can derive it.
+	Identifiers []kea.Identifier
+	// IAID distinguishes the DHCPv6 leases of one DUID.
+	IAID uint32
+}
+
+// Identifier returns the client's identifier of a type, or the zero value.
+func (c Client) Identifier(t kea.IdentifierType) kea.Identifier {
+	for _, id := range c.Identifiers {
+		if id.Type == t {
+			return id
+		}
+	}
+	return kea.Identifier{}
+}
+
+// An Outcome is one possible response to a DHCPDISCOVER or SOLICIT.
+type Outcome struct {
+	// SubnetID is the subnet of Address or Pools.
+	SubnetID uint32
+	// Address is the offered address. If it is the zero Addr, the client gets a free address of Pools.
+	// Without Pools, the client gets no address.
+	Address netip.Addr
+	Pools   []kea.Pool
+	// Host supplies the client's hostname, boot file and options. It is nil if Kea uses no reservation.
+	Host *kea.Reservation
+	// Prefix is the reserved prefix that a DHCPv6 client gets, or the zero value.
+	Prefix kea.DelegatedPrefix
+}
+
+// Served reports whether the client gets an address.
+func (o Outcome) Served() bool { return o.Address.IsValid() || len(o.Pools) > 0 }
+
+// A Prediction contains at least one outcome. It has several if the response depends on what Kea does
+// not reveal: the subnet of the next pool address, or the order of two leases of the client.
+type Prediction []Outcome
+
+// Served reports whether the client gets an address in every outcome.
+func (p Prediction) Served() bool {
+	return !slices.ContainsFunc(p, func(o Outcome) bool { return !o.Served() })
+}
+
+// Uses reports whether the host with a subnet ID and identifier supplies the settings in any outcome.
+func (p Prediction) Uses(subnetID uint32, id kea.Identifier) bool {
+	return slices.ContainsFunc(p, func(o Outcome) bool { return o.Host != nil && o.Host.SubnetID == subnetID && o.Host.Identifier == id })
+}
+
+// Hides returns the hosts that Kea uses in an earlier prediction, but not in this one.
+func (p Prediction) Hides(before Prediction) []*kea.Reservation {
+	var out []*kea.Reservation
+	for _, o := range before {
+		if h := o.Host; h != nil && !p.Uses(h.SubnetID, h.Identifier) && !slices.Contains(out, h) {
+			out = append(out, h)
+		}
+	}
+	return out
+}
+
+// Predict returns what a client gets from a site.
+func Predict(site Site, client Client) Prediction {
+	r := newRequest(&site, client)
+	if site.Family == kea.DHCPv6 {
+		return r.solicit()
+	}
+	return r.discover()
+}
+
+// globalID is the subnet ID of global reservations.
+const globalID = 0
+
+// request is the state of Kea after it has looked up a client's reservations.
+type request struct {
+	*Site
+	client Client
+	// ids are the identifiers that Kea looks up, in order.
+	ids []kea.Identifier
+	// found contains the client's host in each subnet that has one, and its global host.
+	found map[uint32]*kea.Reservation
+	// classes are the classes that the hosts assign before Kea chooses a pool.
+	classes []string
+}
+
+// newRequest looks up a client's reservations (findReservation).
+func newRequest(site *Site, client Client) *request {
+	r := &request{Site: site, client: client, found: map[uint32]*kea.Reservation{}}
+	selected, early := site.Subnets[0], site.Globals.EarlyLookup
+	for _, name := range site.Identifiers {
+		for _, id := range client.Identifiers {
+			if id.Type.String() == name && (selected.Global || selected.InSubnet || early) {
+				r.ids = append(r.ids, id)
+			}
+		}
+	}
+	if h := site.host(globalID, r.ids); h != nil && (selected.Global || early) {
+		r.found[globalID] = h
+	}
+	if selected.InSubnet || !early && len(r.found) == 0 {
+		r.findInSubnets()
+	}
+	r.classes = r.classesOfHosts()
+	return r
+}
+
+func (r *request) findInSubnets() {
+	ids := r.ids
+	if len(r.Subnets) > len(ids) {
+		// Kea then reads all hosts of each identifier, and later ones replace earlier ones.
+		ids = slices.Clone(ids)
+		slices.Reverse(ids)
+	}
+	for _, sub := range r.Subnets {
+		if h := r.host(sub.ID, ids); h != nil && sub.InSubnet {
+			r.found[sub.ID] = h
+		}
+	}
+}
+
+// classesOfHosts returns KNOWN or UNKNOWN, and the classes of the hosts that Kea is sure to use before
+// it knows the client's final subnet.
+func (r *request) classesOfHosts() []string {
+	if len(r.found) == 0 {
+		return []string{"ALL", "UNKNOWN"}
+	}
+	classes := []string{"ALL", "KNOWN"}
+	global := r.found[globalID]
+	if global != nil && r.Globals.EarlyLookup {
+		classes = append(classes, global.ClientClasses...)
+	}
+	globalHasClasses := global != nil && !r.Globals.EarlyLookup && len(global.ClientClasses) > 0
+	if h := r.hostIn(r.Subnets[0]); h != nil && (len(r.Subnets) == 1 || globalHasClasses) {
+		classes = append(classes, h.ClientClasses...)
+	}
+	return classes
+}
+
+// hostIn returns the host that Kea uses if it leases from a subnet, or nil (currentHost).
+func (r *request) hostIn(sub Subnet) *kea.Reservation {
+	if h := r.found[sub.ID]; h != nil || !sub.Global {
+		return h
+	}
+	return r.found[globalID]
+}
+
+// offer returns the outcome for an address of a subnet.
+func (r *request) offer(sub Subnet, a netip.Addr) Outcome {
+	return Outcome{SubnetID: sub.ID, Address: a, Host: r.hostIn(sub)}
+}
+
+// openPools returns the pools of a subnet that admit the client.
+func (r *request) openPools(sub Subnet) []kea.Pool {
+	admits := func(class string) bool { return slices.Contains(r.classes, class) || r.Globals.DependsOnRequest(class) }
+	var out []kea.Pool
+	for _, p := range sub.Pools {
+		if len(p.Admitted) == 0 || slices.ContainsFunc(p.Admitted, admits) {
+			out = append(out, p.Range)
+		}
+	}
+	return out
+}
+
+// keeps returns the outcome if the client may keep a leased address without a reservation of its own
+// (inAllowedPool, addressReserved).
+func (r *request) keeps(a netip.Addr) (Outcome, bool) {
+	for _, sub := range r.Subnets {
+		if slices.ContainsFunc(r.openPools(sub), func(p kea.Pool) bool { return p.Contains(a) }) {
+			return r.offer(sub, a), !r.reservedForAnother(sub, a)
+		}
+	}
+	return Outcome{}, false
+}
+
+// reservedForAnother reports whether an address of a subnet is reserved only for other clients. Global
+// hosts do not protect their addresses.
+func (r *request) reservedForAnother(sub Subnet, a netip.Addr) (reserved bool) {
+	for i := range r.Hosts {
+		if h := &r.Hosts[i]; h.SubnetID == sub.ID && h.HasAddress(a) && sub.Honors(a) {
+			if slices.Contains(r.ids, h.Identifier) {
+				return false
+			}
+			reserved = true
+		}
+	}
+	return reserved
+}
+
+// fromPools returns an outcome for each subnet with an open pool (allocateUnreservedLease4).
+func (r *request) fromPools() Prediction {
+	var out Prediction
+	for _, sub := range r.Subnets {
+		if pools := r.openPools(sub); len(pools) > 0 {
+			out = append(out, Outcome{SubnetID: sub.ID, Pools: pools, Host: r.hostIn(sub)})
+		}
+	}
+	if out == nil {
+		return Prediction{{}}
+	}
+	return out
+}

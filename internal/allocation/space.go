@@ -79,8 +79,12 @@ func SpaceOf(subnet netip.Prefix, wanted kea.Pool, layouts ...kea.Layout) Space 
 func OutOfPool(l kea.Layout) bool { return l.OutOfPool != nil && *l.OutOfPool }
 
 // isGuarded reports whether a pool is restricted to certain clients. The classes of the
-// high-availability hook only divide the pools between the servers.
+// high-availability hook only divide the pools between the servers, and a reservation makes its client
+// KNOWN.
 func isGuarded(p kea.PoolOutline) bool {
+	if slices.Contains(p.Admitted, "KNOWN") || slices.Contains(p.Admitted, "ALL") {
+		return false
+	}
 	return slices.ContainsFunc(p.Admitted, func(class string) bool { return !strings.HasPrefix(class, "HA_") })
 }
 

@@ -80,7 +80,7 @@ func TestIdentifiersThatKeaDoesNotUse(t *testing.T) {
 		notReady(v1alpha1.ReasonIgnoredByKea, "host-reservation-identifiers does not include flex-id")...)
 
 	r := fx.byIdentifier("client", v1alpha1.IdentifierTypeClientID, "01:bb", params{})
-	fx.await(r, notReady(v1alpha1.ReasonAwaitingLease, "match-client-id is false")...)
+	fx.await(r, notReady(v1alpha1.ReasonNoLeaseToPin, "match-client-id is false")...)
 	edit(fx, r, withAddress(addressOf(11)))
 	fx.awaitAddress(r, addressOf(11))
 	equal(t, "the lease", awaitLease(t, relay, mac, testenv.DHCPOption{Code: optionClientID, Data: []byte{1, 0xbb}}), addressOf(11))

@@ -175,6 +175,9 @@ func (en *enqueuer) concerned(ref connection.Ref, c mirror.Changes) []reconcile.
 	}
 	for topic, cause := range c.Topics {
 		add(en.all.with(topic), cause)
+		if topic.IsDevice() {
+			add(en.all.with(topic.Linked()), cause)
+		}
 	}
 	return slices.Collect(maps.Keys(reqs))
 }

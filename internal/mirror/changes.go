@@ -49,6 +49,10 @@ func ConfigTopic(p netip.Prefix) Topic { return Topic(configTopics + p.String())
 // IsDevice reports whether the topic is a device.
 func (t Topic) IsDevice() bool { return strings.HasPrefix(string(t), deviceTopics) }
 
+// Linked returns the topic under which a resource depends on a device without naming it, because its
+// identifier embeds the device's MAC address. A change of the device's topic implies this topic.
+func (t Topic) Linked() Topic { return "linked/" + t }
+
 // IsSubnet reports whether the topic is a subnet, which many resources can depend on.
 func (t Topic) IsSubnet() bool { return strings.HasPrefix(string(t), subnetTopics) }
 
@@ -143,9 +147,9 @@ func (c *Changes) subnetBy(sub kea.Subnet, cause string) {
 	c.add(AnySubnet, cause)
 }
 
-// host adds a reservation that was changed externally.
-func (c *Changes) host(h *kea.Host) {
-	c.device(h.Identifier, "")
+// addHost adds a reservation that was changed externally. The caller must hold the lock.
+func (m *Mirror) addHost(c *Changes, h *kea.Host) {
+	m.addDevice(c, h.Identifier, "")
 	for _, a := range h.Addresses() {
 		c.address(a, "")
 	}

@@ -17,18 +17,18 @@ func (m *Mirror) compareHosts(c *Changes, s *server, before, now *hosts, at kea.
 		n, ok := now.byKey[k]
 		switch {
 		case !ok:
-			c.host(&o.Host)
+			m.addHost(c, &o.Host)
 			if room -= o.Memory(); room >= 0 {
 				m.addTombstone(at, o)
 			}
 		case o != n && (o.unreadable != n.unreadable || !o.Same(&n.Host)):
-			c.host(&o.Host)
-			c.host(&n.Host)
+			m.addHost(c, &o.Host)
+			m.addHost(c, &n.Host)
 		}
 	}
 	for k, n := range now.byKey {
 		if _, ok := before.byKey[k]; !ok {
-			c.host(&n.Host)
+			m.addHost(c, &n.Host)
 		}
 	}
 	compareAddresses(c, before, now)

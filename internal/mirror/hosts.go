@@ -24,6 +24,8 @@ func (k Key) less(o Key) bool {
 type hosts struct {
 	byKey     map[Key]*entry
 	byAddress addresses
+	// byEmbeddedMAC contains the keys of the hosts whose client-id or DUID embeds a MAC address.
+	byEmbeddedMAC map[kea.Identifier]map[Key]struct{}
 	// subnets counts the hosts in byKey of each subnet.
 	subnets map[uint32]int
 	// ours is the number of hosts with this cluster's marker. memory is the approximate size of all
@@ -35,7 +37,10 @@ type hosts struct {
 
 // newHosts returns an empty list with the given capacity.
 func newHosts(room int) *hosts {
-	return &hosts{byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{}}
+	return &hosts{
+		byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{},
+		byEmbeddedMAC: map[kea.Identifier]map[Key]struct{}{},
+	}
 }
 
 // put adds a host, or replaces it.
@@ -44,6 +49,12 @@ func (h *hosts) put(e *entry) {
 	h.remove(k)
 	h.byKey[k] = e
 	h.byAddress.add(e)
+	if mac := k.ID.EmbeddedMAC(); !mac.IsZero() {
+		if h.byEmbeddedMAC[mac] == nil {
+			h.byEmbeddedMAC[mac] = map[Key]struct{}{}
+		}
+		h.byEmbeddedMAC[mac][k] = struct{}{}
+	}
 	h.subnets[k.SubnetID]++
 	if e.ours() {
 		h.ours++
@@ -66,11 +77,15 @@ func (h *hosts) remove(k Key) {
 		delete(h.subnets, k.SubnetID)
 	}
 	h.byAddress.remove(old)
+	mac := k.ID.EmbeddedMAC()
+	if delete(h.byEmbeddedMAC[mac], k); len(h.byEmbeddedMAC[mac]) == 0 {
+		delete(h.byEmbeddedMAC, mac)
+	}
 }
 
 // putHolders replaces the holders of an address with the result of a read. A previous holder stays
 // in byKey until the next snapshot finds its new address.
-func (h *hosts) putHolders(k addressKey, holders []*entry) Changes {
+func (m *Mirror) putHolders(h *hosts, k addressKey, holders []*entry) Changes {
 	var c Changes
 	h.byAddress.drop(k)
 	h.detached = true
@@ -79,10 +94,10 @@ func (h *hosts) putHolders(k addressKey, holders []*entry) Changes {
 		h.put(e)
 		switch {
 		case old == nil:
-			c.host(&e.Host)
+			m.addHost(&c, &e.Host)
 		case !old.Same(&e.Host):
-			c.host(&old.Host)
-			c.host(&e.Host)
+			m.addHost(&c, &old.Host)
+			m.addHost(&c, &e.Host)
 		}
 	}
 	return c
@@ -96,11 +111,11 @@ const (
 )
 
 // holdersBut returns the first few hosts that have an address and belong to other devices.
-func (h *hosts) holdersBut(k addressKey, id kea.Identifier) []kea.Reservation {
+func (h *hosts) holdersBut(k addressKey, isOwn func(kea.Identifier) bool) []kea.Reservation {
 	var out []kea.Reservation
 	size := 0
 	for e := range h.byAddress.of(k) {
-		if e.Identifier == id {
+		if isOwn(e.Identifier) {
 			continue
 		}
 		if size += e.Size(); len(out) == maxHolders || len(out) > 0 && size > maxHoldersBytes {

@@ -12,7 +12,7 @@ import (
 )
 
 // leases contains the active and the declined leases of one server. Kea gives a declined address to
-// nobody. A listing also returns reclaimed and released leases (contract suite), which are dropped.
+// nobody. A listing also returns reclaimed and released leases (contract suite), which are kept apart.
 // The leases of unmanaged devices are kept, so that a new resource finds its device's lease and the
 // holder of its address without a command.
 type leases struct {
@@ -22,8 +22,10 @@ type leases struct {
 	byDevice map[deviceHash][]netip.Addr
 	// subnets contains the ID of each subnet that has had a lease in byAddress.
 	subnets map[uint32]bool
-	// ended contains the addresses whose lease has expired or was released.
-	ended map[netip.Addr]struct{}
+	// ended contains the leases that have expired or were released, and endedByDevice indexes them like
+	// byDevice. They link the identifiers of a stopped machine, and Kea offers their addresses again.
+	ended         leaseTable
+	endedByDevice map[deviceHash][]netip.Addr
 	// asked is when all leases were last read. askedOf records later reads of single devices.
 	asked   time.Time
 	askedOf map[kea.Identifier]time.Time
@@ -39,9 +41,6 @@ var deviceSeed = maphash.MakeSeed()
 
 func hashOf(id kea.Identifier) deviceHash { return deviceHash(maphash.Comparable(deviceSeed, id)) }
 
-// endedMemory is the approximate size of an entry of leases.ended.
-const endedMemory = 50
-
 // leaseMemory is the approximate size of a lease and its map entries, without its strings. See
 // TestMemoryPerLease.
 const leaseMemory = 380
@@ -51,7 +50,7 @@ func newLeases(asked time.Time, room int) *leases {
 	return &leases{
 		asked: asked, askedOf: map[kea.Identifier]time.Time{},
 		byAddress: make(leaseTable, room), byDevice: make(map[deviceHash][]netip.Addr, room),
-		subnets: map[uint32]bool{}, ended: map[netip.Addr]struct{}{},
+		subnets: map[uint32]bool{}, ended: leaseTable{}, endedByDevice: map[deviceHash][]netip.Addr{},
 	}
 }
 
@@ -66,16 +65,16 @@ type LeaseListing struct {
 func (m *Mirror) NewLeaseListing(name string, now time.Time) *LeaseListing {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return &LeaseListing{mirror: m, server: name, leases: newLeases(now, len(m.knownLeases(name)))}
+	return &LeaseListing{mirror: m, server: name, leases: newLeases(now, len(m.knownLeases(name).byAddress))}
 }
 
-// knownLeases returns the leases of a server, or nil for an unknown server. The caller must hold the
-// lock.
-func (m *Mirror) knownLeases(name string) leaseTable {
+// knownLeases returns the leases of a server, which are empty for an unknown server. The caller must hold
+// the lock.
+func (m *Mirror) knownLeases(name string) *leases {
 	if s, ok := m.servers[name]; ok {
-		return s.leases.byAddress
+		return s.leases
 	}
-	return nil
+	return &leases{}
 }
 
 // Add adds a page of leases in any state. If several leases have one address, the last one is kept.
@@ -92,26 +91,37 @@ func (l *LeaseListing) Add(page []kea.Lease) {
 // Memory returns the approximate size of the listing in bytes.
 func (l *LeaseListing) Memory() int { return l.leases.memory }
 
-// add adds a copy of a lease, or the equal lease in known. Of a lease that is neither active nor
-// declined, it keeps only the address.
-func (l *leases) add(lease *kea.Lease, now time.Time, known leaseTable) {
+// add adds a copy of a lease, or the equal lease of an earlier listing.
+func (l *leases) add(lease *kea.Lease, now time.Time, known *leases) {
 	if !lease.IPAddress.IsValid() {
 		return
 	}
+	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.DUID) + len(lease.Hostname)
 	if lease.State != kea.LeaseStateDeclined && !lease.Active(now) {
-		l.ended[lease.IPAddress] = struct{}{}
-		l.memory += endedMemory
+		for id := range lease.Identifiers() {
+			if k := hashOf(id); !l.ended.get(lease.IPAddress).BelongsTo(id) {
+				l.endedByDevice[k] = append(l.endedByDevice[k], lease.IPAddress)
+			}
+		}
+		l.ended[lease.IPAddress] = known.ended.reuse(lease)
 		return
 	}
 	old := l.byAddress.get(lease.IPAddress)
-	l.byAddress[lease.IPAddress] = known.reuse(lease)
+	l.byAddress[lease.IPAddress] = known.byAddress.reuse(lease)
 	l.subnets[lease.SubnetID] = true
 	for id := range lease.Identifiers() {
 		if k := hashOf(id); lease.State == kea.LeaseStateDefault && (old.State != lease.State || !old.BelongsTo(id)) {
 			l.byDevice[k] = append(l.byDevice[k], lease.IPAddress)
 		}
 	}
-	l.memory += leaseMemory + len(lease.HWAddress.Value) + len(lease.ClientID) + len(lease.DUID) + len(lease.Hostname)
+}
+
+// inAnyState returns the lease of an address, even an ended one, and whether there is one.
+func (l *leases) inAnyState(a netip.Addr) (kea.Lease, bool) {
+	if lease, ok := l.byAddress.find(a); ok {
+		return lease, true
+	}
+	return l.ended.find(a)
 }
 
 // ofDevice returns the leases of a device that were active when they were read. It may return
@@ -143,7 +153,7 @@ func (l *leases) putDevice(c *Changes, id kea.Identifier, all []kea.Lease, asked
 		if _, own := before[a]; !own {
 			before[a] = l.byAddress.get(a)
 		}
-		l.add(&all[i], asked, nil)
+		l.add(&all[i], asked, l)
 	}
 	l.askedOf[id] = asked
 	for a, old := range before {

@@ -19,7 +19,8 @@ type Mirror struct {
 	cluster string
 	// kind is the kind in those markers. A row of a hosts-database can serve both families, and
 	// belongs only to the family that its marker names.
-	kind string
+	kind   string
+	family kea.Family
 
 	mu      sync.RWMutex
 	servers map[string]*server
@@ -108,7 +109,7 @@ func New(cluster string) *Mirror { return NewOf(kea.DHCPv4, cluster) }
 
 // NewOf is like New for the servers of a family.
 func NewOf(family kea.Family, cluster string) *Mirror {
-	return &Mirror{cluster: cluster, kind: ownership.KindOf(family), servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
+	return &Mirror{cluster: cluster, kind: ownership.KindOf(family), family: family, servers: map[string]*server{}, subnetNotes: map[string]subnetNotes{}}
 }
 
 // LastSnapshot returns when the last snapshot of a server began, or the zero time if there is none.

@@ -26,12 +26,12 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 		if cause == "" {
 			m.addTombstone(at, old)
 		}
-		return changesOfMove(old, nil, cause)
+		return m.changesOfMove(old, nil, cause)
 	}
 	now := m.newEntry(kea.HostOf(r))
 	st.put(now)
 	delete(st.tombstones, k)
-	return changesOfMove(old, now, cause)
+	return m.changesOfMove(old, now, cause)
 }
 
 // PutBack records a host that was restored after a restart of Kea. It returns false if Kea may have
@@ -57,10 +57,10 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 
 // changesOfMove returns the topics that a change of one host affects. Its previous addresses may be
 // free now. Its device is affected if the owner has changed or the cause is unknown.
-func changesOfMove(old, now *entry, cause string) Changes {
+func (m *Mirror) changesOfMove(old, now *entry, cause string) Changes {
 	var c Changes
 	if cause == "" && (old == nil) != (now == nil) || cause == "" && old != nil && !old.Same(&now.Host) {
-		c.device(hwOf(old, now), "")
+		m.addDevice(&c, hwOf(old, now), "")
 	}
 	if old == nil {
 		return c
@@ -77,7 +77,7 @@ func changesOfMove(old, now *entry, cause string) Changes {
 	before, _ := old.owner()
 	after, _ := now.owner()
 	if before != after {
-		c.device(old.Identifier, cause)
+		m.addDevice(&c, old.Identifier, cause)
 	}
 	return c
 }
@@ -133,7 +133,7 @@ func (m *Mirror) PutHolders(at kea.Store, subnetID uint32, a netip.Addr, holders
 		}
 		delete(st.tombstones, k)
 	}
-	return st.putHolders(addressKey{subnetID, a}, entries)
+	return m.putHolders(st.hosts, addressKey{subnetID, a}, entries)
 }
 
 // SetUnconfirmed records that the outcome of a write is unknown until the host is read again. If
@@ -241,7 +241,7 @@ func (m *Mirror) PutLeaseOfAddress(name string, a netip.Addr, lease *kea.Lease, 
 	old := s.leases.byAddress.get(a)
 	s.leases.remove(a)
 	if lease != nil {
-		s.leases.add(lease, asked, nil)
+		s.leases.add(lease, asked, s.leases)
 	}
 	compareLease(&c, a, old, s.leases.byAddress.get(a))
 	return c

@@ -339,12 +339,26 @@ func sameSettings(a, b Settings) bool {
 		slices.Equal(a.Identifiers, b.Identifiers)
 }
 
-// comparePolicies adds the subnets whose policy has changed. It skips subnets that are missing for
-// a short time, whose policy is unknown.
+// comparePolicies adds the subnets whose policy, pools or global settings have changed, with the other
+// subnets of their shared networks. It skips subnets that are missing for a short time, whose policy is
+// unknown.
 func comparePolicies(c *Changes, before, now *server) {
+	a, b := before.settings.Configuration, now.settings.Configuration
+	compared := a != b && a != nil && b != nil
+	all := compared && !reflect.DeepEqual(a.Globals, b.Globals)
+	networks := map[string]bool{}
 	for id, p := range now.settings.Policies {
-		if last, ok := before.settings.Policies[id]; !ok || !reflect.DeepEqual(last, p) {
+		last, ok := before.settings.Policies[id]
+		if all || !ok || !reflect.DeepEqual(last, p) || compared && !reflect.DeepEqual(a.Outlines[id], b.Outlines[id]) {
 			c.subnet(kea.Subnet{ID: id, Prefix: p.Prefix})
+			if compared {
+				networks[a.Outlines[id].SharedNetwork], networks[b.Outlines[id].SharedNetwork] = true, true
+			}
+		}
+	}
+	for name := range networks {
+		for _, id := range b.NetworkMembers[name] {
+			c.subnet(kea.Subnet{ID: id, Prefix: b.Subnets[id].Prefix})
 		}
 	}
 	missing := now.missingIDs()

@@ -30,24 +30,6 @@ func (m *Mirror) Use(name string, subnetID uint32, now time.Time) func(netip.Add
 	}
 }
 
-// GlobalAddress returns the address of a device's global reservation on a server, or the zero Addr.
-func (m *Mirror) GlobalAddress(name string, device kea.Identifier) netip.Addr {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	s, ok := m.servers[name]
-	if !ok {
-		return netip.Addr{}
-	}
-	for _, place := range [...]kea.Target{kea.TargetMemory, kea.TargetDatabase} {
-		if st := s.stores[place]; st != nil {
-			if r := st.byKey[Key{GlobalSubnetID, device}].reservation(); r != nil {
-				return r.IPAddress
-			}
-		}
-	}
-	return netip.Addr{}
-}
-
 // lostAddresses returns the addresses of a subnet's tombstones.
 func (m *Mirror) lostAddresses(name string, subnetID uint32) map[netip.Addr]bool {
 	m.mu.RLock()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
 var errNoSnapshot = errors.New("it has not been read yet")
@@ -61,6 +62,9 @@ type View struct {
 	// Anonymous means that the subnet's leases do not show the device's kind of identifier. Occupants
 	// then contains only declined leases, because any other lease may be the device's own.
 	Anonymous bool
+	// Machine contains all that Kea consults for the device, from all stores of the server. It is nil
+	// if the subnet's configuration is unknown, and in a view that is not Primary.
+	Machine *selection.Machine
 }
 
 // Views returns a view of each store of the named servers, in server order with the primary store
@@ -80,7 +84,11 @@ func (m *Mirror) Views(names []string, q Query, now time.Time) ([]View, map[stri
 			errs[name] = fmt.Errorf("cannot use server %s: %w", name, err)
 			continue
 		}
-		views = append(views, s.views(name, q, now)...)
+		own := s.views(name, q, now)
+		if own[0].SubnetFound {
+			own[0].Machine = s.machine(own[0].Subnet, q.Device, m.family, now)
+		}
+		views = append(views, own...)
 	}
 	m.addHolders(views, q, now)
 	return views, errs
@@ -135,6 +143,11 @@ func (q Query) addresses(views []View) []netip.Addr {
 		for _, l := range v.Leases {
 			out = append(out, l.IPAddress)
 		}
+		if v.Machine != nil {
+			for i := range v.Machine.Site.Hosts {
+				out = append(out, v.Machine.Site.Hosts[i].Addresses()...)
+			}
+		}
 	}
 	slices.SortFunc(out, netip.Addr.Compare)
 	return slices.DeleteFunc(slices.Compact(out), func(a netip.Addr) bool { return !a.IsValid() })
@@ -143,6 +156,10 @@ func (q Query) addresses(views []View) []netip.Addr {
 // addHolders adds the other holders of the addresses. The caller must hold the lock.
 func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 	addresses := q.addresses(views)
+	var machine *selection.Machine
+	isDevice := func(id kea.Identifier) bool { return id == q.Device }
+	// A subnet's host may repeat the address of the machine's own global host.
+	isMachine := func(id kea.Identifier) bool { return isDevice(id) || machine != nil && machine.Sends(id) }
 	for i := range views {
 		v := &views[i]
 		if !v.SubnetFound {
@@ -150,13 +167,15 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 		}
 		s := m.servers[v.Server]
 		st := s.stores[v.Store.Place]
-		subnets := []uint32{v.Subnet.ID}
-		if v.Settings.Policies[v.Subnet.ID].ReservationsGlobal {
-			subnets = append(subnets, GlobalSubnetID)
+		if v.Primary { // It precedes the other view of its server.
+			if machine = v.Machine; machine != nil {
+				s.addOthers(machine, addresses)
+			}
 		}
 		for _, a := range addresses {
-			for _, id := range subnets {
-				v.Holders = append(v.Holders, st.holdersBut(addressKey{id, a}, q.Device)...)
+			v.Holders = append(v.Holders, st.holdersBut(addressKey{v.Subnet.ID, a}, isDevice)...)
+			if v.Settings.Policies[v.Subnet.ID].ReservationsGlobal {
+				v.Holders = append(v.Holders, st.holdersBut(addressKey{GlobalSubnetID, a}, isMachine)...)
 			}
 			switch l, ok := s.leases.byAddress.find(a); {
 			case !ok:

@@ -102,7 +102,7 @@ func (r reconciled) addReadiness(e *Entry) {
 		if ready.Message != "" {
 			e.Warnings = append(e.Warnings, ready.Message)
 		}
-	case ready.Reason == v1alpha1.ReasonIgnoredByKea, observes && r.observed && ready.Reason != v1alpha1.ReasonAwaitingLease:
+	case ready.Reason == v1alpha1.ReasonIgnoredByKea, observes && r.observed && ready.Reason != v1alpha1.ReasonAwaitingLease && ready.Reason != v1alpha1.ReasonNoLeaseToPin:
 		e.Warnings = append(e.Warnings, string(ready.Reason)+": "+ready.Message)
 	case observes && r.observed: // A reservation without an address.
 	case observes && ready.Reason != v1alpha1.ReasonSubnetNotFound:

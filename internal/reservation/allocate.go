@@ -42,7 +42,8 @@ func NeedsAllocation(views []View, desired Desired) bool {
 }
 
 // OfferFrom returns a free address of a subnet. layouts and uses describe the subnet on each server.
-func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
+// It prefers the device's previous address, which may be the zero Addr.
+func OfferFrom(subnet netip.Prefix, previous netip.Addr, layouts []kea.Layout, uses []func(netip.Addr) allocation.Use, desired Desired) Offer {
 	wanted, named := desired.Allocation.Range, desired.Allocation.Named
 	where, remedy := "the pools of "+subnet.String(), "free an address, add a pool, or set a range outside the pools in "
 	if wanted != (kea.Pool{}) {
@@ -55,7 +56,7 @@ func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr
 	if space.Size() == 0 {
 		return Offer{State: NoFreeAddress, Message: whyEmpty(subnet, where, layouts, wanted)}
 	}
-	address, usage := space.Pick(desired.Device, func(a netip.Addr) (use allocation.Use) {
+	useOf := func(a netip.Addr) (use allocation.Use) {
 		for _, useOnServer := range uses {
 			use = max(use, useOnServer(a))
 		}
@@ -63,7 +64,11 @@ func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr
 			return allocation.Reserved
 		}
 		return use
-	})
+	}
+	if space.Contains(previous) && useOf(previous) < allocation.Leased {
+		return Offer{Address: previous}
+	}
+	address, usage := space.Pick(desired.Device, useOf)
 	if address.IsValid() {
 		return Offer{Address: address}
 	}
@@ -73,21 +78,6 @@ func OfferFrom(subnet netip.Prefix, layouts []kea.Layout, uses []func(netip.Addr
 	return Offer{State: NoFreeAddress, Shortage: usage, Message: fmt.Sprintf(
 		"all %d usable addresses in %s are in use (%d reserved, %d leased or declined): %s",
 		usage.Total, where, usage.Reserved, usage.Leased, remedy+rangeFields)}
-}
-
-// OfferGlobal offers the address of the device's global reservation, unless another device may use
-// that address. Kea prefers a reservation in the subnet to a global reservation, so any other address
-// would renumber the device. The views must contain the holders and leases of the address.
-func OfferGlobal(subnet netip.Prefix, address netip.Addr, views []View, desired Desired) Offer {
-	isLease := func(l kea.Lease) bool { return l.IPAddress == address }
-	inUse := slices.ContainsFunc(views, func(v View) bool {
-		return v.holder(address) != nil || slices.ContainsFunc(v.Occupants, isLease) || slices.ContainsFunc(v.Unattributed, isLease)
-	})
-	if named := desired.Allocation.Named; inUse || named != nil && named(subnet, address) {
-		return Offer{State: NoFreeAddress, Message: fmt.Sprintf("%s has a global reservation for %s, but another device may be using that address: "+
-			"set spec.forProvider.ipAddress to that address to keep it, or to another address to override the global reservation", desired.Device, address)}
-	}
-	return Offer{Address: address}
 }
 
 const rangeFields = "spec.forProvider.allocate.first and last"

@@ -48,7 +48,7 @@ func TestOfferFrom(t *testing.T) {
 			layouts := []kea.Layout{{Pools: []kea.PoolOutline{{Range: kea.Pool{First: ip(10), Last: ip(11)}}}}}
 			layouts[0].Pools = append(layouts[0].Pools, kea.PoolOutline{Range: kea.Pool{First: ip(20), Last: ip(21)}})
 			layouts[0].Pools[1].Admitted = []string{"phones"}
-			got := reservation.OfferFrom(subnet.Prefix, layouts, []func(netip.Addr) allocation.Use{
+			got := reservation.OfferFrom(subnet.Prefix, netip.Addr{}, layouts, []func(netip.Addr) allocation.Use{
 				func(a netip.Addr) allocation.Use { return c.kea1[a] },
 				func(a netip.Addr) allocation.Use { return c.kea2[a] },
 			}, desired)

@@ -23,6 +23,8 @@ type change struct {
 	// spared means that the host gets no ownership marker, because its database row may also
 	// contain data of the other family.
 	spared bool
+	// deferred explains why a reservation without an address must not be added; "" if it is harmless.
+	deferred string
 }
 
 // changeOf returns the change that a server needs, regardless of conflicts.
@@ -40,13 +42,20 @@ func (s *situation) changeOf(server serverViews) change {
 		if lost := s.lost(server); lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			omits = omitted(*lost, s.desired)
-		} else if last := s.desired.LastObserved; last != nil {
+			break
+		}
+		if last := s.desired.LastObserved; last != nil {
 			// The spec has changed since, but no spec can restore the delegated prefixes.
 			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
 			omits = omitted(*last, s.desired)
 		}
+		c.base = s.withHidden(c.base, server)
 	}
-	c.want = withLost(merged(c.base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))
+	base := c.base
+	if v.Host != nil && !unmarked(v.Host) && s.restores(server) {
+		base = s.withHidden(base, server)
+	}
+	c.want = withLost(merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))
 	s.addWrite(&c)
 	s.addRemoval(&c)
 	s.addMove(&c)
@@ -57,7 +66,7 @@ func (s *situation) changeOf(server serverViews) change {
 func (s *situation) addWrite(c *change) {
 	v := c.server.primary
 	if v.Host == nil {
-		if s.address.IsValid() || (s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0) && !v.ForeignTombstone {
+		if s.address.IsValid() || s.writesEarly(c) {
 			c.steps = append(c.steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: c.want})
 		}
 		return

@@ -57,11 +57,15 @@ var checks = []func(*situation) *finding{
 	checkOwner,
 	checkUnmarked,
 	checkPromised,
+	checkAddressInSubnet,
+	checkSilenced,
+	checkHiding,
+	checkUnused,
 	checkOffer,
 	checkContested,
 	checkAwaitingLease,
-	checkAddressInSubnet,
 	checkConflict,
+	checkHarm,
 	checkOpaque,
 	checkSharedRow,
 	checkOptions,
@@ -152,8 +156,8 @@ func firstServer(views []View) string {
 }
 
 // checkAwaitingLease finds that there is no address to reserve yet. Options and other fields are
-// written at once, in a reservation without an address. An existing reservation gets the ownership
-// marker, so that it is deleted with its resource.
+// written at once if that is harmless, in a reservation without an address. An existing reservation gets
+// the ownership marker, so that it is deleted with its resource.
 func checkAwaitingLease(s *situation) *finding {
 	if s.address.IsValid() {
 		return nil
@@ -166,11 +170,16 @@ func checkAwaitingLease(s *situation) *finding {
 		}
 	}
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
-	switch {
+	switch why := s.whyNoLease(); {
+	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
+		f.state, f.message = NoLeaseToPin, fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false: "+
+			"identify the device by hwAddress, or set spec.forProvider.ipAddress", s.desired.Subnet, s.desired.Device.Type)
+	case why != "":
+		f.state, f.message = NoLeaseToPin, why
+	case s.desired.setsMore() && s.changes[0].deferred != "":
+		f.message += " (the other fields are written with the address, because an earlier reservation is harmful: " + s.changes[0].deferred + ")"
 	case s.desired.Family == kea.DHCPv6 && s.desired.Device.Type == kea.TypeHWAddress:
 		f.message += NoLeaseShowsMAC
-	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
-		f.message = fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false", s.desired.Subnet, s.desired.Device.Type)
 	}
 	known := false
 	for _, c := range s.changes {

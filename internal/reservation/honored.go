@@ -39,6 +39,10 @@ func checkHonored(s *situation) *finding {
 		if message := s.ignored(server); message != "" {
 			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
 		}
+		if h := s.preferred(server); h != nil && server.inForce() != nil {
+			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) +
+				"Kea ignores the reservation: " + s.uses(server, h) + ": " + s.remedyFor(server, h)}
+		}
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		o.Observed = withoutContested(o.Observed, desired)
 		o.Exists = o.Observed != nil
 	}
-	s := situation{desired: Desired{Family: desired.Family, Device: desired.Device}, views: available, servers: byServer(available)}
+	s := situation{desired: Desired{Family: desired.Family, Device: desired.Device, Grant: desired.Grant}, owner: owner, views: available, servers: byServer(available)}
 	s.setAddresses(o.Addresses())
 	o.Occupant, o.Unattributed = s.occupant(), s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed })
 	if o.Observed != nil {

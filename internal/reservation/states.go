@@ -15,6 +15,13 @@ const (
 	Pending State = "Pending"
 	// AwaitingLease means that the spec has no address and the device has no lease yet.
 	AwaitingLease State = "AwaitingLease"
+	// NoLeaseToPin is AwaitingLease for a device that cannot get a lease which shows its identifier.
+	NoLeaseToPin State = "NoLeaseToPin"
+	// OtherReservation means that another reservation matches the device, and that the desired one must
+	// not or cannot replace it.
+	OtherReservation State = "OtherReservation"
+	// WouldLoseAddress means that the reservation would take the device's address away.
+	WouldLoseAddress State = "WouldLoseAddress"
 	// NoFreeAddress means that the allocation selects no free address.
 	NoFreeAddress State = "NoFreeAddress"
 	// AwaitingServer means that an allocation waits for a server that may have given addresses away.
@@ -58,6 +65,9 @@ const (
 	// AddressDiffers means that Kea has an unmarked reservation with a different address.
 	AddressDiffers State = "AddressDiffers"
 )
+
+// LacksLease reports whether the reservation is made as soon as the device has a lease.
+func (s State) LacksLease() bool { return s == AwaitingLease || s == NoLeaseToPin }
 
 // Info is the meaning of a State outside this package.
 type Info struct {
@@ -109,7 +119,10 @@ var states = map[State]Info{
 		Blocked: true, Reason: "AwaitingLease",
 		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress or spec.forProvider.allocate",
 	},
-	NoFreeAddress: {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
+	NoLeaseToPin:     {Blocked: true, Reason: string(NoLeaseToPin)},
+	OtherReservation: {Blocked: true, Reason: string(OtherReservation), Server: serverBlocked},
+	WouldLoseAddress: {Blocked: true, Reason: string(WouldLoseAddress), Server: serverBlocked},
+	NoFreeAddress:    {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
 	AwaitingServer: {
 		Blocked: true, Reason: string(AwaitingServer), Server: serverBlocked,
 		Remedy: "the address is allocated when the server returns or its partner reaches partner-down; to reserve an address now, set spec.forProvider.ipAddress",

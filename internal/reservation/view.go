@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
 )
 
 // View is the part of one store's last known content that concerns a desired reservation, as seen
@@ -43,6 +44,9 @@ type View struct {
 	OptionDefinitions []kea.OptionDefinition
 	// Configuration is the server's whole configuration; nil if it is unknown.
 	Configuration *kea.Configuration
+	// Machine contains all that Kea consults for the device. It is nil if the subnet's configuration is
+	// unknown, and in a view that is not Primary.
+	Machine *selection.Machine
 
 	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no
 	// longer read the reservation; Host is then its last known content.
@@ -205,9 +209,9 @@ func split(views []View) (available, unavailable []View) {
 }
 
 // Addresses returns the addresses to reserve. In order of precedence, these are the desired
-// addresses, the addresses of the device's current or former reservation, the address of its newest
-// active lease, or the offered address. It returns nil if there is none. Reachable servers take
-// precedence over unreachable ones.
+// addresses, the addresses of the device's current or former reservation, those of a reservation that
+// it hides, the address of its newest active lease, or the offered address. It returns nil if there is
+// none. Reachable servers take precedence over unreachable ones.
 func Addresses(views []View, desired Desired) []netip.Addr {
 	if promised := promisedAddresses(views, desired); promised != nil {
 		return promised
@@ -273,10 +277,10 @@ func promisedAddresses(views []View, desired Desired) []netip.Addr {
 			return r.Addresses()
 		}
 	}
-	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil {
+	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil && r.IPAddress.IsValid() {
 		return r.Addresses()
 	}
-	return nil
+	return addressesOfOther(servers, desired.Device)
 }
 
 // newestLease returns the newest active lease of the device in the subnet, over all servers; nil if

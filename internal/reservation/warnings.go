@@ -13,6 +13,8 @@ type Warning struct {
 // get has at least one server, reachable or not.
 var warners = []func(*situation) []Warning{
 	accessWarnings,
+	hidingWarnings,
+	allocationWarnings,
 	settingWarnings,
 }
 

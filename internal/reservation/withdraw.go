@@ -87,8 +87,7 @@ func checkContested(s *situation) *finding {
 func (s *situation) withdrawal(c change) Step {
 	v := c.server.primary
 	step := Step{Server: v.Server, Store: v.Store, Action: Remove, Want: *v.Host, Withdraw: true}
-	managed := merged(kea.Reservation{}, v.Subnet.ID, s.addresses, s.desired, s.owner)
-	if !s.desired.Published.IsValid() && Same(managed, c.want) && len(c.want.UserContext) == len(managed.UserContext) && len(c.want.Extra) == 0 {
+	if !s.desired.Published.IsValid() && s.managesAll(c) {
 		return step
 	}
 	step.Action, step.Want, step.Old = Update, c.want, new(v.Host.Clone())
@@ -105,4 +104,12 @@ func withoutContested(r *kea.Reservation, desired Desired) *kea.Reservation {
 	out := r.Clone()
 	out.SetAddresses(desired.AllPublished()...)
 	return &out
+}
+
+// managesAll reports whether the resource manages every field of a reservation, so that removing the
+// reservation loses nothing.
+func (s *situation) managesAll(c change) bool {
+	managed := s.withHidden(kea.Reservation{}, c.server)
+	managed = merged(managed, c.want.SubnetID, s.addresses, s.desired, s.owner)
+	return Same(managed, c.want) && len(c.want.UserContext) == len(managed.UserContext) && len(c.want.Extra) == 0
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -213,7 +212,7 @@ func (e *external[T]) setStatus(mg T, o apply.Observation, m moment) {
 // stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that
 // never had access must not end the polling for another resource with the same device.
 func (e *external[T]) stopWaiting(mg T) {
-	if e.scope.Servers != nil && mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAwaitingLease {
+	if e.scope.Servers != nil && lacksLease(mg) {
 		apply.StopWaiting(e.scope.Servers, e.desired)
 	}
 }
@@ -226,9 +225,9 @@ func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
 		return true
 	case lifecycle.ObserveOnly(mg):
 		return o.Observed != nil
-	case o.State != reservation.Pending && o.State != reservation.AwaitingLease, len(o.Steps) == 0:
+	case o.State != reservation.Pending && !o.State.LacksLease(), len(o.Steps) == 0:
 		return true
-	case o.State == reservation.AwaitingLease && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
+	case o.State.LacksLease() && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// It would never get its address.
 		return true
 	case o.Observed != nil:

@@ -92,6 +92,10 @@ func TopicsOf[T Resource](mg T) []mirror.Topic {
 	}
 	device := externalKeyOf(mg)
 	add(device, device != "")
+	id, _ := convert.DeviceOf(mg)
+	if mac := id.EmbeddedMAC(); !mac.IsZero() {
+		out = append(out, mirror.DeviceTopic(mac).Linked())
+	}
 	last := convert.StatusOf(mg)
 	addresses := convert.SpecOf(mg).Addresses()
 	if len(addresses) == 0 && last.Lease != nil {
@@ -162,7 +166,8 @@ func hasExpectedAddress(mg lifecycle.Resource) bool {
 // neverReserved reports whether nothing has been reserved yet, according to the status.
 func neverReserved(mg lifecycle.Resource) bool {
 	switch mg.GetCondition(xpv2.TypeReady).Reason {
-	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAwaitingServer:
+	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAwaitingServer,
+		v1alpha1.ReasonNoLeaseToPin, v1alpha1.ReasonOtherReservation, v1alpha1.ReasonWouldLoseAddress:
 		return !wasInKea(mg)
 	default:
 		return false

@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
 // lastKnown is the state of a KeaReservation at its last observation, according to its status and
@@ -42,14 +43,19 @@ func lastKnownOf(mg lifecycle.Resource) lastKnown {
 	out := lastKnown{
 		allowed:      ready.Reason != v1alpha1.ReasonNotAllowed,
 		reserved:     p.IPAddress != "" && (ready.Status == corev1.ConditionTrue || ready.Reason == xpv2.ReasonDeleting) && !blocked,
-		noAddress:    ready.Reason == v1alpha1.ReasonAwaitingLease && wasInKea(mg),
+		noAddress:    lacksLease(mg) && wasInKea(mg),
 		createFailed: mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse && !meta.GetExternalCreatePending(mg).IsZero(),
 	}
 	switch ready.Reason {
-	case xpv2.ReasonUnavailable, v1alpha1.ReasonAddressConflict, v1alpha1.ReasonIgnoredByKea:
+	case xpv2.ReasonUnavailable, v1alpha1.ReasonAddressConflict, v1alpha1.ReasonIgnoredByKea, v1alpha1.ReasonWouldLoseAddress:
 		out.drifts = p.IPAddress != ""
 	default:
 		out.drifts = out.reserved
 	}
 	return out
+}
+
+// lacksLease reports whether the resource waited for a lease at its last observation.
+func lacksLease(mg lifecycle.Resource) bool {
+	return reservation.State(mg.GetCondition(xpv2.TypeReady).Reason).LacksLease()
 }

@@ -40,3 +40,24 @@ func Clients(f kea.Family, device kea.Identifier, leases []kea.Lease, embedding 
 	}
 	return out
 }
+
+// Holds reports whether Kea can take a lease for the client's own. Another client of the same machine
+// has another client-id, DUID or IAID.
+func (c Client) Holds(l kea.Lease) bool {
+	if l.IPAddress.Is6() {
+		return l.BelongsTo(c.Identifier(kea.TypeDUID)) && l.IAID == c.IAID
+	}
+	clientID := c.Identifier(kea.TypeClientID)
+	return l.BelongsTo(clientID) || l.BelongsTo(c.Identifier(kea.TypeHWAddress)) && (clientID.IsZero() || l.ClientID == "")
+}
+
+// A Machine is a device with the site that serves it.
+type Machine struct {
+	Site    Site
+	Clients []Client
+}
+
+// Sends reports whether any client of the machine has an identifier.
+func (m *Machine) Sends(id kea.Identifier) bool {
+	return slices.ContainsFunc(m.Clients, func(c Client) bool { return slices.Contains(c.Identifiers, id) })
+}

@@ -127,25 +127,8 @@ func (e *executor) offer(v views, prefix netip.Prefix) reservation.Offer {
 		}
 		uses = append(uses, e.mirror.Use(store.Server, store.Subnet.ID, time.Now()))
 	}
-	if address := e.globalAddress(v, prefix); address.IsValid() {
-		e.desired.Offer.Address = address // The views then contain the other users of the address.
-		return reservation.OfferGlobal(prefix, address, e.views((*servers.Server).CheckAnswers).stores, e.desired)
-	}
 	layouts = append(layouts, kea.Layout{Infrastructure: e.set.Addresses()})
-	return reservation.OfferFrom(prefix, layouts, uses, e.desired)
-}
-
-// globalAddress returns the address that a global reservation gives the device in the subnet, or the
-// zero Addr.
-func (e *executor) globalAddress(v views, prefix netip.Prefix) netip.Addr {
-	for _, store := range v.stores {
-		if store.Primary && store.Policy != nil && store.Policy.ReservationsGlobal {
-			if address := e.mirror.GlobalAddress(store.Server, e.desired.Device); prefix.Contains(address) {
-				return address
-			}
-		}
-	}
-	return netip.Addr{}
+	return reservation.OfferFrom(prefix, reservation.PreviousAddress(v.stores, e.desired.Device), layouts, uses, e.desired)
 }
 
 func refusal(state reservation.State, format string, args ...any) reservation.Offer {

@@ -207,16 +207,18 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 						SubnetID: 1, HWAddress: kea.HWAddress("02:00:00:00:00:02"), IPAddress: netip.MustParseAddr(global), CLTT: time.Now(), ValidLifetime: time.Hour,
 					})
 				}
-				_, err := apply.Reserve(fx.ctx, fx.set, reservation.Desired{
-					Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &reservation.Allocation{},
-				})
+				desired := reservation.Desired{Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &reservation.Allocation{}}
+				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
+					t.Fatal(err)
+				}
+				_, err := apply.Reserve(fx.ctx, fx.set, desired)
 				var got string
 				for _, r := range fx.kea.Reservations(kea.TargetMemory) {
 					if r.SubnetID == 1 {
 						got = r.IPAddress.String()
 					}
 				}
-				blocked := err != nil && strings.Contains(err.Error(), "has a global reservation for "+global)
+				blocked := err != nil && strings.Contains(err.Error(), "its address "+global+" is in use by another device")
 				if got != c.want || blocked != c.leased {
 					t.Errorf("Reserve(...) = %v and reserved %q, want %q", err, got, c.want)
 				}

@@ -49,7 +49,7 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 			}
 			o.Servers = append(o.Servers, sp)
 			if sp.SubnetID != 0 && !sp.Unavailable {
-				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State == reservation.AwaitingLease && !o.Anonymous)
+				s.AwaitLease(mirror.Key{SubnetID: sp.SubnetID, ID: desired.Device}, o.State.LacksLease() && !o.Anonymous)
 			}
 		}
 		if slices.Contains(v.unread, s.Name) {
@@ -100,6 +100,12 @@ func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		return err
 	}
 	unconfirmed := slices.ContainsFunc(v.stores, func(v reservation.View) bool { return e.mirror.Unconfirmed(v.Server, e.key(v)) })
+	if a := reservation.InheritedAddress(v.stores, desired); a.IsValid() && e.decide(v).State == reservation.Pending {
+		// A global reservation does not keep Kea from leasing its address to another device.
+		if _, err := e.readLeaseOfAddress(ctx, v, a); err != nil {
+			return err
+		}
+	}
 	if err := e.refresh(ctx, v, adds); err != nil {
 		return err
 	}

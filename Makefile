@@ -252,9 +252,10 @@ vulncheck: ## Check for known vulnerabilities with govulncheck; VULNDB=... selec
 ##@ Long-running tests and benchmarks
 
 .PHONY: faults
-faults: ## Run the full fault-injection matrix (make test runs a sample).
+faults: ## Run the full fault-injection matrix and 2,000 random sites (make test runs samples).
 	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
 	go test -count=1 -timeout 1h ./internal/controller/apifaults -run '^TestAPIFaults$$' -every-fault
+	go test -count=1 -timeout 1h ./internal/kea/selection -run '^TestAgreesWithKea$$' -sites=2000
 
 .PHONY: fuzz
 fuzz: TIME ?= 1m

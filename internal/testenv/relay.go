@@ -19,6 +19,8 @@ import (
 type Relay struct {
 	conn    *net.UDPConn
 	servers []*net.UDPAddr
+	// control is an address in the subnet of DetectSilence, or the zero Addr.
+	control netip.Addr
 
 	mu   sync.Mutex // guards last and asked
 	last uint32     // the last transaction ID
@@ -30,6 +32,8 @@ type Relay struct {
 var (
 	ErrNoAnswer = errors.New("no DHCP server answers")
 	ErrNAK      = errors.New("a DHCP server answers with a NAK")
+	// ErrIgnored means that the server is running but did not answer. See DetectSilence.
+	ErrIgnored = errors.New("the DHCP server ignores the message")
 )
 
 // Types of messages, and codes of options (RFC 2132).
@@ -76,9 +80,15 @@ func (r *Relay) Configure(n int, o *KeaOptions) {
 	o.Extra["interfaces-config"] = map[string]any{"interfaces": []string{"lo/127.0.0.1"}, "dhcp-socket-type": "udp"}
 }
 
+// DetectSilence makes the relay follow each message with a DHCPDISCOVER in a subnet that always has a
+// free address. If only that DHCPDISCOVER is answered, the device gets ErrIgnored without a timeout.
+// The relay must have one server with one thread. Call DetectSilence before the first message.
+func (r *Relay) DetectSilence(subnet netip.Addr) { r.control = subnet }
+
 // A DHCPAnswer is a server's response.
 type DHCPAnswer struct {
-	Address netip.Addr
+	Address  netip.Addr
+	BootFile string
 	// Options by code.
 	Options map[byte][]byte
 }
@@ -99,19 +109,27 @@ type DHCPOption struct {
 	Data []byte
 }
 
+func encode(options []DHCPOption) (out []byte) {
+	for _, o := range options {
+		out = append(out, option(o.Code, o.Data...)...)
+	}
+	return out
+}
+
+// Discover is like Offer for a device that sends arbitrary options.
+func (r *Relay) Discover(hw string, subnet netip.Addr, within time.Duration, sends ...DHCPOption) (DHCPAnswer, error) {
+	return r.ask(hw, subnet, netip.Addr{}, within, dhcpDiscover, encode(sends))
+}
+
 // Lease obtains a lease for a device that sends additional options, and returns the address. It
 // returns ErrNoAnswer or ErrNAK on failure.
 func (r *Relay) Lease(hw string, subnet netip.Addr, within time.Duration, sends ...DHCPOption) (netip.Addr, error) {
-	var sent []byte
-	for _, o := range sends {
-		sent = append(sent, option(o.Code, o.Data...)...)
-	}
-	offer, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpDiscover, sent)
+	offer, err := r.Discover(hw, subnet, within, sends...)
 	if err != nil {
 		return netip.Addr{}, err
 	}
 	requested := option(optionRequested, offer.Address.AsSlice()...)
-	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, option(optionServer, offer.Options[optionServer]...), sent)
+	got, err := r.ask(hw, subnet, netip.Addr{}, within, dhcpRequest, requested, option(optionServer, offer.Options[optionServer]...), encode(sends))
 	return got.Address, err
 }
 
@@ -124,20 +142,42 @@ func (r *Relay) Renew(hw string, address netip.Addr, within time.Duration) error
 func option(code byte, data ...byte) []byte { return append([]byte{code, byte(len(data))}, data...) }
 
 // Field offsets in a DHCP message (RFC 2131).
-const atNumber, atClient, atOffered, atRelay, atHardware, atCookie, atOptions = 4, 12, 16, 24, 28, 236, 240
+const atNumber, atClient, atOffered, atRelay, atHardware, atFile, atCookie, atOptions = 4, 12, 16, 24, 28, 108, 236, 240
 
 // ask sends a message to all servers, and returns the first answer.
 func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kind byte, options ...[]byte) (DHCPAnswer, error) {
+	device, err := net.ParseMAC(hw)
+	if err != nil {
+		return DHCPAnswer{}, err
+	}
+	answers, forget := r.send(device, subnet, has, kind, options...)
+	defer forget()
+	var control <-chan []byte
+	if r.control.IsValid() {
+		control, forget = r.send(net.HardwareAddr{2, 255, 255, 255, 255, 255}, r.control, netip.Addr{}, dhcpDiscover)
+		defer forget()
+	}
+	select {
+	case answer := <-answers:
+		return read(answer)
+	case <-control:
+		if len(answers) == 0 {
+			return DHCPAnswer{}, ErrIgnored
+		}
+		return read(<-answers)
+	case <-time.After(within):
+		return DHCPAnswer{}, ErrNoAnswer
+	}
+}
+
+// send sends a message to all servers. The channel receives the first answer until forget is called.
+func (r *Relay) send(device net.HardwareAddr, subnet, has netip.Addr, kind byte, options ...[]byte) (_ <-chan []byte, forget func()) {
 	m := make([]byte, atOptions)
 	copy(m, []byte{1, 1, 6, 1}) // BOOTREQUEST, Ethernet, 6-byte address, 1 hop
 	if has.IsValid() {
 		copy(m[atClient:], has.AsSlice())
 	}
 	copy(m[atRelay:], []byte{127, 0, 0, 1})
-	device, err := net.ParseMAC(hw)
-	if err != nil {
-		return DHCPAnswer{}, err
-	}
 	copy(m[atHardware:], device)
 	binary.BigEndian.PutUint32(m[atCookie:], 0x63825363)
 	m = slices.Concat(m, option(optionType, kind), slices.Concat(options...), option(optionSubnet, subnet.AsSlice()...), []byte{255})
@@ -148,17 +188,11 @@ func (r *Relay) ask(hw string, subnet, has netip.Addr, within time.Duration, kin
 	number := r.last
 	r.asked[number] = answers
 	r.mu.Unlock()
-	defer func() { r.mu.Lock(); delete(r.asked, number); r.mu.Unlock() }()
 	binary.BigEndian.PutUint32(m[atNumber:], number)
 	for _, s := range r.servers {
 		_, _ = r.conn.WriteTo(m, s) // One that is down does not answer.
 	}
-	select {
-	case answer := <-answers:
-		return read(answer)
-	case <-time.After(within):
-		return DHCPAnswer{}, ErrNoAnswer
-	}
+	return answers, func() { r.mu.Lock(); delete(r.asked, number); r.mu.Unlock() }
 }
 
 // read dispatches responses until the relay is closed.
@@ -184,6 +218,7 @@ func (r *Relay) read() {
 
 func read(answer []byte) (DHCPAnswer, error) {
 	out := DHCPAnswer{Address: netip.AddrFrom4([4]byte(answer[atOffered:])), Options: map[byte][]byte{}}
+	out.BootFile = string(bytes.TrimRight(answer[atFile:atCookie], "\x00"))
 	for rest := answer[atOptions:]; len(rest) > 1 && rest[0] != 255; rest = rest[2+rest[1]:] {
 		out.Options[rest[0]] = rest[2 : 2+rest[1]]
 	}

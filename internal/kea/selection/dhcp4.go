@@ -4,6 +4,7 @@ package selection
 
 import (
 	"net/netip"
+	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -57,8 +58,8 @@ func (r *request) discoverWith(lease kea.Lease) Prediction {
 			return Prediction{r.offer(sub, a)}
 		}
 	}
-	if o, ok := r.keeps(lease.IPAddress); ok {
-		return Prediction{o}
+	if sub, ok := r.openSubnetOf(lease.IPAddress); ok && !r.reservedForAnother(sub, lease.IPAddress) {
+		return Prediction{r.offer(sub, lease.IPAddress)}
 	}
 	return r.fromPools()
 }
@@ -76,8 +77,31 @@ func (r *request) reservingSubnet(from uint32) (Subnet, bool) {
 	return Subnet{}, false
 }
 
-// inUse reports whether an address has an active or a declined lease.
+// offer returns the outcome for an address of a subnet.
+func (r *request) offer(sub Subnet, a netip.Addr) Outcome {
+	return Outcome{SubnetID: sub.ID, Address: a, Host: r.hostIn(sub)}
+}
+
+// reservedForAnother reports whether an address of a subnet is reserved only for other clients. Global
+// hosts do not protect their addresses (addressReserved).
+func (r *request) reservedForAnother(sub Subnet, a netip.Addr) (reserved bool) {
+	for i := range r.Hosts {
+		if h := &r.Hosts[i]; h.SubnetID == sub.ID && h.HasAddress(a) && sub.Honors(a) {
+			if slices.Contains(r.ids, h.Identifier) {
+				return false
+			}
+			reserved = true
+		}
+	}
+	return reserved
+}
+
+// inUse reports whether an address has a lease, active or declined, that has not expired.
 func (r *request) inUse(a netip.Addr) bool {
 	l := r.leaseOf(a)
-	return l != nil && (l.Active(r.Now) || l.State == kea.LeaseStateDeclined)
+	if l == nil {
+		return false
+	}
+	end, ends := l.Expires()
+	return !ends || r.Now.Before(end)
 }

@@ -3,6 +3,7 @@
 package selection
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -11,105 +12,141 @@ import (
 
 // solicit predicts the response to a SOLICIT with one IA_NA and one IA_PD.
 func (r *request) solicit() Prediction {
-	out := r.addresses6()
-	for i := range out {
-		out[i].Prefix = r.reservedPrefix(out[i].SubnetID)
+	var leases, reversed []kea.Lease
+	for _, sub := range r.Subnets {
+		own := slices.DeleteFunc(slices.Clone(r.Leases), func(l kea.Lease) bool {
+			return l.SubnetID != sub.ID || !l.BelongsTo(r.client.Identifier(kea.TypeDUID)) || l.IAID != r.client.IAID
+		})
+		leases = append(leases, own...)
+		slices.Reverse(own)
+		reversed = append(reversed, own...)
 	}
-	return out
-}
-
-// addresses6 predicts the IA_NA (allocateLeases6).
-func (r *request) addresses6() Prediction {
-	leases := r.leases6()
-	if o, ok := r.reservedInSubnet(leases); ok {
-		return Prediction{o}
-	}
-	if o, ok := r.reservedGlobally(leases); ok {
-		return Prediction{o}
-	}
-	var out Prediction
-	for _, l := range leases {
-		if o, ok := r.keeps(l.IPAddress); ok {
+	// Kea does not reveal the order of the client's leases within a subnet.
+	out := r.solicitWith(leases)
+	for _, o := range r.solicitWith(reversed) {
+		if o.Address != out[0].Address {
 			out = append(out, o)
 		}
 	}
-	if out == nil {
-		return r.fromPools()
+	return out
+}
+
+// solicitation is the state of Kea while it allocates for a SOLICIT (ClientContext6).
+type solicitation struct {
+	*request
+	// current starts as the selected subnet. Only a new lease changes it; an existing lease does not.
+	current Subnet
+	// host is the first subnet host that supplies an address or a prefix, or nil.
+	host *kea.Reservation
+}
+
+// solicitWith predicts the response for a client with leases in any state (allocateLeases6).
+func (r *request) solicitWith(leases []kea.Lease) Prediction {
+	s := solicitation{request: r, current: r.Subnets[0]}
+	var fresh Outcome
+	if !s.hasReservedLease(leases) {
+		fresh = s.allocateReserved(leases)
+	}
+	leases = slices.DeleteFunc(slices.Clone(leases), func(l kea.Lease) bool { return !s.mayKeep(l) })
+	// Kea offers the first remaining lease. For a client with a host, it deletes unreserved leases
+	// until one lease remains (removeNonreservedLeases6).
+	for i, l := range leases {
+		if len(r.found) == 0 || s.reserved(l) || i == len(leases)-1 && !fresh.Served() {
+			return Prediction{s.finish(Outcome{SubnetID: l.SubnetID, Address: l.IPAddress})}
+		}
+	}
+	if fresh.Served() {
+		return Prediction{s.finish(fresh)}
+	}
+	out := r.fromPools()
+	for i, o := range out {
+		if o.Served() {
+			s.current = r.ring(o.SubnetID)[0]
+			out[i] = s.finish(o)
+		}
 	}
 	return out
 }
 
-// leases6 returns the client's leases, even expired ones, in the order of the subnets.
-func (r *request) leases6() []kea.Lease {
-	var out []kea.Lease
-	for _, sub := range r.Subnets {
-		for _, l := range r.Leases {
-			if l.SubnetID == sub.ID && l.BelongsTo(r.client.Identifier(kea.TypeDUID)) && l.IAID == r.client.IAID {
-				out = append(out, l)
-			}
-		}
-	}
-	return out
-}
-
-// reservedInSubnet returns the outcome if a subnet's host gives the client an address
-// (allocateReservedLeases6). Even an expired lease of another client blocks the address.
-func (r *request) reservedInSubnet(leases []kea.Lease) (Outcome, bool) {
+// hasReservedLease reports whether a subnet host reserves one of the leases, and selects that host.
+// Released leases have no lifetime and do not count.
+func (s *solicitation) hasReservedLease(leases []kea.Lease) bool {
 	for _, l := range leases {
-		if h := r.found[l.SubnetID]; h != nil && h.HasAddress(l.IPAddress) {
-			return r.offer(r.ring(l.SubnetID)[0], l.IPAddress), true
+		if h := s.found[l.SubnetID]; l.ValidLifetime > 0 && reserves(h, l.IPAddress) {
+			s.host = h
+			return true
 		}
 	}
-	for _, sub := range r.Subnets {
-		for _, a := range addressesOf(r.found[sub.ID]) {
-			if sub.Honors(a) && r.leaseOf(a) == nil {
-				return r.offer(sub, a), true
+	return false
+}
+
+// allocateReserved returns the outcome for a reserved address without a lease, or the zero value. Even
+// an expired lease blocks an address (allocateReservedLeases6, allocateGlobalReservedLeases6).
+func (s *solicitation) allocateReserved(leases []kea.Lease) Outcome {
+	for _, sub := range s.Subnets {
+		for _, a := range addressesOf(s.found[sub.ID]) {
+			if sub.Honors(a) && s.leaseOf(a) == nil {
+				s.current, s.host = sub, s.found[sub.ID]
+				return Outcome{SubnetID: sub.ID, Address: a}
 			}
 		}
 	}
-	return Outcome{}, false
-}
-
-// reservedGlobally returns the outcome if the global host gives the client an address
-// (allocateGlobalReservedLeases6).
-func (r *request) reservedGlobally(leases []kea.Lease) (Outcome, bool) {
-	if !r.Subnets[0].Global {
-		return Outcome{}, false
+	global := s.globalHost()
+	if slices.ContainsFunc(leases, func(l kea.Lease) bool { return l.ValidLifetime > 0 && reserves(global, l.IPAddress) }) {
+		return Outcome{}
 	}
-	addresses := addressesOf(r.found[globalID])
-	for _, l := range leases {
-		if slices.Contains(addresses, l.IPAddress) {
-			return r.offer(r.ring(l.SubnetID)[0], l.IPAddress), true
-		}
-	}
-	for _, a := range addresses {
-		for _, sub := range r.Subnets {
-			if sub.Prefix.Contains(a) && r.leaseOf(a) == nil {
-				return r.offer(sub, a), true
+	for _, a := range addressesOf(global) {
+		for _, sub := range s.Subnets {
+			if sub.Prefix.Contains(a) && s.leaseOf(a) == nil {
+				s.current = sub
+				return Outcome{SubnetID: sub.ID, Address: a}
 			}
 		}
 	}
-	return Outcome{}, false
+	return Outcome{}
 }
 
-// reservedPrefix returns the first reserved prefix, starting at the subnet of the client's address.
-// It assumes that no prefix is leased to another client.
-func (r *request) reservedPrefix(from uint32) kea.DelegatedPrefix {
-	ring := r.ring(from)
-	hosts := make([]*kea.Reservation, 0, len(ring)+1)
-	for _, sub := range ring {
-		hosts = append(hosts, r.found[sub.ID])
+// mayKeep reports whether a lease of the client survives removeNonmatchingReservedLeases6. Kea looks
+// for other clients' hosts only in the current subnet, and ignores reservations-out-of-pool.
+func (s *solicitation) mayKeep(l kea.Lease) bool {
+	_, open := s.openSubnetOf(l.IPAddress)
+	if !s.current.InSubnet && !s.current.Global {
+		return open
 	}
-	if ring[0].Global {
-		hosts = append(hosts, r.found[globalID])
+	return s.reserved(l) || open && !slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool {
+		return h.SubnetID == s.current.ID && h.HasAddress(l.IPAddress)
+	})
+}
+
+// reserved reports whether a lease's address is reserved for the client.
+func (s *solicitation) reserved(l kea.Lease) bool {
+	return reserves(s.found[l.SubnetID], l.IPAddress) || reserves(s.globalHost(), l.IPAddress)
+}
+
+func (s *solicitation) globalHost() *kea.Reservation {
+	if !s.current.Global {
+		return nil
 	}
-	for _, h := range hosts {
-		if h != nil && len(h.DelegatedPrefixes()) > 0 {
-			return h.DelegatedPrefixes()[0]
+	return s.found[globalID]
+}
+
+// finish adds the reserved prefix and the host in use to an outcome. It assumes that no reserved prefix
+// is leased, and that no prefix comes from a pool.
+func (s *solicitation) finish(o Outcome) Outcome {
+	o.Host = cmp.Or(s.host, s.hostIn(s.current))
+	for _, sub := range s.ring(s.current.ID) {
+		if h := s.found[sub.ID]; h != nil && len(h.DelegatedPrefixes()) > 0 {
+			o.Host, o.Prefix = cmp.Or(s.host, h), h.DelegatedPrefixes()[0]
+			return o
 		}
 	}
-	return kea.DelegatedPrefix{}
+	if h := s.globalHost(); h != nil && len(h.DelegatedPrefixes()) > 0 {
+		o.Prefix = h.DelegatedPrefixes()[0]
+	}
+	return o
 }
+
+func reserves(h *kea.Reservation, a netip.Addr) bool { return h != nil && h.HasAddress(a) }
 
 func addressesOf(h *kea.Reservation) []netip.Addr {
 	if h == nil {

@@ -98,9 +98,11 @@ type request struct {
 func newRequest(site *Site, client Client) *request {
 	r := &request{Site: site, client: client, found: map[uint32]*kea.Reservation{}}
 	selected, early := site.Subnets[0], site.Globals.EarlyLookup
+	// Only kea-dhcp4 skips the lookup if the selected subnet disables reservations.
+	looksUp := selected.Global || selected.InSubnet || early || site.Family == kea.DHCPv6
 	for _, name := range site.Identifiers {
 		for _, id := range client.Identifiers {
-			if id.Type.String() == name && (selected.Global || selected.InSubnet || early) {
+			if id.Type.String() == name && looksUp {
 				r.ids = append(r.ids, id)
 			}
 		}
@@ -141,7 +143,7 @@ func (r *request) classesOfHosts() []string {
 		classes = append(classes, global.ClientClasses...)
 	}
 	globalHasClasses := global != nil && !r.Globals.EarlyLookup && len(global.ClientClasses) > 0
-	if h := r.hostIn(r.Subnets[0]); h != nil && (len(r.Subnets) == 1 || globalHasClasses) {
+	if h := r.hostIn(r.Subnets[0]); h != nil && (len(r.Subnets) == 1 && !r.Shared || globalHasClasses) {
 		classes = append(classes, h.ClientClasses...)
 	}
 	return classes
@@ -153,11 +155,6 @@ func (r *request) hostIn(sub Subnet) *kea.Reservation {
 		return h
 	}
 	return r.found[globalID]
-}
-
-// offer returns the outcome for an address of a subnet.
-func (r *request) offer(sub Subnet, a netip.Addr) Outcome {
-	return Outcome{SubnetID: sub.ID, Address: a, Host: r.hostIn(sub)}
 }
 
 // openPools returns the pools of a subnet that admit the client.
@@ -172,29 +169,15 @@ func (r *request) openPools(sub Subnet) []kea.Pool {
 	return out
 }
 
-// keeps returns the outcome if the client may keep a leased address without a reservation of its own
-// (inAllowedPool, addressReserved).
-func (r *request) keeps(a netip.Addr) (Outcome, bool) {
+// openSubnetOf returns the subnet with a pool that contains an address and admits the client
+// (inAllowedPool).
+func (r *request) openSubnetOf(a netip.Addr) (Subnet, bool) {
 	for _, sub := range r.Subnets {
 		if slices.ContainsFunc(r.openPools(sub), func(p kea.Pool) bool { return p.Contains(a) }) {
-			return r.offer(sub, a), !r.reservedForAnother(sub, a)
+			return sub, true
 		}
 	}
-	return Outcome{}, false
-}
-
-// reservedForAnother reports whether an address of a subnet is reserved only for other clients. Global
-// hosts do not protect their addresses.
-func (r *request) reservedForAnother(sub Subnet, a netip.Addr) (reserved bool) {
-	for i := range r.Hosts {
-		if h := &r.Hosts[i]; h.SubnetID == sub.ID && h.HasAddress(a) && sub.Honors(a) {
-			if slices.Contains(r.ids, h.Identifier) {
-				return false
-			}
-			reserved = true
-		}
-	}
-	return reserved
+	return Subnet{}, false
 }
 
 // fromPools returns an outcome for each subnet with an open pool (allocateUnreservedLease4).

@@ -16,6 +16,8 @@ type Site struct {
 	// Subnets starts with the subnet that Kea selects for the client. The other subnets of its shared
 	// network follow by ascending ID, wrapping round.
 	Subnets []Subnet
+	// Shared means that the subnets are in a shared network, which can have a single member.
+	Shared bool
 	// Identifiers is host-reservation-identifiers.
 	Identifiers []string
 	Globals     *kea.Globals
@@ -46,7 +48,7 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 		return Site{}, false
 	}
 	members := c.NetworkOf(subnetID)
-	site := Site{Family: f, Identifiers: c.Identifiers, Globals: &c.Globals}
+	site := Site{Family: f, Shared: c.Outlines[subnetID].SharedNetwork != "", Identifiers: c.Identifiers, Globals: &c.Globals}
 	for _, id := range rotated(members, slices.Index(members, subnetID)) {
 		if p, listed := c.Subnets[id]; listed {
 			site.Subnets = append(site.Subnets, Subnet{

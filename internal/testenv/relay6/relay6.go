@@ -85,6 +85,18 @@ func (r *Relay) Lease(d Device, subnet netip.Addr, within time.Duration) (netip.
 	return netip.Addr{}, ErrNoAddress
 }
 
+// Solicit sends a SOLICIT with an IA_NA and additional options, and returns the ADVERTISE.
+func (r *Relay) Solicit(d Device, subnet netip.Addr, within time.Duration, sends ...dhcpv6.Option) (*dhcpv6.Message, error) {
+	solicit, err := d.solicit()
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range sends {
+		solicit.AddOption(o)
+	}
+	return r.exchange(solicit, d, subnet, within)
+}
+
 func (d Device) solicit() (*dhcpv6.Message, error) {
 	duid, err := hex.DecodeString(strings.ReplaceAll(d.DUID, ":", ""))
 	if err != nil {

@@ -256,6 +256,7 @@ faults: ## Run the full fault-injection matrix and 2,000 random sites (make test
 	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
 	go test -count=1 -timeout 1h ./internal/controller/apifaults -run '^TestAPIFaults$$' -every-fault
 	go test -count=1 -timeout 1h ./internal/kea/selection -run '^TestAgreesWithKea$$' -sites=2000
+	go test -count=1 -timeout 1h ./test/selection -run '^TestReservationHarmsNoMachine$$' -sites=2000
 
 .PHONY: fuzz
 fuzz: TIME ?= 1m

@@ -41,7 +41,7 @@ const optionHostname, optionRequestList, optionClientID, optionRelayAgent, optio
 
 // SpareOption returns an option that no generated host has. Answer.Spare contains its data.
 func SpareOption(f kea.Family, data string) kea.OptionData {
-	return kea.OptionData{Code: spareOption[f], Data: data}
+	return kea.OptionData{Code: spareOption[f], Space: f.Space(), Data: data}
 }
 
 // A Server is a real Kea that serves one site. Its methods fail the site's subtest on an error.
@@ -168,17 +168,6 @@ func (s *Server) Leases() (out []kea.Lease) {
 	for page, err := range s.Client.LeasePages(s.t.Context(), 100) {
 		s.Must(errors.Join(append(page.Unreadable, err)...))
 		out = append(out, page.Leases...)
-	}
-	return out
-}
-
-// Reservations returns the global hosts and the hosts of all subnets.
-func (s *Server) Reservations() (out []kea.Reservation) {
-	s.t.Helper()
-	for id := range uint32(len(s.Subnets)) + 1 { //nolint:gosec // A site has at most three subnets.
-		hosts, err := s.Client.ReservationsIn(s.t.Context(), id)
-		s.Must(err)
-		out = append(out, hosts...)
 	}
 	return out
 }

@@ -84,6 +84,9 @@ func (m Machine) Identifier(t kea.IdentifierType) kea.Identifier {
 	return kea.Identifier{}
 }
 
+// Sends reports whether an identifier is one of the machine's.
+func (m Machine) Sends(id kea.Identifier) bool { return slices.Contains(m.Identifiers, id) }
+
 // Holds reports whether a lease, in any state, was assigned to the machine.
 func (m Machine) Holds(l kea.Lease) bool {
 	if l.IPAddress.Is6() {

@@ -163,7 +163,8 @@ const (
 	ReasonOpaqueOption xpv2.ConditionReason = "OpaqueOption"
 	// ReasonIgnoredByKea means that Kea has the object, but all or part of it has no effect.
 	// Change the setting named in the message, for example reservations-in-subnet in Kea, an
-	// undefined client class, or an option that would reach clients empty.
+	// undefined client class, an option that would reach clients empty, or another reservation that
+	// Kea prefers.
 	ReasonIgnoredByKea xpv2.ConditionReason = "IgnoredByKea"
 	// ReasonRefused means that Kea rejected the change, or the provider did not send it because
 	// the result would be harmful. Correct the field named in the message. The last accepted

@@ -24,8 +24,8 @@ func (k Key) less(o Key) bool {
 type hosts struct {
 	byKey     map[Key]*entry
 	byAddress addresses
-	// byEmbeddedMAC contains the keys of the hosts whose client-id or DUID embeds a MAC address.
-	byEmbeddedMAC map[kea.Identifier]map[Key]struct{}
+	// byEmbedded contains the keys of the hosts whose identifier embeds a MAC address or a DUID.
+	byEmbedded map[kea.Identifier]map[Key]struct{}
 	// subnets counts the hosts in byKey of each subnet.
 	subnets map[uint32]int
 	// ours is the number of hosts with this cluster's marker. memory is the approximate size of all
@@ -39,7 +39,7 @@ type hosts struct {
 func newHosts(room int) *hosts {
 	return &hosts{
 		byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{},
-		byEmbeddedMAC: map[kea.Identifier]map[Key]struct{}{},
+		byEmbedded: map[kea.Identifier]map[Key]struct{}{},
 	}
 }
 
@@ -49,11 +49,14 @@ func (h *hosts) put(e *entry) {
 	h.remove(k)
 	h.byKey[k] = e
 	h.byAddress.add(e)
-	if mac := k.ID.EmbeddedMAC(); !mac.IsZero() {
-		if h.byEmbeddedMAC[mac] == nil {
-			h.byEmbeddedMAC[mac] = map[Key]struct{}{}
+	for _, id := range [...]kea.Identifier{k.ID.EmbeddedMAC(), k.ID.DUID()} {
+		if id.IsZero() {
+			continue
 		}
-		h.byEmbeddedMAC[mac][k] = struct{}{}
+		if h.byEmbedded[id] == nil {
+			h.byEmbedded[id] = map[Key]struct{}{}
+		}
+		h.byEmbedded[id][k] = struct{}{}
 	}
 	h.subnets[k.SubnetID]++
 	if e.ours() {
@@ -77,9 +80,10 @@ func (h *hosts) remove(k Key) {
 		delete(h.subnets, k.SubnetID)
 	}
 	h.byAddress.remove(old)
-	mac := k.ID.EmbeddedMAC()
-	if delete(h.byEmbeddedMAC[mac], k); len(h.byEmbeddedMAC[mac]) == 0 {
-		delete(h.byEmbeddedMAC, mac)
+	for _, id := range [...]kea.Identifier{k.ID.EmbeddedMAC(), k.ID.DUID()} {
+		if delete(h.byEmbedded[id], k); len(h.byEmbedded[id]) == 0 {
+			delete(h.byEmbedded, id)
+		}
 	}
 }
 

@@ -61,10 +61,10 @@ func (s *server) hostsOf(id kea.Identifier, scopes []uint32) (out []kea.Reservat
 	return out
 }
 
-// embedding returns the identifiers that embed a MAC address and have a host under some subnet IDs.
-func (s *server) embedding(mac kea.Identifier, scopes []uint32) (out []kea.Identifier) {
+// embedding returns the identifiers that embed a device's identifier and have a host under some subnet IDs.
+func (s *server) embedding(device kea.Identifier, scopes []uint32) (out []kea.Identifier) {
 	for _, st := range s.stores {
-		for k := range st.byEmbeddedMAC[mac] {
+		for k := range st.byEmbedded[device] {
 			if slices.Contains(scopes, k.SubnetID) {
 				out = append(out, k.ID)
 			}
@@ -117,6 +117,7 @@ func (l *leases) onSite(site selection.Site, id kea.Identifier) (out []kea.Lease
 func (m *Mirror) addDevice(c *Changes, id kea.Identifier, cause string) {
 	c.device(id, cause)
 	c.device(id.EmbeddedMAC(), cause)
+	c.device(id.DUID(), cause)
 	for _, s := range m.servers {
 		for _, index := range [...]map[deviceHash][]netip.Addr{s.leases.byDevice, s.leases.endedByDevice} {
 			addresses := index[hashOf(id)]

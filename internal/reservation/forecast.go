@@ -14,19 +14,27 @@ import (
 type forecast struct {
 	site   selection.Site
 	client selection.Client
-	// device is the identifier of the desired reservation. Its subnet is the first of the site.
+	// subnet and device identify the desired reservation.
+	subnet selection.Subnet
 	device kea.Identifier
 }
 
 // forecasts returns a forecast for each client of a device; nil if the server's configuration is unknown.
-func (s serverViews) forecasts(device kea.Identifier) []forecast {
+// In a shared network, the device's relay may select any subnet, which can change the reservation that
+// Kea uses. Each selection that can make a difference therefore has its own forecasts.
+func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
 	m := s.primary.Machine
 	if m == nil {
 		return nil
 	}
-	out := make([]forecast, len(m.Clients))
-	for i, c := range m.Clients {
-		out[i] = forecast{m.Site, c, device}
+	sites := []selection.Site{m.Site}
+	if s.hasOtherHosts(device) {
+		sites = m.Site.Selections()
+	}
+	for _, site := range sites {
+		for _, c := range m.Clients {
+			out = append(out, forecast{site, c, m.Site.Subnets[0], device})
+		}
 	}
 	return out
 }
@@ -40,8 +48,6 @@ func (s serverViews) hasOtherHosts(device kea.Identifier) bool {
 
 func (f forecast) predict() selection.Prediction { return selection.Predict(f.site, f.client) }
 
-func (f forecast) subnet() selection.Subnet { return f.site.Subnets[0] }
-
 // with returns the forecast after a write of the desired reservation.
 func (f forecast) with(host kea.Reservation) forecast {
 	f.site = f.site.With(host)
@@ -50,7 +56,7 @@ func (f forecast) with(host kea.Reservation) forecast {
 
 // without returns the forecast after a deletion of the desired reservation.
 func (f forecast) without() forecast {
-	f.site = f.site.Without(f.subnet().ID, f.device)
+	f.site = f.site.Without(f.subnet.ID, f.device)
 	return f
 }
 
@@ -63,7 +69,7 @@ func (f forecast) unobstructed() forecast {
 
 // isOther reports whether a host is a reservation other than the desired one.
 func (f forecast) isOther(h *kea.Reservation) bool {
-	return h != nil && (h.SubnetID != f.subnet().ID || h.Identifier != f.device)
+	return h != nil && (h.SubnetID != f.subnet.ID || h.Identifier != f.device)
 }
 
 // reservedByOther returns an address that the client gets from a reservation other than the desired one,
@@ -75,7 +81,7 @@ func (f forecast) reservedByOther() (netip.Addr, *kea.Reservation) {
 		}
 		for i := range f.site.Hosts {
 			h := &f.site.Hosts[i]
-			applies := h.SubnetID != 0 || f.site.Subnets[0].Global || h == o.Host
+			applies := h.SubnetID != 0 || f.subnet.Global || h == o.Host
 			if applies && h.HasAddress(o.Address) && f.isOther(h) && slices.Contains(f.client.Identifiers, h.Identifier) {
 				return o.Address, h
 			}
@@ -96,9 +102,19 @@ func (f forecast) hiddenBy(host kea.Reservation) (out []*kea.Reservation) {
 	return out
 }
 
+// otherHost returns another reservation in a subnet that matches the client, or nil.
+func (f forecast) otherHost() *kea.Reservation {
+	for i := range f.site.Hosts {
+		if h := &f.site.Hosts[i]; f.isOther(h) && h.SubnetID != 0 && slices.Contains(f.client.Identifiers, h.Identifier) {
+			return h
+		}
+	}
+	return nil
+}
+
 // canLease reports whether the client can get a lease in the subnet of the desired reservation.
 func (f forecast) canLease() bool {
-	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return o.SubnetID == f.subnet().ID && o.Served() })
+	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool { return o.SubnetID == f.subnet.ID && o.Served() })
 }
 
 // gets reports whether the client is certain to get one of the addresses.
@@ -147,8 +163,8 @@ func addressesOfOther(servers []serverViews, device kea.Identifier) []netip.Addr
 			if f.silenced() {
 				f = f.without()
 			}
-			if a, h := f.reservedByOther(); f.subnet().Prefix.Contains(a) {
-				return slices.DeleteFunc(h.Addresses(), func(a netip.Addr) bool { return !f.subnet().Prefix.Contains(a) })
+			if a, h := f.reservedByOther(); f.subnet.Prefix.Contains(a) {
+				return slices.DeleteFunc(h.Addresses(), func(a netip.Addr) bool { return !f.subnet.Prefix.Contains(a) })
 			}
 		}
 	}

@@ -121,7 +121,7 @@ func (s *situation) whyNoLease() (why string) {
 }
 
 func (s *situation) leaseObstacle(server serverViews, f forecast) string {
-	sub, set := f.subnet(), s.desired.text("set spec.forProvider.ipAddress")
+	sub, set := f.subnet, s.desired.text("set spec.forProvider.ipAddress")
 	switch elsewhere := f.addresses(); {
 	case len(sub.Pools) == 0:
 		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)

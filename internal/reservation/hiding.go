@@ -141,7 +141,7 @@ func (s *situation) losesReserved(c change) *finding {
 		case h.SubnetID == c.want.SubnetID && slices.ContainsFunc(s.addresses, h.HasAddress):
 			return s.otherReservation(c.server, h, "its address cannot be copied, because Kea reserves an address only once in a subnet")
 		case slices.Contains(s.addresses, a), named && s.desired.Adopt:
-		case !f.subnet().Prefix.Contains(a):
+		case !f.subnet.Prefix.Contains(a):
 			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
 		case named:
 			return &finding{state: AddressDiffers, message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses))}
@@ -188,9 +188,11 @@ func (s *situation) preferred(server serverViews) *kea.Reservation {
 	}
 	for _, f := range server.forecasts(s.desired.Device) {
 		for _, o := range f.with(s.bareHost(server)).unobstructed().predict() {
-			// Without an address, the device may still get its lease in this subnet.
-			if f.isOther(o.Host) && (s.address.IsValid() || o.SubnetID == f.subnet().ID) {
+			switch {
+			case f.isOther(o.Host) && (s.address.IsValid() || o.SubnetID == f.subnet.ID): // Otherwise a lease may still come here.
 				return o.Host
+			case !o.Served() && s.address.IsValid() && f.otherHost() != nil:
+				return f.otherHost()
 			}
 		}
 	}

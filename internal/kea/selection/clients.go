@@ -12,7 +12,7 @@ import (
 // least one client.
 //
 // Each of the device's leases shows a client. So does each reserved identifier in embedding, whose
-// EmbeddedMAC is the device.
+// EmbeddedMAC or DUID is the device.
 func Clients(f kea.Family, device kea.Identifier, leases []kea.Lease, embedding []kea.Identifier) []Client {
 	var out []Client
 	add := func(iaid uint32, ids ...kea.Identifier) {
@@ -28,7 +28,7 @@ func Clients(f kea.Family, device kea.Identifier, leases []kea.Lease, embedding 
 	}
 	for _, id := range embedding {
 		if !slices.ContainsFunc(out, func(c Client) bool { return slices.Contains(c.Identifiers, id) }) {
-			add(0, device, id, id.DUID())
+			add(0, id.EmbeddedMAC(), id, id.DUID())
 		}
 	}
 	if len(out) == 0 {

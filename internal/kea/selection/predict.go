@@ -59,17 +59,6 @@ func (p Prediction) Uses(subnetID uint32, id kea.Identifier) bool {
 	return slices.ContainsFunc(p, func(o Outcome) bool { return o.Host != nil && o.Host.SubnetID == subnetID && o.Host.Identifier == id })
 }
 
-// Hides returns the hosts that Kea uses in an earlier prediction, but not in this one.
-func (p Prediction) Hides(before Prediction) []*kea.Reservation {
-	var out []*kea.Reservation
-	for _, o := range before {
-		if h := o.Host; h != nil && !p.Uses(h.SubnetID, h.Identifier) && !slices.Contains(out, h) {
-			out = append(out, h)
-		}
-	}
-	return out
-}
-
 // Predict returns what a client gets from a site.
 func Predict(site Site, client Client) Prediction {
 	r := newRequest(&site, client)

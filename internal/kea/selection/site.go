@@ -60,6 +60,23 @@ func SiteOf(f kea.Family, c *kea.Configuration, subnetID uint32) (Site, bool) {
 	return site, true
 }
 
+// Selections returns the site once for each subnet that Kea may select, starting with the site itself. Of
+// the subnets without hosts, it includes only the first with each combination of reservation modes.
+func (s Site) Selections() []Site {
+	out, seen := []Site{s}, map[[2]bool]bool{}
+	for _, sub := range s.Subnets[1:] {
+		modes := [2]bool{sub.Global, sub.InSubnet}
+		hasHost := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == sub.ID })
+		if hasHost || !seen[modes] {
+			seen[modes] = seen[modes] || !hasHost
+			other := s
+			other.Subnets = s.ring(sub.ID)
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
 // With returns the site after a host has been added or replaced.
 func (s Site) With(host kea.Reservation) Site {
 	s.Hosts = append([]kea.Reservation{host}, s.Without(host.SubnetID, host.Identifier).Hosts...)

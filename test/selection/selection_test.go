@@ -206,8 +206,8 @@ func (r *round) checkOther(i int) {
 	case before == after:
 	case r.claim(i) != activeLeaseOrHost && r.observed.Observed != nil && r.observed.Observed.HasAddress(before.Address):
 		// Allowance: the reservation can take a free address, even the last one or one with an expired lease.
-	case !before.Address.IsValid() && r.reservedByHand(r.Machines[r.target], after.Address):
-		// Allowance: a new address for an adopted host frees the old address.
+	case !before.Address.IsValid() && (after.Address == r.before[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)):
+		// Allowance: a machine without an answer can get the former address of the reserved machine.
 	case r.claim(i) == noClaim && before.Address.IsValid() && after.Address.IsValid() && (before.Settings == after.Settings || r.movedFreely(i)):
 	default:
 		r.violate("(a) the answer of machine %d changed", i)

@@ -74,6 +74,15 @@ type Access struct {
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=128
 	SharedNetworks []string `json:"sharedNetworks,omitempty"`
+
+	// Identifiers lists the identifier types that reservations in the selected namespaces may use even
+	// if an entry for other namespaces also covers the subnet or a part of its shared network. A
+	// circuit-id or flex-id can match many clients, which then get the reservation's address and boot file.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=2
+	// +kubebuilder:validation:items:Enum=circuit-id;flex-id
+	Identifiers []string `json:"identifiers,omitempty"`
 }
 
 // A NamespaceSelector is a Kubernetes label selector for namespaces. A namespace must meet

@@ -20,8 +20,9 @@ func GrantOf(access []v1alpha1.Access, namespace map[string]string, counts func(
 		rule := ruleOf(&access[i])
 		if (counts == nil || counts(access[i])) && selects(access[i].Namespaces, namespace) {
 			g.Rules = append(g.Rules, rule)
-		} else if counts != nil {
+		} else {
 			g.Others = append(g.Others, rule.Prefixes...)
+			g.OthersUnlimited = g.OthersUnlimited || rule.Prefixes == nil
 		}
 	}
 	return g
@@ -43,7 +44,7 @@ func selects(s *v1alpha1.NamespaceSelector, namespace map[string]string) bool {
 // ruleOf returns the rule of an entry. An invalid prefix allows nothing.
 func ruleOf(a *v1alpha1.Access) ownership.Rule {
 	r := ownership.Rule{Takeover: ownership.TakeUnmarked}
-	r.Reach.Interfaces, r.Reach.SharedNetworks = a.Interfaces, a.SharedNetworks
+	r.Reach.Interfaces, r.Reach.SharedNetworks, r.Reach.Identifiers = a.Interfaces, a.SharedNetworks, a.Identifiers
 	for _, text := range a.Relays {
 		if relay, err := netip.ParseAddr(text); err == nil {
 			r.Reach.Relays = append(r.Reach.Relays, relay)

@@ -31,11 +31,13 @@ type Rule struct {
 	Reach    Reach
 }
 
-// Reach lists settings that a subnet may use even if they attract the clients of other subnets.
+// Reach lists settings that a resource may use even if they attract the clients of other tenants.
 type Reach struct {
 	Relays         []netip.Addr
 	Interfaces     []string
 	SharedNetworks []string
+	// Identifiers contains Kea's names of identifier types.
+	Identifiers []string
 }
 
 // Grant contains the rights of a resource on the servers. The zero value allows everything.
@@ -44,7 +46,9 @@ type Grant struct {
 	Limited bool
 	Rules   []Rule
 	// Others contains the prefixes of the spec.access entries that do not apply to the resource.
-	Others []netip.Prefix
+	// OthersUnlimited means that one of those entries has no prefixes, and so allows every subnet.
+	Others          []netip.Prefix
+	OthersUnlimited bool
 	// FormerClusters contains earlier UIDs of this cluster. A marker with one of them counts as a
 	// marker of this cluster.
 	FormerClusters []string
@@ -67,9 +71,16 @@ func (g Grant) ReachOf(subnet netip.Prefix) Reach {
 			out.Relays = append(out.Relays, r.Reach.Relays...)
 			out.Interfaces = append(out.Interfaces, r.Reach.Interfaces...)
 			out.SharedNetworks = append(out.SharedNetworks, r.Reach.SharedNetworks...)
+			out.Identifiers = append(out.Identifiers, r.Reach.Identifiers...)
 		}
 	}
 	return out
+}
+
+// Shares reports whether an entry that does not apply to the resource covers any part of a subnet. An
+// unknown (zero) prefix may be covered by any entry.
+func (g Grant) Shares(subnet netip.Prefix) bool {
+	return g.OthersUnlimited || slices.ContainsFunc(g.Others, func(p netip.Prefix) bool { return !subnet.IsValid() || p.Overlaps(subnet) })
 }
 
 // SameCluster reports whether an ownership marker names the resource's cluster, under its current

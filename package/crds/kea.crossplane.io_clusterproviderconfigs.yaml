@@ -93,6 +93,19 @@ spec:
                       - Unmarked
                       - Any
                       type: string
+                    identifiers:
+                      description: |-
+                        Identifiers lists the identifier types that reservations in the selected namespaces may use even
+                        if an entry for other namespaces also covers the subnet or a part of its shared network. A
+                        circuit-id or flex-id can match many clients, which then get the reservation's address and boot file.
+                      items:
+                        enum:
+                        - circuit-id
+                        - flex-id
+                        type: string
+                      maxItems: 2
+                      type: array
+                      x-kubernetes-list-type: atomic
                     interfaces:
                       description: |-
                         Interfaces lists network interfaces of the Kea servers that KeaSubnets in the selected

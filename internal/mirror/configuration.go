@@ -44,9 +44,13 @@ func compareConfigurations(c *Changes, before, now *server) {
 	if a == b && maps.Equal(before.reservedOutside, now.reservedOutside) {
 		return
 	}
+	classesChanged := a != nil && b != nil && !maps.Equal(a.Globals.Classes, b.Globals.Classes)
 	for _, sub := range now.subnets {
 		if all || before.reservedOutside[sub.ID] != now.reservedOutside[sub.ID] {
 			c.add(ConfigTopic(sub.Prefix), "")
+		}
+		if classesChanged {
+			c.subnet(sub) // The warnings of reservations depend on the classes too.
 		}
 	}
 }

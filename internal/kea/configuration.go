@@ -90,6 +90,8 @@ type Class struct {
 	OnlyAdditional bool
 	// Boots is whether the class sets a boot file or a boot server.
 	Boots bool
+	// BootFileOption is whether the class sets option 67.
+	BootFileOption bool
 	// Tested is whether the class has a test expression.
 	Tested bool
 }
@@ -131,6 +133,10 @@ type SubnetPolicy struct {
 	ReservationsInSubnet bool
 	// ReservationsOutOfPool is whether Kea ignores reservations of addresses inside a pool.
 	ReservationsOutOfPool bool
+	// BootFileOption is whether option 67 is set for the whole subnet. BootFilePools are the pools that
+	// set the option for their own addresses.
+	BootFileOption bool
+	BootFilePools  []Pool
 	// Pools is set only if ReservationsOutOfPool is true.
 	Pools []Pool
 }
@@ -323,7 +329,10 @@ type wireClass struct {
 func (c *wireClass) class() Class {
 	// Kea returns 0.0.0.0 for a class without next-server.
 	hasServer := c.NextServer != "" && c.NextServer != "0.0.0.0"
-	return Class{OnlyAdditional: c.OnlyAdditional, Boots: c.BootFileName != "" || hasServer || c.Options.boots, Tested: c.Test+c.TemplateTest != ""}
+	return Class{
+		OnlyAdditional: c.OnlyAdditional, Tested: c.Test+c.TemplateTest != "",
+		Boots: c.BootFileName != "" || hasServer || c.Options.boots, BootFileOption: c.Options.bootFile,
+	}
 }
 
 // wireHost contains the options of a reservation, and the identifier to name them by.
@@ -427,6 +436,9 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 			if policy.ReservationsOutOfPool {
 				policy.Pools = append(policy.Pools, p.Pool)
 			}
+			if p.Options.bootFile {
+				policy.BootFilePools = append(policy.BootFilePools, p.Pool)
+			}
 			if len(p.Additional) > 0 {
 				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
 			}
@@ -454,6 +466,7 @@ func (w *wireLevel) over(p SubnetPolicy, lists addressLists) SubnetPolicy {
 		p.HAServerName = name
 	}
 	p.Options = w.Options.forAll(lists).Or(p.Options)
+	p.BootFileOption = p.BootFileOption || w.Options.bootFile
 	return p
 }
 

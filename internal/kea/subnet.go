@@ -201,6 +201,8 @@ type levelOptions struct {
 	servers []netip.Addr
 	// boots is whether an option names a boot server or a boot file.
 	boots bool
+	// bootFile is whether the level sends option 67.
+	bootFile bool
 	// opaque holds up to maxOpaque options whose data Kea does not return.
 	opaque []OptionData
 }
@@ -228,6 +230,7 @@ func (l *levelOptions) add(o OptionData) {
 		l.servers = append(l.servers, o.infrastructure()...)
 	}
 	l.boots = l.boots || o.Space == DefaultSpace && (o.Code == codeBootServer || o.Code == codeBootFile)
+	l.bootFile = l.bootFile || o.Space == DefaultSpace && o.Code == codeBootFile && (o.NeverSend == nil || !*o.NeverSend)
 	switch {
 	case o.Space != DefaultSpace || !o.isForAll():
 	case o.Code == codeRouters && l.routers == nil:

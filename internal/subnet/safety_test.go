@@ -145,7 +145,11 @@ func TestSafetyChecks(t *testing.T) {
 			s.has("floor", kea.SubnetConfig{})
 			s.joins(kea.SharedNetwork{ClientClasses: []string{"typo"}})
 		}, subnet.Served, "UndefinedClass"},
-		"ForeignID":       {func(s *site) { s.asTenant(ownership.Reach{}); s.desired.ID = 1 }, subnet.IDInUse, "has a subnet outside this namespace's access"},
+		"ForeignID": {func(s *site) { s.asTenant(ownership.Reach{}); s.desired.ID = 1 }, subnet.IDInUse, "has a subnet outside this namespace's access"},
+		"UndefinedOptionClass": {func(s *site) {
+			s.has("", kea.SubnetConfig{})
+			s.wants("option-data", kea.SubnetConfig{OptionData: []kea.OptionData{{Name: "boot-file-name", Data: "a.efi", ClientClasses: []string{"typo"}}}})
+		}, subnet.Pending, "UndefinedClass"},
 		"AdditionalGuard": {func(s *site) { s.has("", kea.SubnetConfig{ClientClasses: []string{"late"}}) }, subnet.Served, "UndefinedClass"},
 		"BroadcastInPool": {func(s *site) {
 			s.has("", kea.SubnetConfig{Pools: []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.128"), Last: kea.LastAddress(prefix)}}}})

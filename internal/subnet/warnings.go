@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/option"
 	"github.com/vitistack/provider-kea/internal/snapshot/findings"
 )
 
@@ -72,6 +73,13 @@ func (s *situation) classWarnings(v *View) []Warning {
 				"set the class on the pools instead", c.Class)
 		}
 		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message, Ineffective: c.ServesNobody})
+	}
+	options := s.desired.Want.OptionData
+	for _, p := range s.desired.Want.Pools {
+		options = slices.Concat(options, p.OptionData)
+	}
+	for _, message := range option.UndefinedClasses(options, v.Configuration.Globals, nil) {
+		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message})
 	}
 	return out
 }

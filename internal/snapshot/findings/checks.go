@@ -57,6 +57,8 @@ var checks = []check{
 		success: "Kea looks up reservations by hardware address in every subnet"},
 	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, run: checkIgnoredReservations,
 		success: "no setting makes Kea ignore an existing reservation"},
+	{code: "reservation-selection", needs: []need{answer, configuration, hosts, leases}, run: checkSelection,
+		success: "no reservation hides another reservation or leaves its client without an address"},
 	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID, only: dhcp4,
 		success: "Kea identifies clients by hardware address in every subnet"},
 	{code: "mac-sources", needs: []need{answer, configuration}, run: checkMACSources, only: dhcp6, inStatus: true,

@@ -136,12 +136,12 @@ func TestCheckOneServer(t *testing.T) {
 		"NoHooks": {func(s *Server) {
 			s.Capabilities.MissingHooks, s.Storage = []string{kea.HookHostCmds, kea.HookLeaseCmds}, ""
 			s.HostsErr = &kea.UnsupportedError{Hook: kea.HookHostCmds}
-		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
+		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped reservation-selection, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
 			`{"library": "libdhcp_host_cmds.so"}, {"library": "libdhcp_lease_cmds.so"}`, 0},
-		"NoLeases":  {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped full-pools", "without libdhcp_lease_cmds.so", 0},
+		"NoLeases":  {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
 		"HostCache": {func(s *Server) { s.Capabilities.HostCache, s.Storage = true, database }, "warning hooks", "host_cache", 0},
 		"NoConfiguration": {func(s *Server) { s.Configuration, s.ConfigurationErr = nil, errors.New("forbidden") },
-			"skipped control-sockets, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped match-client-id, " +
+			"skipped control-sockets, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
 				"skipped undefined-classes, skipped full-pools, skipped ha-server-name", "forbidden", 1},
 		"SnapshotFailed": {func(s *Server) { s.SnapshotErr = errors.New("database lost") }, "error snapshot", "database lost", 0},
 		"Clock":          {func(s *Server) { s.ClockAhead = -10*time.Minute - 7*time.Second }, "warning clock", "10 min behind", 1},

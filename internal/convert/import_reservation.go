@@ -48,7 +48,7 @@ func ImportReservation(family kea.Family, r kea.Reservation, prefix netip.Prefix
 	for _, p := range r.DelegatedPrefixes() {
 		b.omitted = append(b.omitted, Omission{
 			Setting: "delegated prefix " + p.String(),
-			Reason:  "a KeaReservation6 has no field for it; the prefix stays in Kea until the reservation is deleted",
+			Reason:  "a KeaReservation6 has no field for it; the prefix stays in Kea, even if the resource is deleted",
 		})
 	}
 	return b.build(validate)

@@ -19,22 +19,38 @@ type Copy struct {
 	// Spared means that the host is unmarked and may also contain data of the other family, so the
 	// resource must not remove it.
 	Spared bool
+	// Unreadable means that Host is only the last known content of a host that Kea can no longer read.
+	Unreadable bool
 }
 
 // Remains returns the copies of a device's reservation that an owner still has to remove. These are
 // the copies with the owner's marker, including markers with a former cluster UID. If the owner had
 // the reservation (wasReserved), unmarked copies count too, except in a database that the provider
-// does not write to: such a copy belongs to an inventory system.
+// does not write to: such a copy belongs to an inventory system. An unmarked copy with delegated
+// prefixes and no address does not count either; see Unreserved.
 func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, wasReserved bool) []Copy {
 	var out []Copy
 	for _, c := range copies {
 		marked, ok := ownership.OwnerOf(&c.Host)
 		written := c.Primary || c.Store.Place == kea.TargetMemory
-		if (ok && g.IsOwn(marked, owner)) || (!ok && wasReserved && written && !c.Spared) {
+		onlyPrefixes := !c.Host.IPAddress.IsValid() && len(c.Host.DelegatedPrefixes()) > 0
+		if (ok && g.IsOwn(marked, owner)) || (!ok && wasReserved && written && !c.Spared && !onlyPrefixes) {
 			out = append(out, c)
 		}
 	}
 	return out
+}
+
+// Unreserved returns the host that stays in Kea when its resource is deleted, or false if the whole host
+// is deleted. No resource manages delegated prefixes, so a host with prefixes loses only its addresses,
+// its marker, and the options whose content neither Kea nor the desired options supply.
+func Unreserved(r kea.Reservation, desired []kea.OptionData) (kea.Reservation, bool) {
+	r.SetAddresses()
+	r.OptionData = option.WithoutLost(option.PutBack(r.OptionData, desired), nil)
+	if r.UserContext = ownership.WithMarkOf(r.UserContext, nil); len(r.UserContext) == 0 {
+		r.UserContext = nil
+	}
+	return r, len(r.DelegatedPrefixes()) > 0
 }
 
 // PutBack returns the reservation to restore after a failed update from old to want deleted it. The

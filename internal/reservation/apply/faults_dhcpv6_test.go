@@ -90,4 +90,11 @@ var dhcpv6Scripts = []script{
 		act:    []string{"meanwhile reservation-update kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
 		hosts:  []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{conflict51},
 	},
+	{
+		name: "DeleteWithPrefix", what: "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.", on: func(s setup) bool { return s.dhcpv6 },
+		file:   []string{mac + " 10.64.0.50 hostname=router site=oslo prefix=2001:db8:9000::/56"},
+		before: []string{"want vm01 " + mac + " 10.64.0.50 adopt"},
+		act:    []string{"delete vm01"},
+		hosts:  []string{mac + " 2001:db8:9000::/56 router site oslo"},
+	},
 }

@@ -62,7 +62,8 @@ func Remains(ctx context.Context, set *servers.Set, desired reservation.Desired,
 }
 
 // Release deletes the reservations that carry the resource's ownership marker from all servers. If
-// wasReserved is true and the resource may use the subnet, it also deletes an unmarked reservation.
+// wasReserved is true and the resource may use the subnet, it also deletes an unmarked reservation. A
+// reservation with delegated prefixes is only reduced to reservation.Unreserved.
 //
 // Release returns nil once every server has confirmed that nothing remains. It returns a
 // *WaitingError if only unavailable servers may still store the reservation; the resource is
@@ -74,11 +75,9 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		s := server{one, e}
 		left, err := s.leftovers(ctx, wasReserved)
 		for _, c := range left {
-			step := reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}
-			if err := s.remove(ctx, step); err != nil {
+			if err := s.release(ctx, c); err != nil {
 				return err
 			}
-			s.accept(step)
 		}
 		return err
 	})
@@ -96,6 +95,21 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	err := errors.Join(errs...)
 	if err == nil && len(waiting.Servers) > 0 {
 		err = waiting
+	}
+	return err
+}
+
+// release deletes a copy, or reduces it to the host that stays in Kea. Kea refuses to update a host of
+// a subnet that it no longer has.
+func (s server) release(ctx context.Context, c reservation.Copy) error {
+	step := reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}
+	rest, stays := reservation.Unreserved(c.Host, s.desired.OptionData)
+	if _, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID}); stays && served && !c.Unreadable {
+		step.Action, step.Want, step.Old = reservation.Update, rest, &c.Host
+	}
+	err := s.take(ctx, step)
+	if err == nil {
+		s.accept(step)
 	}
 	return err
 }
@@ -180,7 +194,9 @@ func (s server) leftovers(ctx context.Context, wasReserved bool) ([]reservation.
 	left := reservation.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
 	for _, k := range unreadable {
 		at := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
-		if !slices.ContainsFunc(left, func(c reservation.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }) {
+		if i := slices.IndexFunc(left, func(c reservation.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }); i >= 0 {
+			left[i].Unreadable = true
+		} else {
 			left = append(left, reservation.Copy{Store: at, Host: kea.Reservation{SubnetID: k.SubnetID, Identifier: k.ID}})
 		}
 	}

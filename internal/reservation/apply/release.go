@@ -108,6 +108,7 @@ func (s server) release(ctx context.Context, c reservation.Copy) error {
 		step.Action, step.Want, step.Old = reservation.Update, rest, &c.Host
 	}
 	err := s.take(ctx, step)
+	s.MarkUnsaved(step.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
 	if err == nil {
 		s.accept(step)
 	}

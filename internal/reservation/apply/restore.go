@@ -10,6 +10,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -41,12 +42,18 @@ func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) e
 		if has, marked := ownership.OwnerOf(got); !marked || has != owner {
 			continue
 		}
-		if err := s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
+		var left *kea.Reservation
+		if rest, stays := reservation.Unreserved(*got, nil); stays {
+			left, err = &rest, s.Client().UpdateReservation(ctx, at.Place, rest)
+		} else {
+			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)
+		}
+		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot delete a reservation that returned from Kea's configuration file: %w", err)
 		}
 		s.Set().LogChange(servers.ReservationChange(servers.OperationDelete, owner.Resource, *got, s.Name))
 		s.MarkUnsaved(at.Place, k, &owner)
-		s.Notify(s.Set().Mirror.PutHost(at, k, nil, ""))
+		s.Notify(s.Set().Mirror.PutHost(at, k, left, ""))
 	}
 	return nil
 }

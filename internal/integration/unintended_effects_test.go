@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/testenv"
+	"github.com/vitistack/provider-kea/internal/testenv/relay6"
+)
+
+// A circuit-id in a subnet that two tenants share needs a permission, unless its reservation exists.
+func TestCircuitIDInSharedSubnet(t *testing.T) {
+	t.Parallel()
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay.Configure(0, &options)
+	fx := newFixture(t, options)
+	onCircuit := func(name string) testenv.DHCPOption {
+		return testenv.DHCPOption{Code: optionRelayAgent, Data: []byte("\x01\x02" + name)}
+	}
+	share := func(identifiers ...string) {
+		edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
+			db := &v1alpha1.NamespaceSelector{MatchLabels: map[string]string{"team": "db"}}
+			c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}, Identifiers: identifiers}, {Namespaces: db}}
+		})
+	}
+	existing := fx.byIdentifier("existing", v1alpha1.IdentifierTypeCircuitID, "'v1'", params{IPAddress: addressOf(10)})
+	fx.await(existing, isReady)
+	share()
+	fx.await(existing, isReady, warned(v1alpha1.ReasonOutsideAccess, "spec.access[].identifiers"))
+
+	added := fx.byIdentifier("added", v1alpha1.IdentifierTypeCircuitID, "'v2'", params{IPAddress: addressOf(11)})
+	fx.await(added, notReady(v1alpha1.ReasonNotAllowed, "spec.access[].identifiers")...)
+	if awaitLease(t, relay, macOf(1), onCircuit("v2")) == addressOf(11) {
+		t.Error("a machine got the address of a reservation that is not allowed")
+	}
+	report := planReport(t, 1, "", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace, "-n", fx.namespace)
+	equal(t, "the plan", fmt.Sprint(actionsOf(report)), "[blocked KeaReservation added NotAllowed unchanged KeaReservation existing]")
+
+	fx.kea.Restart(t)
+	testenv.Eventually(t, "the restored reservation", func(ctx context.Context) error {
+		_, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.Identifier{Type: kea.TypeCircuitID, Value: "7631"})
+		return err
+	})
+	equal(t, "the lease after a restart", awaitLease(t, relay, macOf(2), onCircuit("v1")), addressOf(10))
+	fx.delete(existing)
+	fx.awaitGone(existing)
+	if awaitLease(t, relay, macOf(2), onCircuit("v1")) == addressOf(10) {
+		t.Error("a machine got the address of a deleted reservation")
+	}
+
+	share("circuit-id")
+	fx.await(added, isReady)
+	checkNoWarning(t, added)
+	equal(t, "the lease with the permission", awaitLease(t, relay, macOf(3), onCircuit("v2")), addressOf(11))
+}
+
+// The warning about option 67 is present exactly while Kea sends a boot file other than bootFileName.
+func TestCompetingBootFile(t *testing.T) {
+	t.Parallel()
+	const optionBootFile = 67
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+	relay.Configure(0, &options)
+	fx := newFixture(t, options)
+	r := fx.reservation("vm01", params{HWAddress: mac, IPAddress: addressOf(10), BootFileName: new("own.efi")})
+	fx.create(r)
+	fx.await(r, isReady)
+	expect := func(sent, source string) {
+		t.Helper()
+		testenv.Eventually(t, fmt.Sprintf("option 67 %q and a warning about %q", sent, source), func(ctx context.Context) error {
+			offer, err := relay.Offer(mac, addr(addressOf(0)), testenv.Patience, optionBootFile)
+			if err := errors.Join(err, fx.client.Get(ctx, client.ObjectKeyFromObject(r), r)); err != nil {
+				return err
+			}
+			if got := string(offer.Options[optionBootFile]); got != sent || offer.Address != addr(addressOf(10)) {
+				return fmt.Errorf("Kea offers %s with %q", offer.Address, got)
+			}
+			if source == "" && r.GetCondition(v1alpha1.TypeWarning).Status != corev1.ConditionTrue {
+				return nil
+			}
+			return differs(r, []is{warned(v1alpha1.ReasonOptionProblem, "from "+source+",")})
+		})
+	}
+	// config-set keeps the host here, so that only the change of the configuration enqueues the resource.
+	configure := func(classes, global []object) {
+		c := fx.keaConfig()
+		dhcp4 := c["Dhcp4"].(object)
+		dhcp4["client-classes"], dhcp4["option-data"] = classes, global
+		fx.mustAsk("config-set", c)
+	}
+	none, other := []object{}, []object{{"name": "boot-file-name", "data": "other.efi"}}
+	configure([]object{{"name": "pxe", "test": "member('ALL')", "option-data": other}}, none)
+	expect("other.efi", "a client class")
+	configure([]object{{"name": "pxe", "test": "member('ALL')"}}, none)
+	expect("", "")
+	configure([]object{{"name": "pxe", "test": "member('ALL')"}}, other)
+	expect("other.efi", "the subnet")
+	edit(fx, r, func(r *v1alpha1.KeaReservation) {
+		r.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "boot-file-name", Data: "own.efi"}}
+	})
+	expect("own.efi", "")
+}
+
+// Deleting the resource of an adopted router frees its address and keeps its delegated prefixes.
+func TestDeletionKeepsPrefixes(t *testing.T) {
+	t.Parallel()
+	var o testenv.KeaOptions
+	relay := relay6.New(t, &o)
+	k := testenv.StartKea(t, o)
+	fx := shared.newFixture6(t, k, k.URL, keatest.New(t, keatest.Options{}).URL)
+	router := host6(mac, ip6("50"))
+	router.Hostname = "router"
+	router.SetDelegatedPrefixes(delegated)
+	fx.put(router)
+	r := fx.created6(fx.reservation6("router", mac, ip6("50")))
+	fx.delete(r)
+	fx.awaitGone(r)
+
+	got := fx.observed(mac)
+	if got == nil {
+		t.Fatal("the whole reservation was deleted")
+	}
+	equal(t, "the remaining host", fmt.Sprint(got.Hostname, got.DelegatedPrefixes(), got.Addresses(), got.UserContext), fmt.Sprint("router", delegated, []string{}, object{}))
+	leased, err := relay.Lease(relay6.Device{DUID: relay6.LinkLayerDUID(mac), IAID: 1}, addr(ip6("1")), testenv.Patience)
+	if err != nil || leased == addr(ip6("50")) {
+		t.Errorf("the router got %s and the error %v, want an address of the pool", leased, err)
+	}
+}

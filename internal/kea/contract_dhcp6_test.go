@@ -390,3 +390,26 @@ func (s dualStack) restarts(t *testing.T) {
 	s.wantHost(t, saved.Identifier, &saved)
 	s.wantHost(t, duid(2), nil)
 }
+
+// An update keeps the hosts that the same client has in other subnets, and the hosts of other clients.
+func TestUpdateBesideOtherSubnet(t *testing.T) {
+	t.Parallel()
+	second := testenv.Subnet{ID: 2, Prefix: "2001:db8:124::/64"}
+	k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{testenv.DefaultSubnet6(), second}})
+	c := newClient(t, kea.Config{URL: k.URL, Family: kea.DHCPv6})
+	hosts := []kea.Reservation{{SubnetID: 1, Identifier: hw1}, {SubnetID: 2, Identifier: hw1}, {SubnetID: 1, Identifier: hw2}}
+	for _, h := range hosts {
+		if err := c.AddReservation(t.Context(), kea.TargetMemory, h); err != nil {
+			t.Fatal(err)
+		}
+	}
+	hosts[0].Hostname = "updated"
+	if err := c.UpdateReservation(t.Context(), kea.TargetMemory, hosts[0]); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range hosts {
+		if got, err := c.Reservation(t.Context(), kea.TargetMemory, want.SubnetID, want.Identifier); err != nil || got.Hostname != want.Hostname {
+			t.Errorf("Reservation(%d, %s) = %+v, %v, want the hostname %q", want.SubnetID, want.Identifier, got, err, want.Hostname)
+		}
+	}
+}

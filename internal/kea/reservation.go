@@ -665,6 +665,20 @@ func (c *Client) AddReservation(ctx context.Context, target Target, r Reservatio
 // not UTF-8). Check the address first, and after any error read again and restore the old host if
 // it is missing.
 func (c *Client) UpdateReservation(ctx context.Context, target Target, r Reservation) error {
+	if c.family == DHCPv6 && target == TargetMemory {
+		// If the identifier has a host in another subnet, kea-dhcp6 deletes a wrong host or crashes
+		// (CfgHosts::update in 3.0.3 and 3.3.0; TestUpdateBesideOtherSubnet).
+		all, err := c.ReservationsByID(ctx, r.Identifier)
+		if _, unreachable := errors.AsType[*UnreachableError](err); unreachable {
+			return err
+		}
+		if err != nil || slices.ContainsFunc(all, func(o Reservation) bool { return o.SubnetID != r.SubnetID }) {
+			if err := c.DeleteReservation(ctx, target, r.SubnetID, r.Identifier); err != nil {
+				return err
+			}
+			return c.AddReservation(ctx, target, r)
+		}
+	}
 	err := c.writeReservation(ctx, "reservation-update", target, r)
 	if rejected, ok := errors.AsType[*RejectedError](err); ok && strings.Contains(rejected.Text, noSuchHost) {
 		return fmt.Errorf("%w: %w", ErrNotFound, err)

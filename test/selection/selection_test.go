@@ -73,8 +73,10 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	}
 	second := playRound(t, s, r, target)
 	// Allowance: a lease in another subnet of the shared network cannot be pinned, and a lease can reveal
-	// a host that blocks the pin. The state must then change.
-	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == ""
+	// a host that blocks the pin. Kea also leases the globally reserved addresses of other machines. The
+	// state must then change.
+	reservedGlobally := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == 0 && h.HasAddress(leased) && !m.Sends(h.Identifier) })
+	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == "" && !reservedGlobally
 	if o := second.observed; o.State == reservation.AwaitingLease || mustPin && (o.State != reservation.Reserved || o.Address != leased) {
 		second.violate("(d) the lease of %s is not pinned", leased)
 	}
@@ -206,8 +208,10 @@ func (r *round) checkOther(i int) {
 	case before == after:
 	case r.claim(i) != activeLeaseOrHost && r.observed.Observed != nil && r.observed.Observed.HasAddress(before.Address):
 		// Allowance: the reservation can take a free address, even the last one or one with an expired lease.
-	case !before.Address.IsValid() && (after.Address == r.before[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)):
-		// Allowance: a machine without an answer can get the former address of the reserved machine.
+	case (!before.Address.IsValid() || r.reservedByHand(r.Machines[i], after.Address)) &&
+		(after.Address == r.before[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)):
+		// Allowance: a machine can get the former address of the reserved machine, if it had no answer or
+		// has a reservation for that address.
 	case r.claim(i) == noClaim && before.Address.IsValid() && after.Address.IsValid() && (before.Settings == after.Settings || r.movedFreely(i)):
 	default:
 		r.violate("(a) the answer of machine %d changed", i)
@@ -234,6 +238,12 @@ func (r *round) checkKept() {
 	}
 	// Allowance: an allocation need not return the address of an expired lease.
 	if spec.Allocation != nil && r.claim(r.target) == expiredLease {
+		return
+	}
+	// Allowance: Kea may offer either of two active leases of the machine.
+	if slices.ContainsFunc(r.leases, func(l kea.Lease) bool {
+		return l.IPAddress == after.Address && r.Machines[r.target].Holds(l) && l.Active(time.Now())
+	}) {
 		return
 	}
 	// A warning suffices if the machine's lease does not show the identifier.

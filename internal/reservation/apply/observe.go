@@ -100,7 +100,7 @@ func Refresh(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		return err
 	}
 	unconfirmed := slices.ContainsFunc(v.stores, func(v reservation.View) bool { return e.mirror.Unconfirmed(v.Server, e.key(v)) })
-	if a := reservation.InheritedAddress(v.stores, desired); a.IsValid() && e.decide(v).State == reservation.Pending {
+	if a := reservation.InheritedAddress(v.stores, desired); adds && a.IsValid() && e.decide(v).State == reservation.Pending {
 		// A global reservation does not keep Kea from leasing its address to another device.
 		if _, err := e.readLeaseOfAddress(ctx, v, a); err != nil {
 			return err

@@ -202,12 +202,13 @@ func (r *round) movedFreely(i int) bool {
 // checkOther checks (a).
 func (r *round) checkOther(i int) {
 	before, after := r.before[i], r.after[i]
+	freed := after.Address == r.before[r.target].Address && after.Address != r.after[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)
 	switch {
 	case before == after:
 	case r.claim(i) != activeLeaseOrHost && r.observed.Observed != nil && r.observed.Observed.HasAddress(before.Address):
 		// Allowance: the reservation can take a free address, even the last one or one with an expired lease.
-	case !before.Address.IsValid() && (after.Address == r.before[r.target].Address || r.reservedByHand(r.Machines[r.target], after.Address)):
-		// Allowance: a machine without an answer can get the former address of the reserved machine.
+	case after.Address.IsValid() && freed && (!before.Address.IsValid() || r.reservedByHand(r.Machines[i], after.Address)):
+		// Allowance: a machine that waits for an address, or for its reserved address, can get a freed one.
 	case r.claim(i) == noClaim && before.Address.IsValid() && after.Address.IsValid() && (before.Settings == after.Settings || r.movedFreely(i)):
 	default:
 		r.violate("(a) the answer of machine %d changed", i)

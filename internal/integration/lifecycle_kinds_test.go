@@ -17,7 +17,7 @@ import (
 // A keaObject contains the parts of a reservation or subnet that the life-cycle suite examines.
 type keaObject struct {
 	// bootFile is set by every resource of the suite, and nextServer by none. A DHCPv6 reservation
-	// has neither field, and uses its hostname and a delegated prefix instead.
+	// has neither field, and uses its hostname and a client class instead.
 	bootFile, nextServer string
 	options              []kea.OptionData
 	userContext          map[string]any
@@ -169,7 +169,7 @@ func reservation6Kind() lifecycleKind {
 	k.read = func(ctx context.Context, c *kea.Client) (keaObject, error) {
 		r, err := c.Reservation(ctx, kea.TargetMemory, 1, device)
 		o := keaObject{bootFile: r.Hostname, options: r.OptionData, userContext: r.UserContext}
-		if slices.Equal(r.DelegatedPrefixes(), delegated) {
+		if slices.Contains(r.ClientClasses, "by-hand") {
 			o.nextServer = handMadeServer
 		}
 		if err == nil && !slices.Equal(r.Addresses(), []netip.Addr{addr(ip6("50")), addr(ip6("40"))}) {
@@ -181,7 +181,7 @@ func reservation6Kind() lifecycleKind {
 		r := host6(mac, ip6("50"), ip6("40"))
 		r.Hostname, r.OptionData, r.UserContext = o.bootFile, o.options, o.userContext
 		if o.nextServer != "" {
-			r.SetDelegatedPrefixes(delegated)
+			r.ClientClasses = []string{"by-hand"}
 		}
 		return addOrUpdate(ctx, c, r)
 	}

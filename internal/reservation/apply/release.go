@@ -81,6 +81,11 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 		}
 		return err
 	})
+	for i, step := range e.accepted.steps {
+		if step.Old != nil {
+			e.accepted.steps[i].Want = *step.Old // The log names the addresses that were freed.
+		}
+	}
 	e.logChange(servers.OperationDelete)
 	waiting := &WaitingError{Family: desired.Family}
 	var errs []error

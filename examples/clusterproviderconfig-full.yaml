@@ -64,6 +64,7 @@ spec:
       last: -2
     router: 1
     evaluateAdditionalClasses: [ipxeclients, biosclients, ueficlients]
+    matchClientId: false # default: inherited from Kea's configuration
     optionData: # default: none
     - name: domain-name-servers
       data: 10.0.0.2

@@ -281,6 +281,13 @@ type SubnetTemplate struct {
 	// +kubebuilder:validation:items:MaxLength=128
 	EvaluateAdditionalClasses []string `json:"evaluateAdditionalClasses,omitzero"`
 
+	// MatchClientID sets match-client-id for the subnet. Set it to false if machines boot from the
+	// network, so that the firmware and the operating system share one lease. In a dual-stack network,
+	// false requires link-layer DUIDs or a relay that adds option 79, because DHCPv4 leases then do not
+	// show a machine's DUID. By default, the subnet inherits Kea's setting.
+	// +optional
+	MatchClientID *bool `json:"matchClientId,omitempty"`
+
 	// OptionData lists additional DHCPv4 options for the subnet, for example domain-name-servers.
 	// +optional
 	// +listType=atomic

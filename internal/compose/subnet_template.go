@@ -50,6 +50,7 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetPar
 		Pools:         []v1alpha1.SubnetPool{{First: first.String(), Last: last.String()}},
 		// The classes of a pool would not apply to reserved addresses outside that pool.
 		EvaluateAdditionalClasses: slices.Clone(classes),
+		MatchClientID:             t.MatchClientID,
 	}
 	if n := ptr.Deref(t.Router, keaOperatorRouter); n != 0 {
 		router := addressIn(of, n)

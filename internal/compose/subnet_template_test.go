@@ -45,12 +45,12 @@ func TestValuesOf(t *testing.T) {
 			reason: "Each field of the template takes the place of a default.", of: "10.64.3.0/24",
 			template: v1alpha1.SubnetTemplate{
 				ValidLifetime: &metav1.Duration{Duration: time.Hour}, Pool: &v1alpha1.PoolTemplate{First: 100, Last: 200}, Router: new(int32(-2)),
-				EvaluateAdditionalClasses: []string{"pxe", "ipxeclients"}, OptionData: []v1alpha1.OptionData{dns},
+				EvaluateAdditionalClasses: []string{"pxe", "ipxeclients"}, OptionData: []v1alpha1.OptionData{dns}, MatchClientID: new(false),
 			},
 			want: v1alpha1.KeaSubnetParameters{
 				Subnet: "10.64.3.0/24", ValidLifetime: &metav1.Duration{Duration: time.Hour},
 				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}, EvaluateAdditionalClasses: []string{"pxe", "ipxeclients"},
-				OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.254"}, dns},
+				OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.254"}, dns}, MatchClientID: new(false),
 			},
 		},
 		"None": {

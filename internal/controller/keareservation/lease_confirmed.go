@@ -102,7 +102,8 @@ func twoLeases(first, second kea.Lease) string {
 	if second.IPAddress.Less(first.IPAddress) { // Renewals must not change the message.
 		first, second = second, first
 	}
-	cause := "its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea"
+	cause := "its firmware and its operating system send different client-ids; set match-client-id: false for the subnet in Kea, " +
+		"or matchClientId: false in its KeaSubnet and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs"
 	if first.IPAddress.Is6() {
 		cause = "its firmware and its operating system send different DUIDs or IAIDs, and Kea leases a reserved address to only one of them at a time; " +
 			"configure both with the same DUID and IAID, or wait until the unused lease expires"

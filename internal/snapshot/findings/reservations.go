@@ -114,7 +114,9 @@ func checkMatchClientID(s *Server) []Finding {
 		Severity: Warning,
 		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
 			"may not get its reserved address after a network boot",
-		Remedy: "set it to false in kea-dhcp4.conf, globally or for these subnets, unless you pin leases by client-id or duid", Paste: `"match-client-id": false`,
+		Remedy: "unless you pin leases by client-id or duid, set it to false in kea-dhcp4.conf, or set matchClientId: false in the KeaSubnets " +
+			"and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs",
+		Paste: `"match-client-id": false`,
 	})
 }
 

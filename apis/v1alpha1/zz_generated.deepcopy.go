@@ -1829,6 +1829,11 @@ func (in *SubnetTemplate) DeepCopyInto(out *SubnetTemplate) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.MatchClientID != nil {
+		in, out := &in.MatchClientID, &out.MatchClientID
+		*out = new(bool)
+		**out = **in
+	}
 	if in.OptionData != nil {
 		in, out := &in.OptionData, &out.OptionData
 		*out = make([]OptionData, len(*in))

@@ -732,6 +732,13 @@ spec:
                     maxItems: 16
                     type: array
                     x-kubernetes-list-type: atomic
+                  matchClientId:
+                    description: |-
+                      MatchClientID sets match-client-id for the subnet. Set it to false if machines boot from the
+                      network, so that the firmware and the operating system share one lease. In a dual-stack network,
+                      false requires link-layer DUIDs or a relay that adds option 79, because DHCPv4 leases then do not
+                      show a machine's DUID. By default, the subnet inherits Kea's setting.
+                    type: boolean
                   optionData:
                     description: OptionData lists additional DHCPv4 options for the
                       subnet, for example domain-name-servers.

@@ -4,9 +4,11 @@ package kea
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"iter"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
@@ -33,7 +35,8 @@ type Lease struct {
 	// IPAddress can be outside the subnet with SubnetID if subnets have been renumbered.
 	IPAddress netip.Addr
 	// HWAddress is the address that the client sent. It is not always six bytes long, and is empty
-	// for some reclaimed leases. In DHCPv6, it is empty unless Kea could derive it (mac-sources).
+	// for some reclaimed leases. In DHCPv6, it is empty unless Kea could derive it (mac-sources)
+	// and it is plausible; see holderMAC.
 	HWAddress Identifier
 	// ClientID is the client identifier in hex with colons, as Kea writes it for leases; empty if
 	// the client sent none.
@@ -298,7 +301,7 @@ func (w *wireLease) lease(f Family) (Lease, error) {
 	case w.DUID == emptyDUID:
 		w.DUID = ""
 	}
-	return Lease{
+	l := Lease{
 		IPAddress:     w.IPAddress,
 		HWAddress:     HWAddress(strings.ToLower(w.HWAddress)),
 		ClientID:      w.ClientID,
@@ -309,5 +312,36 @@ func (w *wireLease) lease(f Family) (Lease, error) {
 		CLTT:          time.Unix(w.CLTT, 0).UTC(),
 		ValidLifetime: time.Duration(w.ValidLft) * time.Second,
 		Hostname:      w.Hostname,
-	}, nil
+	}
+	if f == DHCPv6 {
+		l.HWAddress = l.holderMAC()
+	}
+	return l, nil
+}
+
+// holderMAC returns the MAC address of a DHCPv6 lease's holder, or the zero value if it is uncertain.
+// The hardware address that Kea stores can be wrong in two ways (TestLeaseMACInDHCPv6): it can be a
+// relay's remote-id (option 37), and Kea before 3.1.1 keeps the previous holder's address when it
+// reuses an expired lease.
+func (l Lease) holderMAC() Identifier {
+	if !isCanonical(l.HWAddress.Value) {
+		return Identifier{}
+	}
+	inDUID := l.Identifier(TypeDUID).EmbeddedMAC()
+	if inDUID.IsZero() || inDUID == l.HWAddress {
+		return l.HWAddress
+	}
+	// Either the stored address is stale, or it comes from option 79 and the DUID names another
+	// interface. dhclient and dhcpcd use the last four bytes of the interface's address as the IAID.
+	for _, mac := range [...]Identifier{l.HWAddress, inDUID} {
+		if strings.HasSuffix(mac.Value, l.iaidBytes()) {
+			return mac
+		}
+	}
+	return Identifier{}
+}
+
+// iaidBytes returns the IAID in hex with colons.
+func (l Lease) iaidBytes() string {
+	return net.HardwareAddr(binary.BigEndian.AppendUint32(nil, l.IAID)).String()
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // A SubnetState records whether kea-dhcp6 serves a target.
@@ -33,9 +34,8 @@ type IPv6Source interface {
 
 	// SubnetState reports whether kea-dhcp6 serves a target.
 	SubnetState(at *Target) SubnetState
-	// LeasedAs returns the identifier of a device's DHCPv6 lease (see the function LeasedAs). ipv4
-	// may be nil.
-	LeasedAs(ipv4, ipv6 *Target, mac kea.Identifier) kea.Identifier
+	// Leases returns a device's active leases in a target of either family.
+	Leases(at *Target, device kea.Identifier) []kea.Lease
 }
 
 // IPv6Situation contains the input that only the decision about KeaReservation6s needs.
@@ -47,8 +47,11 @@ type IPv6Situation struct {
 	// only whether the provider configuration has spec.dhcp6.
 	Subnet SubnetState
 
-	// LeasedAs maps each device to the identifier of its DHCPv6 lease, if there is such a lease.
-	LeasedAs map[kea.Identifier]kea.Identifier
+	// Leases contains the active DHCPv6 leases of each interface, newest first.
+	Leases map[kea.Identifier][]kea.Lease
+
+	// ambiguous contains the interfaces whose identifier may also find another interface's lease.
+	ambiguous map[kea.Identifier]bool
 
 	// ipv4Target is the target of IPv4, or nil.
 	ipv4Target *Target
@@ -71,10 +74,7 @@ func (p Policy) IPv6SituationOf(from IPv6Source, ipv4 *Situation) (*Situation, e
 	}
 	s.IPv6.ipv4Target = p.AssignmentOf(kea.DHCPv4, s.Machine, attachment).Target
 	if a.Target != nil && s.IPv6.Subnet == SubnetFound {
-		s.IPv6.LeasedAs = map[kea.Identifier]kea.Identifier{}
-		for _, mac := range attachment.MACs() {
-			s.IPv6.LeasedAs[mac] = from.LeasedAs(s.IPv6.ipv4Target, a.Target, mac)
-		}
+		s.IPv6.addLeases(from, a.Target, attachment.MACs())
 	}
 	return s, s.collect(from, p, attachment, a.Target)
 }
@@ -88,24 +88,22 @@ func (s *Situation) mayCreate(mac kea.Identifier, at *Target) bool {
 
 // identifierFor returns the identifier under which a device is to be reserved in a target. In
 // DHCPv4, that is always the hardware address. In DHCPv6, an identifier that has an address is
-// kept, so that firmware with a DUID of its own cannot displace the machine's reservation.
-// Otherwise the device's lease decides.
+// kept, so that firmware with a DUID of its own cannot displace the machine's reservation,
+// unless the machine has a new DUID. Otherwise the device's lease decides.
 func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier {
 	if s.IPv6 == nil {
 		return mac
 	}
-	leasedAs := s.IPv6.LeasedAs[mac]
-	// The subnet suffices, because another provider configuration may point to the same servers.
-	candidates := slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
-		return HWAddressOf(r) != mac || !InTarget(r, at) && !fits(r, at)
-	})
-	ByPrecedence(candidates)
+	leasedAs, candidates := s.newIdentifier(mac), s.candidates(mac, at)
 	isLeaving := func(r Child) bool { return meta.WasDeleted(r) || IsNamesake(s.Machine, r) }
 	if i := slices.IndexFunc(candidates, func(r Child) bool { return !isLeaving(r) && ownsAddress(r) }); i >= 0 {
+		if s.movesNow(candidates[i]) {
+			return leasedAs
+		}
 		return IdentifierOf(candidates[i])
 	}
 	if i := slices.IndexFunc(candidates, ownsAddress); i >= 0 {
-		// Deleting the KeaReservation6 is how a user follows a machine whose DUID has changed.
+		// A user deletes a KeaReservation6 that cannot move, to reserve the leased address instead.
 		r := candidates[i]
 		if isObsolete := Controls(s.Machine, r) && AddressesOf(r).Lease == "" && !leasedAs.IsZero(); !isObsolete {
 			return IdentifierOf(r)
@@ -118,6 +116,64 @@ func (s *Situation) identifierFor(mac kea.Identifier, at *Target) kea.Identifier
 		return IdentifierOf(candidates[i])
 	}
 	return mac
+}
+
+// candidates returns the KeaReservation6s that can decide a device's identifier in a target, by
+// precedence. The subnet suffices, because another provider configuration may point to the same servers.
+func (s *Situation) candidates(mac kea.Identifier, at *Target) []Child {
+	out := slices.DeleteFunc(slices.Concat(s.Owned, s.Orphans, s.Namesakes), func(r Child) bool {
+		return HWAddressOf(r) != mac || !InTarget(r, at) && !fits(r, at)
+	})
+	ByPrecedence(out)
+	return out
+}
+
+// CanMove reports whether a KeaReservation6's addresses move to a new DUID of its interface once the
+// lease of its own identifier has ended. They do not move to a hardware address, because that lease may
+// be the firmware's. A reservation with other settings does not move, because it would lose them.
+func (s *Situation) CanMove(r Child) bool {
+	observed := &r.(*v1alpha1.KeaReservation6).Status.AtProvider
+	hasSettings := observed.Hostname != "" || len(observed.ClientClasses)+len(observed.OptionData)+len(observed.DelegatedPrefixes) > 0
+	_, other := s.LeaseOf(r)
+	return other.Type == kea.TypeDUID && other == s.newIdentifier(HWAddressOf(r)) &&
+		Holds(r) && !hasSettings && Controls(s.Machine, r) && !meta.WasDeleted(r) && lifecycle.Allows(r, xpv2.ManagementActionDelete)
+}
+
+// movesNow reports whether a KeaReservation6 is to be replaced by one for its interface's new DUID.
+// While the old lease is active, Kea would not give the address to the new DUID, and the machine may
+// only be running a rescue system. The new DUID must also have been in use since that lease ended,
+// because a machine that shuts down may release its lease while a rescue system's lease remains.
+func (s *Situation) movesNow(r Child) bool {
+	ended := r.GetCondition(v1alpha1.TypeLeaseConfirmed).LastTransitionTime.Time
+	return AddressesOf(r).Lease == "" && s.CanMove(r) && !s.IPv6.Leases[HWAddressOf(r)][0].CLTT.Before(ended)
+}
+
+// initialAddresses returns the addresses of a device's new KeaReservation6, or nil if that resource
+// finds the right address itself.
+func (s *Situation) initialAddresses(mac kea.Identifier, at *Target) []string {
+	if s.IPv6 == nil {
+		return nil
+	}
+	id := s.identifierFor(mac, at)
+	for _, r := range s.candidates(mac, at) {
+		if s.movesNow(r) {
+			return AddressesOf(r).Reserved
+		}
+		if ownsAddress(r) && IdentifierOf(r) == id {
+			return nil // The new KeaReservation6 inherits the reservation.
+		}
+	}
+	if s.IPv6.ambiguous[mac] && id == s.newIdentifier(mac) {
+		return []string{s.IPv6.Leases[mac][0].IPAddress.String()}
+	}
+	return nil
+}
+
+// awaitsAddressesOf reports whether next, which may be nil, is blocked only by the reservation of old,
+// whose addresses it has in its spec.
+func awaitsAddressesOf(next, old Child) bool {
+	return next != nil && next.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonAddressConflict &&
+		slices.Equal(AddressesOf(next).Pinned, AddressesOf(old).Reserved)
 }
 
 // ownsAddress reports whether a KeaReservation has an address that no other resource has reserved.

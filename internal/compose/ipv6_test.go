@@ -3,10 +3,16 @@
 package compose_test
 
 import (
+	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/compose"
@@ -25,17 +31,33 @@ type cluster6 struct {
 	cluster
 
 	subnet compose.SubnetState
-	// leasedAs is MAC1, a DUID or "".
-	leasedAs string
+	leases []kea.Lease
 }
 
 func (c cluster6) SubnetState(*compose.Target) compose.SubnetState { return c.subnet }
 
-func (c cluster6) LeasedAs(_, _ *compose.Target, _ kea.Identifier) kea.Identifier {
-	if c.leasedAs == "" || c.leasedAs == MAC1 {
-		return kea.HWAddress(c.leasedAs)
+func (c cluster6) Leases(at *compose.Target, device kea.Identifier) []kea.Lease {
+	return slices.DeleteFunc(slices.Clone(c.leases), func(l kea.Lease) bool { return !at.Family.Has(l.IPAddress) || !l.BelongsTo(device) })
+}
+
+// leasedAs returns the leases of MAC1 that reveal an identifier, which is MAC1, a DUID or "".
+func leasedAs(id string) []kea.Lease {
+	switch id {
+	case "":
+		return nil
+	case MAC1:
+		return []kea.Lease{{IPAddress: netip.MustParseAddr("2001:db8:1::9"), HWAddress: kea.HWAddress(MAC1), DUID: "00:03:00:01:" + MAC1}}
 	}
-	return kea.Identifier{Type: kea.TypeDUID, Value: c.leasedAs}
+	return networkd(MAC1, id, 1, 1)
+}
+
+// networkd returns both leases of an interface whose client-id contains its DUID. The IPv6 address
+// ends in 9 and the DHCPv6 IAID.
+func networkd(mac, duid string, iaid4, iaid6 uint32) []kea.Lease {
+	return []kea.Lease{
+		{IPAddress: netip.MustParseAddr("10.0.0.9"), HWAddress: kea.HWAddress(mac), ClientID: fmt.Sprintf("ff:00:00:00:%02x:%s", iaid4, duid)},
+		{IPAddress: netip.MustParseAddr(fmt.Sprintf("2001:db8:1::9%d", iaid6)), DUID: duid, IAID: iaid6, CLTT: Epoch},
+	}
 }
 
 // situation6 returns the IPv6 situation of a machine that has the given KeaReservations.
@@ -85,7 +107,7 @@ func TestDecideIPv6(t *testing.T) {
 		"ClientIDShowsDUID":     {subnet: found, leasedAs: duid1, want: []string{byDUID1}},
 		"DUIDAppearsLater":      {subnet: found, leasedAs: duid1, children: child("", Waiting), want: []string{byDUID1, "remove"}},
 		"WaitingDUIDIsKept":     {subnet: found, children: child(duid1, Waiting)},
-		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", Holding)},
+		"ReservedMACIsKept":     {subnet: found, leasedAs: duid1, children: child("", Holding, Leased("2001:db8:1::5"))},
 		"ReservedDUIDIsKept":    {subnet: found, leasedAs: MAC1, children: child(duid1, Holding)},
 		"CloneGetsItsOwnDUID":   {subnet: found, leasedAs: duid2, children: child(duid1, Unready(v1alpha1.ReasonOwnedByAnother, "")), want: []string{byDUID2, "remove"}},
 		"UserNamesDUID":         {subnet: found, children: append(child("", Waiting), child(duid1, Orphaned, Moved)...), want: []string{"update duid=" + duid1, "remove"}},
@@ -125,7 +147,7 @@ func TestDecideIPv6(t *testing.T) {
 				ipv4 = Reservation(vm, At("10.0.0.0/24"), MAC1, Waiting)
 			}
 			got := []string{"no situation"}
-			if policy, s := situation6(t, cluster6{cluster{vm, nn, tc.children}, tc.subnet, tc.leasedAs}, ipv4); s != nil {
+			if policy, s := situation6(t, cluster6{cluster{vm, nn, tc.children}, tc.subnet, leasedAs(tc.leasedAs)}, ipv4); s != nil {
 				p := policy.Decide(s)
 				got = stepsOf(p)
 				for i, a := range p.Apply {
@@ -136,6 +158,61 @@ func TestDecideIPv6(t *testing.T) {
 				t.Errorf("steps: -want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+// TestFollowLeases checks which identifier and addresses follow from the leases of the interfaces.
+func TestFollowLeases(t *testing.T) {
+	const reserved = "2001:db8:1::5"
+	one, two := Machine("vm", []string{MAC1}), Machine("vm", []string{MAC1, MAC2})
+	child := func(mac, duid string, o ...ReservationOption) *v1alpha1.KeaReservation6 {
+		return Reservation6(one, At(prefix6), mac, duid, o...)
+	}
+	successor := func(reason xpv2.ConditionReason) compose.Child {
+		r := child(MAC1, duid2, Moved, Unready(reason, ""))
+		r.Spec.ForProvider.IPAddresses = []string{reserved}
+		return r
+	}
+	old, named := child(MAC1, duid1, Holding), child(MAC1, duid1, Holding)
+	named.Status.AtProvider.Hostname = "vm"
+	released := child(MAC1, duid1, Holding)
+	released.SetConditions(xpv2.Condition{Type: v1alpha1.TypeLeaseConfirmed, LastTransitionTime: metav1.NewTime(Epoch.Add(time.Second))})
+	both := slices.Concat(networkd(MAC1, duid1, 1, 1), networkd(MAC2, duid1, 2, 2))
+	const byDUID1, move = "create duid=" + duid1, "create duid=" + duid2 + " [" + reserved + "]"
+
+	for name, tc := range map[string]struct {
+		machine  *vitistack.NetworkConfiguration
+		leases   []kea.Lease
+		children reservations
+		want     []string
+	}{
+		"OneInterfaceWithTwoIAIDs": {one, networkd(MAC1, duid1, 1, 2), nil, []string{byDUID1 + " []"}},
+		"SystemAfterFirmware":      {one, append(leasedAs(MAC1), leasedAs(duid1)...), nil, []string{byDUID1 + " []"}},
+		"UnlistedInterface":        {one, both, nil, []string{byDUID1 + " [2001:db8:1::91]"}},
+		"SharedDUID":               {two, both, nil, []string{byDUID1 + " [2001:db8:1::91]", "create " + MAC2 + " []"}},
+		"OnlySecondHasLease":       {two, slices.Delete(slices.Clone(both), 1, 2), nil, []string{"create " + MAC1 + " []", byDUID1 + " [2001:db8:1::92]"}},
+		"SecondHasReservation":     {two, both, reservations{child(MAC1, "", Waiting), child(MAC2, duid1, Holding)}, nil},
+
+		"OldLeaseIsActive":    {one, leasedAs(duid2), reservations{child(MAC1, duid1, Holding, Leased(reserved))}, nil},
+		"OldLeaseHasEnded":    {one, leasedAs(duid2), reservations{old}, []string{move}},
+		"FirmwareLeaseEnded":  {one, leasedAs(duid2), reservations{child(MAC1, "", Holding)}, []string{move}},
+		"NewDUIDIsNotInUse":   {one, leasedAs(duid2), reservations{released}, nil},
+		"SettingsWouldBeLost": {one, leasedAs(duid2), reservations{named}, nil},
+		"SuccessorIsBlocked":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonOwnedByAnother)}, nil},
+		"SuccessorAwaitsOld":  {one, leasedAs(duid2), reservations{old, successor(v1alpha1.ReasonAddressConflict)}, []string{"remove"}},
+		"OldIsBeingDeleted":   {one, nil, reservations{child(MAC1, duid1, Holding, Terminating), successor(v1alpha1.ReasonAddressConflict)}, nil},
+		"DeletedByUser":       {one, leasedAs(duid2), reservations{child(MAC1, duid1, Holding, Terminating)}, []string{"create duid=" + duid2 + " []"}},
+	} {
+		nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
+		policy, s := situation6(t, cluster6{cluster{tc.machine, nn, tc.children}, compose.SubnetFound, tc.leases})
+		p := policy.Decide(s)
+		got := stepsOf(p)
+		for i, a := range p.Apply {
+			got[i] += fmt.Sprint(" ", a.Identifier.ExternalName(), " ", a.Addresses)
+		}
+		if diff := cmp.Diff(tc.want, got); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
 	}
 }
 
@@ -157,7 +234,7 @@ func TestRecreatesIPv6(t *testing.T) {
 		"DHCP6Removed":   {reserved, prefix6, "", compose.NoDHCPv6, false},
 	} {
 		nn := Network("net", "10.0.0.0/24", 0, DualStack(tc.prefix))
-		policy, s := situation6(t, cluster6{cluster{vm, nn, reservations{tc.gone}}, tc.subnet, tc.leasedAs})
+		policy, s := situation6(t, cluster6{cluster{vm, nn, reservations{tc.gone}}, tc.subnet, leasedAs(tc.leasedAs)})
 		if got := policy.Recreates(s, kea.HWAddress(MAC1), tc.gone); got != tc.want {
 			t.Errorf("%s: Recreates(...) = %t, want %t", name, got, tc.want)
 		}
@@ -171,7 +248,7 @@ func TestDuplicateIPv6(t *testing.T) {
 	nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 	held := Reservation(younger, At("10.0.0.0/24"), MAC1, Holding)
 	decide := func(nc, rival *vitistack.NetworkConfiguration) compose.Plan {
-		policy, s := situation6(t, cluster6{cluster{nc, nn, nil}, compose.SubnetFound, ""}, held)
+		policy, s := situation6(t, cluster6{cluster{nc, nn, nil}, compose.SubnetFound, nil}, held)
 		s.Rivals = []compose.Rival{{Machine: rival, Assignment: compose.Assignment{Ours: true, Target: At(prefix6)}}}
 		if rival == younger {
 			s.IPv6.IPv4.Others = []compose.OtherChild{{Child: held, Owner: younger}}

@@ -19,6 +19,9 @@ const (
 	LabelNetworkNamespace     = v1alpha1.Group + "/network-namespace"
 )
 
+// AnnotationInitialAddresses marks a KeaReservation6 that was created with Application.Addresses.
+const AnnotationInitialAddresses = v1alpha1.Group + "/initial-addresses"
+
 // LabelsOf returns the labels of the KeaReservations that a NetworkConfiguration has in a target.
 func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string {
 	return map[string]string{
@@ -30,7 +33,7 @@ func LabelsOf(nc *vitistack.NetworkConfiguration, at *Target) map[string]string 
 // Manifest returns the object to create, or to send with server-side apply. It contains only the
 // fields that the NetworkConfiguration controller owns. In particular it omits the address, so that
 // an address that is pinned later is preserved. Only a new object contains allocate, which changes
-// through an AllocationChange, and the immutable identifier.
+// through an AllocationChange, the immutable identifier, and any initial addresses.
 func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *unstructured.Unstructured {
 	// Setting the external name here saves crossplane-runtime a separate write.
 	annotations := map[string]string{meta.AnnotationKeyExternalName: a.Identifier.ExternalName()}
@@ -51,6 +54,10 @@ func (a Application) Manifest(nc *vitistack.NetworkConfiguration, at *Target) *u
 			"forProvider":       forProvider,
 		},
 	}}
+	if len(a.Addresses) > 0 {
+		_ = unstructured.SetNestedStringSlice(forProvider, a.Addresses, "ipAddresses") // A top-level field cannot fail.
+		annotations[AnnotationInitialAddresses] = "true"
+	}
 	u.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(KindOf(at.Family)))
 	u.SetNamespace(nc.Namespace)
 	u.SetName(a.Name)

@@ -41,26 +41,9 @@ func SubnetStateOf(set *servers.Set, at *Target) SubnetState {
 	return out
 }
 
-// LeasedAs returns the identifier by which kea-dhcp6 would honor a reservation for a device, or the
-// zero value if the leases do not reveal one. That is the hardware address if a DHCPv6 lease shows
-// it. Otherwise it is the DUID in the client-id of the device's DHCPv4 lease (RFC 4361), provided
-// that this DUID has a DHCPv6 lease.
-func LeasedAs(set4, set6 *servers.Set, ipv4, ipv6 *Target, mac kea.Identifier, now time.Time) kea.Identifier {
-	if len(leasesOf(set6, ipv6, mac, now)) > 0 {
-		return mac
-	}
-	for _, lease := range leasesOf(set4, ipv4, mac, now) {
-		if duid := lease.Identifier(kea.TypeDUID); !duid.IsZero() && len(leasesOf(set6, ipv6, duid, now)) > 0 {
-			return duid
-		}
-	}
-	return kea.Identifier{}
-}
-
-// leasesOf returns a device's active leases in a target, which may be nil. The leases of each
-// server are sorted from newest to oldest.
-func leasesOf(set *servers.Set, at *Target, device kea.Identifier, now time.Time) (out []kea.Lease) {
-	if set == nil || at == nil {
+// Leases implements IPv6Source.Leases.
+func Leases(set *servers.Set, at *Target, device kea.Identifier, now time.Time) (out []kea.Lease) {
+	if set == nil {
 		return nil
 	}
 	query := mirror.Query{Device: device, Subnet: func(string) kea.SubnetRef { return at.subnetRef() }}

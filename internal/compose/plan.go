@@ -47,6 +47,8 @@ type Application struct {
 	IsNew bool
 	// Allocate means that the new KeaReservation asks for a free address.
 	Allocate bool
+	// Addresses are the addresses of a new KeaReservation6 that could not find them itself.
+	Addresses []string
 }
 
 // A Removal is a KeaReservation to delete.
@@ -133,7 +135,9 @@ func (out *Plan) create(mac kea.Identifier, s *Situation) {
 			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", KindOf(at.Family), observed.GetName())}
 		return
 	}
-	out.Apply = append(out.Apply, Application{MAC: mac, Name: name, Identifier: s.identifierFor(mac, at), IsNew: true, Allocate: s.mayAllocate(mac, at)})
+	out.Apply = append(out.Apply, Application{
+		MAC: mac, Name: name, Identifier: s.identifierFor(mac, at), IsNew: true, Allocate: s.mayAllocate(mac, at), Addresses: s.initialAddresses(mac, at),
+	})
 }
 
 // leave plans the removal of a device's KeaReservations in other targets. One that has an address
@@ -145,6 +149,10 @@ func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
 		out.Unsure = out.Unsure || owner == ""
 	}
 	for _, r := range c.Old {
+		if s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r) {
+			out.drop(r, false)
+			continue
+		}
 		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
 		// configurations may point to one server, or a subnet may have a new prefix under the same
 		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so

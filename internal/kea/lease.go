@@ -122,6 +122,10 @@ func (l Lease) MayBelongTo(id Identifier) bool {
 	return l.BelongsTo(id) || l.IPAddress.Is6() && l.Identifier(id.Type).IsZero()
 }
 
+// IsNamedBy reports whether the client-id of a DHCPv4 lease contains the IAID and the DUID of this
+// DHCPv6 lease. Both leases then belong to one interface (RFC 4361, section 6.1).
+func (l Lease) IsNamedBy(ipv4 Lease) bool { return ipv4.ClientID == "ff:"+l.iaidBytes()+":"+l.DUID }
+
 // LeasePage is one page of the leases of all subnets.
 type LeasePage struct {
 	// Leases is overwritten by the next page.

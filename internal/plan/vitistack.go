@@ -152,6 +152,10 @@ func (s *source) SubnetState(at *compose.Target) compose.SubnetState {
 	}
 }
 
-func (s *source) LeasedAs(ipv4, ipv6 *compose.Target, mac kea.Identifier) kea.Identifier {
-	return compose.LeasedAs(s.Servers, s.Servers6, ipv4, ipv6, mac, time.Now())
+func (s *source) Leases(at *compose.Target, device kea.Identifier) []kea.Lease {
+	set := s.Servers
+	if at.Family == kea.DHCPv6 {
+		set = s.Servers6
+	}
+	return compose.Leases(set, at, device, time.Now())
 }

@@ -102,6 +102,9 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, family kea.Family, 
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, mg); err != nil {
 		return fmt.Errorf("cannot convert a %s: %w", compose.KindOf(family), err)
 	}
+	if len(compose.AddressesOf(mg).Pinned) > 0 {
+		return nil
+	}
 	address := r.children[family].expected(ctx, mg)
 	if !address.IsValid() {
 		return nil

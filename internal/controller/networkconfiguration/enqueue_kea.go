@@ -39,16 +39,18 @@ func (s *starter) watchKea(c controller.Controller, networks toolscache.Store, r
 	return nil
 }
 
-// addRevealed adds the machines whose DHCPv4 lease contains a DUID that has changed.
+// addRevealed adds the machines that have a lease, in either family, with a DUID that has changed.
 func (r *reconciler) addRevealed(requests requestSet, ref connection.Ref, changes mirror.Changes) {
-	set := r.children[kea.DHCPv4].servers(ref)
-	if set == nil {
-		return
-	}
-	for topic := range changes.Topics {
-		if duid, ok := topic.DUID(); ok {
-			for _, mac := range set.Mirror.HWAddressesOf(duid) {
-				requests.add(r.machines.withMAC(mac)...)
+	for _, kind := range r.children {
+		set := kind.servers(ref)
+		if set == nil {
+			continue
+		}
+		for topic := range changes.Topics {
+			if duid, ok := topic.DUID(); ok {
+				for _, mac := range set.Mirror.HWAddressesOf(duid) {
+					requests.add(r.machines.withMAC(mac)...)
+				}
 			}
 		}
 	}

@@ -58,10 +58,11 @@ func (r *reconciler) remakes(ctx context.Context, gone compose.Child) bool {
 //
 // A restored KeaReservation has an address from the moment of its creation, so its generation is at
 // most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
-// also sets the expected-address annotation.
+// also sets the expected-address or the initial-addresses annotation.
 func (r *reconciler) awaitsOwner(ctx context.Context, gone compose.Child) bool {
 	name, ok := compose.ControllerOf(gone)
-	if !ok || len(compose.AddressesOf(gone).Pinned) == 0 || gone.GetGeneration() > 2 || gone.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(gone) || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
+	createdWithAddress := gone.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" || gone.GetAnnotations()[compose.AnnotationInitialAddresses] != ""
+	if !ok || len(compose.AddressesOf(gone).Pinned) == 0 || gone.GetGeneration() > 2 || createdWithAddress && !lifecycle.IsRestored(gone) || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
 		return false
 	}
 	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.GetNamespace(), Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)

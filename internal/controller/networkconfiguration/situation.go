@@ -98,9 +98,8 @@ func (c caches) SubnetState(at *compose.Target) compose.SubnetState {
 	return compose.SubnetStateOf(c.r.children[kea.DHCPv6].servers(at.Config), at)
 }
 
-func (c caches) LeasedAs(ipv4, ipv6 *compose.Target, mac kea.Identifier) kea.Identifier {
-	set4, set6 := c.r.children[kea.DHCPv4].servers(ipv6.Config), c.r.children[kea.DHCPv6].servers(ipv6.Config)
-	return compose.LeasedAs(set4, set6, ipv4, ipv6, mac, c.r.now())
+func (c caches) Leases(at *compose.Target, device kea.Identifier) []kea.Lease {
+	return compose.Leases(c.r.children[at.Family].servers(at.Config), at, device, c.r.now())
 }
 
 // cachedConfig returns a provider configuration, or nil if it does not exist.

@@ -257,6 +257,9 @@ type deviceReport struct {
 
 	// waiting explains why the device has no reservation yet. It is empty once it has one.
 	waiting string
+
+	// otherIdentifier means that the device's DHCPv6 lease is not for the reserved identifier.
+	otherIdentifier bool
 }
 
 // hasOtherLease reports whether the device has leased an address that is not reserved for it.
@@ -345,6 +348,8 @@ func ownReservations(s *compose.Situation, at *compose.Target, mac kea.Identifie
 var notReserved = []xpv2.ConditionReason{
 	v1alpha1.ReasonAddressConflict,
 	v1alpha1.ReasonAddressNotInSubnet,
+	v1alpha1.ReasonNoLeaseToPin,
+	v1alpha1.ReasonOtherReservation,
 }
 
 // reservedNotReady lists the Ready reasons that mean that Kea honours the reservation although it
@@ -388,6 +393,9 @@ func reservationReport(s *compose.Situation, r compose.Child, mac kea.Identifier
 		out.keep, out.waiting = true, fmt.Sprintf("%s: %s %s is not synced: see its Synced condition", mac, compose.KindOf(s.Family()), r.GetName())
 	default:
 		out.keep = true
+	}
+	if s.IPv6 != nil {
+		out.followIPv6Lease(s, r, mac)
 	}
 	if len(out.allReserved) > 0 {
 		out.reserved = out.allReserved[0]

@@ -19,7 +19,7 @@ import (
 
 // addIPv6 adds the IPv6 addresses and the condition IPv6Reserved to the result of statusOf. It is
 // pure. While reservations are being created, it keeps the last reported values to save a status
-// write, and returns how long that may last.
+// write. It returns when to compute the status again, or 0.
 func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, now time.Time) time.Duration {
 	nc, after := plans[0].situation.Machine, untilCreated(plans, now)
 	// After a restart of the provider, the last report is more accurate than "unknown".
@@ -28,7 +28,7 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 		return p.situation.IPv6.Subnet == compose.SubnetUnknown && len(p.situation.Owned) == 0 && !p.otherShard
 	})
 
-	before := compose.LastReported(nc)
+	before, again := compose.LastReported(nc), after
 	for _, p := range plans {
 		for _, r := range deviceReports(p) {
 			in := &status.NetworkInterfaces[r.device.Index]
@@ -37,6 +37,9 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 			} else {
 				setIPv6(in, &r, p.Assignment.Target, before[r.device.MAC])
 			}
+			if r.otherIdentifier {
+				again = otherIdentifierInterval
+			}
 		}
 	}
 	if after == 0 && !isStarting {
@@ -44,8 +47,12 @@ func addIPv6(status *vitistack.NetworkConfigurationStatus, plans []*familyPlan, 
 		c.Type, c.ObservedGeneration, c.LastTransitionTime = vitistack.ConditionIPv6Reserved, nc.Generation, metav1.NewTime(now).Rfc3339Copy()
 		meta.SetStatusCondition(&status.Conditions, c)
 	}
-	return after
+	return again
 }
+
+// otherIdentifierInterval is how often a machine is reconciled while its newest lease is not for the
+// reserved identifier. The machine may return to its earlier lease, and a renewal causes no event.
+const otherIdentifierInterval = time.Minute
 
 // setIPv6 sets the IPv6 fields of an interface. at and before may be nil.
 func setIPv6(in *vitistack.NetworkConfigurationInterface, r *deviceReport, at *compose.Target, before *vitistack.NetworkConfigurationInterface) {
@@ -85,7 +92,7 @@ func ipv6Condition(plans []*familyPlan) metav1.Condition {
 		a, reports := p.Assignment, deviceReports(p)
 		a.Guess = "" // The Ready condition reports it.
 		total.add(kea.DHCPv6, p.situation.Machine, a, reports)
-		total.notes, reason = append(total.notes, changedIdentifiers(p.situation)...), cmp.Or(reason, waitingReason(reports))
+		reason = cmp.Or(reason, waitingReason(reports))
 	}
 	problems := slices.Concat(total.wrong, total.waiting)
 	out := metav1.Condition{Status: metav1.ConditionTrue, Reason: vitistack.ReasonIPv6Reserved}
@@ -148,16 +155,22 @@ func waitingReason(reports []deviceReport) string {
 	return ""
 }
 
-// changedIdentifiers returns a note for each reservation that its device no longer uses, because
-// the device now requests its lease under another identifier.
-func changedIdentifiers(s *compose.Situation) (notes []string) {
-	for _, r := range s.Owned {
-		leasedAs, reservedAs := s.IPv6.LeasedAs[compose.HWAddressOf(r)], compose.IdentifierOf(r)
-		if compose.IsReady(r) && compose.AddressesOf(r).Lease == "" && !leasedAs.IsZero() && leasedAs != reservedAs {
-			notes = append(notes, fmt.Sprintf("the reservation is for %s, but the interface's lease is for %s: to reserve the leased address instead, delete KeaReservation6 %s",
-				reservedAs.ExternalName(), leasedAs.ExternalName(), r.GetName()))
+// followIPv6Lease corrects the report of a KeaReservation6 with the leases of its interface.
+func (out *deviceReport) followIPv6Lease(s *compose.Situation, r compose.Child, mac kea.Identifier) {
+	lease, other := s.LeaseOf(r)
+	isReserved := len(out.allReserved) > 0
+	switch holder := s.DUIDHolder(mac); {
+	case !holder.IsZero() && (!isReserved || !other.IsZero()):
+		*out = deviceReport{lease: lease, waiting: fmt.Sprintf("%s sends the same DUID as %s, and Kea stores one reservation per DUID and subnet: "+
+			"give each interface its own DUID, or enable option 79 on the relay", mac, holder)}
+	case isReserved && !other.IsZero():
+		remedy := "to reserve the leased address instead, delete KeaReservation6 " + r.GetName()
+		if s.CanMove(r) {
+			remedy = "the reserved address moves to the new DUID at the first renewal after the old lease has ended: wait, or delete the old lease in kea-dhcp6"
 		}
+		*out = deviceReport{lease: lease, otherIdentifier: true, waiting: fmt.Sprintf("%s has leased %s as %s, but %s is reserved for %s; %s",
+			mac, lease, other, out.allReserved[0], compose.IdentifierOf(r), remedy)}
+	case out.lease != "":
+		out.lease = lease
 	}
-	slices.Sort(notes)
-	return notes
 }

@@ -4,6 +4,7 @@ package networkconfiguration
 
 import (
 	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -31,14 +32,17 @@ func TestIPv6Status(t *testing.T) {
 	awaiting := Unready(v1alpha1.ReasonAwaitingLease, "no active lease")
 	twoAddresses := child("", Holding, Leased(leased))
 	twoAddresses.Status.AtProvider.IPAddresses = []string{reserved, leased}
+	byDUID := &kea.Lease{IPAddress: netip.MustParseAddr(leased), DUID: duid}
+	byMAC := &kea.Lease{IPAddress: byDUID.IPAddress, DUID: "00:03:00:01:" + MAC1, HWAddress: kea.HWAddress(MAC1)}
 	const found = compose.SubnetFound
 
 	for name, tc := range map[string]struct {
-		prefix   string
-		subnet   compose.SubnetState
-		child    *v1alpha1.KeaReservation6
-		leasedAs string
-		failed   error
+		prefix string
+		subnet compose.SubnetState
+		child  *v1alpha1.KeaReservation6
+		// lease is the interface's lease of the address leased.
+		lease  *kea.Lease
+		failed error
 		// shown is the address in the previous status.
 		shown string
 
@@ -48,7 +52,12 @@ func TestIPv6Status(t *testing.T) {
 		"Reserved":        {subnet: found, child: child("", Holding), condition: "True Reserved", message: "1 of 1", addresses: []string{reserved}},
 		"TwoAddresses":    {subnet: found, child: twoAddresses, condition: "True Reserved", addresses: []string{reserved, leased}},
 		"OtherLease":      {subnet: found, child: child("", Holding, Leased(leased)), condition: "True Reserved", message: "KeaReservation6's LeaseConfirmed", addresses: []string{leased}},
-		"ChangedDUID":     {subnet: found, child: child("", Holding), leasedAs: duid, condition: "True Reserved", message: "lease is for duid=" + duid, addresses: []string{reserved}},
+		"ChangedDUID":     {subnet: found, child: child("", Holding, Leased(reserved)), lease: byDUID, condition: "False NotReserved", message: "moves to the new DUID", addresses: []string{leased}},
+		"ChangedToMAC":    {subnet: found, child: child(duid, Holding), lease: byMAC, condition: "False NotReserved", message: "delete KeaReservation6", addresses: []string{leased}},
+		"FirmwareLease":   {subnet: found, child: child(duid, Holding, Leased(reserved)), lease: byMAC, condition: "True Reserved", addresses: []string{reserved}},
+		"NoLeaseToPin":    {subnet: found, child: child("", Unready(v1alpha1.ReasonNoLeaseToPin, "no pool")), shown: reserved, condition: "False NotReserved", message: "no pool"},
+		"OtherHost":       {subnet: found, child: child("", Holding, Unready(v1alpha1.ReasonOtherReservation, "Kea prefers")), shown: reserved, condition: "False NotReserved", message: "Kea prefers"},
+		"WouldLose":       {subnet: found, child: child("", Unready(v1alpha1.ReasonWouldLoseAddress, "pool")), shown: leased, condition: "False NotReserved", message: "pool", addresses: []string{leased}},
 		"AwaitingLease":   {subnet: found, child: child("", awaiting), shown: reserved, condition: "False AwaitingLease", message: "label kea.crossplane.io/network-configuration=vm and the annotation kea.crossplane.io/mac-address=" + MAC1},
 		"AwaitingDUID":    {subnet: found, child: child(duid, awaiting), condition: "False AwaitingLease", message: "eth0: " + MAC1 + " is waiting for a DHCPv6 lease for duid " + duid},
 		"ClonedDUID":      {subnet: found, child: child(duid, Leased(leased), Unready(v1alpha1.ReasonOwnedByAnother, "owned by vm2")), condition: "False NotReserved", message: "owned by vm2"},
@@ -76,8 +85,8 @@ func TestIPv6Status(t *testing.T) {
 			if tc.child != nil {
 				s.Owned = []compose.Child{tc.child}
 			}
-			if tc.leasedAs != "" {
-				s.IPv6.LeasedAs = map[kea.Identifier]kea.Identifier{kea.HWAddress(MAC1): {Type: kea.TypeDUID, Value: tc.leasedAs}}
+			if tc.lease != nil {
+				s.IPv6.Leases = map[kea.Identifier][]kea.Lease{kea.HWAddress(MAC1): {*tc.lease}}
 			}
 			status := statusOf(planned(ipv4, nil), "", Epoch)
 			after := addIPv6(&status, planned(s, tc.failed), Epoch)
@@ -86,7 +95,7 @@ func TestIPv6Status(t *testing.T) {
 			if c := meta.FindStatusCondition(status.Conditions, vitistack.ConditionIPv6Reserved); c != nil {
 				condition, message = string(c.Status)+" "+c.Reason, c.Message
 			}
-			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "") {
+			if condition != tc.condition || !strings.Contains(message, tc.message) || (after > 0) != (condition == "" || strings.Contains(message, "has leased")) {
 				t.Errorf("IPv6Reserved is %q with %q, postponed by %s; want %q with %q", condition, message, after, tc.condition, tc.message)
 			}
 			in := status.NetworkInterfaces[0]

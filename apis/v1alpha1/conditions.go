@@ -181,8 +181,9 @@ const (
 	ReasonOtherLease xpv2.ConditionReason = "OtherAddressLeased"
 	// ReasonTwoLeases means that the client holds two active leases because its firmware and its
 	// operating system send different client IDs. Set match-client-id to false in Kea, for the
-	// subnet or globally. In DHCPv6, configure the operating system with the firmware's DUID and
-	// IAID, or wait until the firmware's lease expires.
+	// subnet or globally, or set matchClientId to false in the KeaSubnet and in spec.subnetTemplate.
+	// IPv6 reservations then need link-layer DUIDs. In DHCPv6, configure the operating system with the
+	// firmware's DUID and IAID, or wait until the firmware's lease expires.
 	ReasonTwoLeases xpv2.ConditionReason = "TwoLeases"
 	// ReasonAddressInUse means that the reserved address is leased to another client, so this
 	// client gets a different address for now. Wait until that lease expires, or release it.

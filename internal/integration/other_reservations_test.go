@@ -125,7 +125,9 @@ func TestHidingFollowsAdoptionPolicy(t *testing.T) {
 	t.Parallel()
 	s := newRelayedSite(t, testenv.KeaOptions{Extra: object{"reservations-global": true, "reservations": []object{
 		{"hw-address": macOf(1), "boot-file-name": "global.efi"},
-	}}}, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Access = []v1alpha1.Access{{Adopt: v1alpha1.TakeoverNever}} })
+	}}}, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Spec.Access = []v1alpha1.Access{{Adopt: v1alpha1.TakeoverNever}}
+	})
 	s.await(s.apply(1, params{IPAddress: addressOf(11)}), notReady(v1alpha1.ReasonNotAllowed, "may not hide")...)
 	s.expectNoHost(1)
 

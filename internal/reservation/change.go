@@ -31,6 +31,7 @@ type change struct {
 func (s *situation) changeOf(server serverViews) change {
 	c := change{server: server}
 	v := server.primary
+	var lost *kea.Reservation
 	var omits []string
 	switch {
 	case v.Host != nil:
@@ -39,20 +40,17 @@ func (s *situation) changeOf(server serverViews) change {
 	case server.copy != nil && server.copy.Host != nil:
 		c.base = *server.copy.Host
 	default:
-		if lost := s.lost(server); lost != nil {
+		if lost = s.lost(server); lost != nil {
 			c.base = withoutOpaque(*lost, s.desired)
 			omits = omitted(*lost, s.desired)
-			break
-		}
-		if last := s.desired.LastObserved; last != nil {
+		} else if last := s.desired.LastObserved; last != nil {
 			// The spec has changed since, but no spec can restore the delegated prefixes.
 			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
 			omits = omitted(*last, s.desired)
 		}
-		c.base = s.withHidden(c.base, server)
 	}
 	base := c.base
-	if v.Host != nil && !unmarked(v.Host) && s.restores(server) {
+	if lost == nil {
 		base = s.withHidden(base, server)
 	}
 	c.want = withLost(merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))

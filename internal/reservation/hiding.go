@@ -116,8 +116,8 @@ func (s *situation) losesSettings(c change) *finding {
 			return s.otherReservation(c.server, h, "it is one of several that match the device, so their settings cannot be copied")
 		case len(lost) > 0:
 			return s.otherReservation(c.server, h, "its "+kea.OptionName(lost[0])+" cannot be copied, because Kea does not return the content")
-		case c.server.inForce() != nil:
-			return s.otherReservation(c.server, h, "its settings cannot be copied into the existing reservation in "+s.desired.Subnet.String())
+		case c.server.inForce() != nil && s.desired.Omits(*c.server.inForce()):
+			return s.otherReservation(c.server, h, "its settings cannot be copied, because the reservation in "+s.desired.Subnet.String()+" has others")
 		}
 	}
 	return nil
@@ -187,7 +187,11 @@ func (s *situation) preferred(server serverViews) *kea.Reservation {
 		return nil
 	}
 	for _, f := range server.forecasts(s.desired.Device) {
-		for _, o := range f.with(s.bareHost(server)).unobstructed().predict() {
+		f = f.with(s.bareHost(server)).unobstructed()
+		if a, h := f.reservedByOther(); h != nil && s.address.IsValid() && !slices.Contains(s.addresses, a) {
+			return h
+		}
+		for _, o := range f.predict() {
 			switch {
 			case f.isOther(o.Host) && (s.address.IsValid() || o.SubnetID == f.subnet.ID): // Otherwise a lease may still come here.
 				return o.Host
@@ -209,7 +213,7 @@ func (s *situation) otherReservation(server serverViews, h *kea.Reservation, why
 }
 
 func (s *situation) uses(server serverViews, h *kea.Reservation) string {
-	return "the device gets its settings from " + s.nameOther(server, h)
+	return "the device is served by " + s.nameOther(server, h)
 }
 
 // nameOther names another reservation of the device, unless the resource may not use its subnet.

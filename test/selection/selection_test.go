@@ -77,6 +77,12 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	// state must then change.
 	reservedGlobally := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == 0 && h.HasAddress(leased) && !m.Sends(h.Identifier) })
 	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == "" && !reservedGlobally
+	// Allowance: a DHCPv6 lease that Kea has reused shows the holder's MAC only after a renewal.
+	if !slices.ContainsFunc(second.leases, func(l kea.Lease) bool {
+		return l.IPAddress == leased && (l.IPAddress.Is4() || l.BelongsTo(r.spec.Device))
+	}) {
+		return []*round{first, second}
+	}
 	if o := second.observed; o.State == reservation.AwaitingLease || mustPin && (o.State != reservation.Reserved || o.Address != leased) {
 		second.violate("(d) the lease of %s is not pinned", leased)
 	}
@@ -235,8 +241,9 @@ func (r *round) checkKept() {
 	if after.Address == before.Address || after.Address == spec.Address || r.claim(r.target) == noClaim {
 		return
 	}
-	// Allowance: an allocation need not return the address of an expired lease.
-	if spec.Allocation != nil && r.claim(r.target) == expiredLease {
+	// Allowance: an allocation cannot return the address of an expired lease in another subnet, in a guarded
+	// pool, or under an identifier that leases do not show.
+	if spec.Allocation != nil && r.claim(r.target) == expiredLease && !r.Simple {
 		return
 	}
 	// Allowance: Kea may offer either of two active leases of the machine.

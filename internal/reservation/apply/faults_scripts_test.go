@@ -226,7 +226,9 @@ func others(on setup, server int) []stored {
 	for _, h := range hosts {
 		// Memory has none of a subnet that is not configured, a database can. With an option whose
 		// content is not returned, nothing is saved.
-		if h.SubnetID != 3 && (!on.saved || len(h.OptionData) == 0) {
+		// kea-dhcp6 cannot update a host in memory with one command if its device has a global host.
+		blocksUpdate := h.SubnetID == 0 && on.dhcpv6 && on.store == kea.TargetMemory
+		if h.SubnetID != 3 && !blocksUpdate && (!on.saved || len(h.OptionData) == 0) {
 			out = append(out, stored{kea.TargetMemory, h})
 		}
 	}

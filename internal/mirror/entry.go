@@ -15,6 +15,8 @@ type entry struct {
 	// resource is the "namespace/name" in the host's marker, or "" if the marker is not this
 	// cluster's.
 	resource string
+	// hold is nil unless the marker is this cluster's and has a hold.
+	hold *ownership.Hold
 	// unread is set for a host that was restored unchanged and has not been read since.
 	unread bool
 	// unreadable is set for a host in a database that Kea can no longer read.
@@ -30,8 +32,12 @@ func (e *entry) Memory() int { return e.Host.Memory() + len(e.resource) }
 // newEntry returns the entry of a host.
 func (m *Mirror) newEntry(h kea.Host) *entry {
 	e := &entry{Host: h}
-	if owner, marked := e.owner(); marked && owner.Cluster == m.cluster && owner.Kind == m.kind {
+	userContext := h.UserContext()
+	if owner, marked := ownership.MarkOf(userContext); marked && owner.Cluster == m.cluster && owner.Kind == m.kind {
 		e.resource = owner.Resource
+		if hold, held := ownership.HoldOf(userContext); held {
+			e.hold = new(hold)
+		}
 	}
 	return e
 }

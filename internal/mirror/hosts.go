@@ -26,6 +26,8 @@ type hosts struct {
 	byAddress addresses
 	// byEmbedded contains the keys of the hosts whose identifier embeds a MAC address or a DUID.
 	byEmbedded map[kea.Identifier]map[Key]struct{}
+	// held contains the keys of the hosts that have a hold.
+	held map[Key]struct{}
 	// subnets counts the hosts in byKey of each subnet.
 	subnets map[uint32]int
 	// ours is the number of hosts with this cluster's marker. memory is the approximate size of all
@@ -39,7 +41,7 @@ type hosts struct {
 func newHosts(room int) *hosts {
 	return &hosts{
 		byKey: make(map[Key]*entry, room), byAddress: newAddresses(room), subnets: map[uint32]int{},
-		byEmbedded: map[kea.Identifier]map[Key]struct{}{},
+		byEmbedded: map[kea.Identifier]map[Key]struct{}{}, held: map[Key]struct{}{},
 	}
 }
 
@@ -58,6 +60,9 @@ func (h *hosts) put(e *entry) {
 		}
 		h.byEmbedded[id][k] = struct{}{}
 	}
+	if e.hold != nil {
+		h.held[k] = struct{}{}
+	}
 	h.subnets[k.SubnetID]++
 	if e.ours() {
 		h.ours++
@@ -72,6 +77,7 @@ func (h *hosts) remove(k Key) {
 		return
 	}
 	delete(h.byKey, k)
+	delete(h.held, k)
 	h.memory -= old.Memory()
 	if old.ours() {
 		h.ours--

@@ -50,7 +50,7 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 		return false
 	}
 	st.settle(k)
-	st.put(&entry{Host: was.Host, resource: was.resource, unread: true})
+	st.put(&entry{Host: was.Host, resource: was.resource, hold: was.hold, unread: true})
 	delete(st.tombstones, k)
 	return true
 }

@@ -93,12 +93,15 @@ func ListIn(userContext map[string]any, key string) []string {
 }
 
 // WithMark returns a copy of a user-context with the marker of an owner that manages the named
-// fields. Other members of the user-context and of the marker are preserved.
+// fields. Other members of the user-context and of the marker are preserved, except for a Hold.
 func WithMark(userContext map[string]any, o Owner, manages []string) map[string]any {
 	out, fields := cloneWithMarker(userContext)
 	fields["cluster"], fields["resource"] = o.Cluster, o.Resource
 	if o.Kind != "" {
 		fields["kind"] = o.Kind
+	}
+	for _, key := range [...]string{heldSinceKey, heldUntilKey, expireLeaseKey} {
+		delete(fields, key)
 	}
 	manages = slices.Clone(manages)
 	slices.Sort(manages)
@@ -150,11 +153,13 @@ func setList(marker map[string]any, key string, values []string) {
 	marker[key] = list
 }
 
-// SameMark reports whether two reservations have the same owner and the same managed fields.
+// SameMark reports whether two reservations have the same owner, hold and managed fields.
 func SameMark(a, b *kea.Reservation) bool {
 	x, _ := OwnerOf(a)
 	y, _ := OwnerOf(b)
-	if x != y {
+	holdA, _ := HoldOf(a.UserContext)
+	holdB, _ := HoldOf(b.UserContext)
+	if x != y || holdA != holdB {
 		return false
 	}
 	managedA, managedB := ManagedFields(a), ManagedFields(b)

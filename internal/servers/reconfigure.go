@@ -57,7 +57,7 @@ func (set *Set) reconfigure(c Config) ([]Departure, mirror.Changes, error) {
 			changes.Merge(set.remove(s))
 		}
 	}
-	set.servers, set.shared = next, c.Shared
+	set.servers, set.shared, set.release = next, c.Shared, c.Release
 	if set.running != nil && !set.stopped {
 		for _, s := range added {
 			set.start(s)

@@ -37,6 +37,14 @@ type ServerConfig struct {
 	Err error
 }
 
+// Release is spec.release of a provider configuration.
+type Release struct {
+	// Delay is how long the reservation of a deleted resource stays in Kea.
+	Delay time.Duration
+	// ExpireLease ends the device's leases before its reservation is deleted.
+	ExpireLease bool
+}
+
 // Config is the configuration of a Set.
 type Config struct {
 	// Servers contains at least one server. Names are unique, and all servers have the same Family.
@@ -49,6 +57,8 @@ type Config struct {
 	DHCP4Only bool
 	// Persist saves reservations in memory and subnets to Kea's configuration file after changes.
 	Persist bool
+	// Release determines what happens to the reservation of a deleted resource.
+	Release Release
 	// Interval is the time between snapshots.
 	Interval time.Duration
 	// Memory is the size limit of one server's mirror, in bytes. 0 means snapshot.OwnMemory.
@@ -91,6 +101,7 @@ type Set struct {
 	mu      sync.RWMutex // guards the fields below
 	servers []*Server
 	shared  bool
+	release Release
 	// running is the context of Run, or nil before Run. loops tracks the servers' goroutines.
 	running context.Context // Servers that are added later run in it.
 	loops   sync.WaitGroup
@@ -99,7 +110,7 @@ type Set struct {
 
 // New returns a set of servers. It sends no command before Run.
 func New(c Config) (*Set, error) {
-	set := &Set{Cluster: c.Cluster, shared: c.Shared, begun: time.Now()}
+	set := &Set{Cluster: c.Cluster, shared: c.Shared, release: c.Release, begun: time.Now()}
 	set.newRestorers = c.Restorers
 	if len(c.Servers) > 0 {
 		set.family = c.Servers[0].Kea.Family
@@ -170,6 +181,13 @@ func (set *Set) start(s *Server) {
 
 // Family returns the version of DHCP that the servers serve. It never changes.
 func (set *Set) Family() kea.Family { return set.family }
+
+// Release returns the current release settings.
+func (set *Set) Release() Release {
+	set.mu.RLock()
+	defer set.mu.RUnlock()
+	return set.release
+}
 
 // All returns the servers, in the order of the configuration.
 func (set *Set) All() []*Server {

@@ -50,6 +50,9 @@ type Controller[T Resource] struct {
 	running atomic.Pointer[kindController]
 }
 
+// IsRunning reports whether the controller has started, with a filled cache.
+func (c *Controller[T]) IsRunning() bool { return c.running.Load() != nil }
+
 // ScopeNow returns the scope that a new resource would get, without waiting. It returns false if
 // the resource may not use its subnet, or if the controller or the servers are not running.
 func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {

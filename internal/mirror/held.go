@@ -5,6 +5,7 @@ package mirror
 import (
 	"cmp"
 	"maps"
+	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -38,8 +39,8 @@ func (m *Mirror) Held() []Held {
 			for k := range st.held {
 				add(st.byKey[k], false)
 			}
-			for k, e := range st.tombstones {
-				if e.hold != nil && st.byKey[k] == nil {
+			for k, e := range st.lostHeld {
+				if st.tombstones[e.key()] == e && k.address == e.IPAddress {
 					add(e, true)
 				}
 			}
@@ -57,4 +58,34 @@ func (m *Mirror) ForgetHeld(h Held) {
 	if st := m.store(h.Store); st != nil && st.tombstones[k] != nil && st.tombstones[k].hold != nil {
 		delete(st.tombstones, k)
 	}
+}
+
+// HasHeld is a cheap test of whether Held may return anything.
+func (m *Mirror) HasHeld() bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for _, s := range m.servers {
+		for _, st := range s.stores {
+			if len(st.held)+len(st.lostHeld) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// LeaseOf returns the active or declined lease of an address on a server, or the zero Lease.
+func (m *Mirror) LeaseOf(name string, a netip.Addr) kea.Lease {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.knownLeases(name).byAddress.get(a)
+}
+
+// lostHolder returns the lost held reservation of another device that has an address, if there is one. Its
+// address is taken, because it is about to be restored.
+func (st *store) lostHolder(k addressKey, device kea.Identifier) []kea.Reservation {
+	if e := st.lostHeld[k]; e != nil && e.Identifier != device && st.tombstones[e.key()] == e {
+		return []kea.Reservation{e.Reservation()}
+	}
+	return nil
 }

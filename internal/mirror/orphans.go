@@ -34,7 +34,7 @@ func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, 
 		case err != nil:
 			return nil, err
 		case ok:
-		case i < len(tombstone) && e.hold != nil: // It is restored until its hold ends.
+		case i < len(tombstone) && e.hold != nil && e.IPAddress.IsValid(): // It is restored until its hold ends.
 		case i < len(tombstone):
 			m.forgetTombstones(e)
 		default:

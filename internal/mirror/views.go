@@ -174,6 +174,7 @@ func (m *Mirror) addHolders(views []View, q Query, now time.Time) {
 		}
 		for _, a := range addresses {
 			v.Holders = append(v.Holders, st.holdersBut(addressKey{v.Subnet.ID, a}, isDevice)...)
+			v.Holders = append(v.Holders, st.lostHolder(addressKey{v.Subnet.ID, a}, q.Device)...)
 			if v.Settings.Policies[v.Subnet.ID].ReservationsGlobal {
 				v.Holders = append(v.Holders, st.holdersBut(addressKey{GlobalSubnetID, a}, isMachine)...)
 			}

@@ -82,7 +82,7 @@ func describe(r *kea.Reservation, me ownership.Owner) string {
 		id += " as a global reservation"
 	}
 	if owner, marked := ownership.OwnerOf(r); marked {
-		id += ", which belongs to " + owner.NameFor(me, "KeaReservation")
+		id += ", which belongs to " + owner.NameFor(me, "KeaReservation") + heldUntil(r)
 	}
 	return id
 }

@@ -223,6 +223,9 @@ func checkConflict(s *situation) *finding {
 
 // conflictRemedy returns the remedy for an address that another host has.
 func conflictRemedy(holder *kea.Reservation, me ownership.Owner) string {
+	if IsHeld(holder) {
+		return "wait until then, or choose another spec.forProvider.ipAddress"
+	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
 		return "choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
 			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"

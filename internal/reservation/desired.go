@@ -4,6 +4,7 @@ package reservation
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -88,6 +89,12 @@ type Desired struct {
 	Begun bool
 	// Abandon names servers that a deletion does not wait for.
 	Abandon []string
+	// Deleted is when the resource was deleted. KeepsLease means that its machine remains in use, so that
+	// spec.release.expireLease does not apply.
+	Deleted    time.Time
+	KeepsLease bool
+	// HasHeir protects held reservations from an early release.
+	HasHeir HasHeir
 
 	// Accepted is the reservation that Kea returned when exactly this desired state was last found
 	// up to date; nil if unknown. Kea normalizes some values ("0xcafe" becomes "CAFE"), so a

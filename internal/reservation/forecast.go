@@ -150,6 +150,16 @@ func (f forecast) runsAt() netip.Addr {
 	return netip.Addr{}
 }
 
+// untilFree returns UntilLeaseEnds for the lease of an address, or "" if it has none.
+func (f forecast) untilFree(addresses ...netip.Addr) string {
+	for _, l := range f.site.Leases {
+		if slices.Contains(addresses, l.IPAddress) {
+			return " " + UntilLeaseEnds(l)
+		}
+	}
+	return ""
+}
+
 // silenced reports whether the desired reservation, as Kea has it, leaves the client without an answer.
 func (f forecast) silenced() bool {
 	return !f.unobstructed().predict().Served() && f.without().predict().Served()

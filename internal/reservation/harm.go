@@ -75,8 +75,8 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 		}
 		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), f.whyHarmful())}
 	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.AllPublished()):
-		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in use by another client, and no pool would serve the device until that lease ends: "+
-			"the address is reserved then; to proceed now, choose a free address", s.address)}
+		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf(
+			"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...))}
 	default:
 		return nil
 	}

@@ -146,7 +146,7 @@ func (s *situation) losesReserved(c change) *finding {
 		case named:
 			return &finding{state: AddressDiffers, message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses))}
 		default:
-			return s.otherReservation(c.server, h, fmt.Sprintf("its address %s is in use by another device, and is reserved when that lease ends", a))
+			return &finding{state: OtherReservation, message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, f.untilFree(a))}
 		}
 	}
 	return nil
@@ -227,7 +227,7 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 		name = fmt.Sprintf("the reservation of %s in %s", h.Identifier, prefix)
 	}
 	if owner, marked := ownership.OwnerOf(h); marked {
-		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation")
+		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation") + heldUntil(h)
 	}
 	return name
 }
@@ -235,6 +235,8 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 // remedyFor returns the remedy for another reservation that is in the way.
 func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
 	switch _, allowed := s.desired.Grant.Allows(subnetOf(server, h).Prefix); {
+	case IsHeld(h):
+		return "wait until then"
 	case !unmarked(h):
 		return "keep only one of the two resources"
 	case h.SubnetID == 0:

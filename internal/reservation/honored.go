@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/option"
@@ -112,9 +113,18 @@ func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
 // Occupied explains what happens to a device whose reserved address is leased or declined.
 func Occupied(l kea.Lease) string {
 	if l.State == kea.LeaseStateDeclined {
-		return fmt.Sprintf("%s was declined by a client that found the address in use; Kea offers the address again when the declined lease expires", l.IPAddress)
+		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s", l.IPAddress, UntilLeaseEnds(l))
 	}
-	return fmt.Sprintf("%s is leased to %s: this device gets a different address until that lease expires", l.IPAddress, leaseHolder(l))
+	return fmt.Sprintf("%s is leased to %s, so this device gets a different address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
+}
+
+// UntilLeaseEnds ends a message about a lease that is in the way with its expiry and the remedy.
+func UntilLeaseEnds(l kea.Lease) string {
+	until := "until that infinite lease is deleted"
+	if end, ends := l.Expires(); ends {
+		until = "until that lease ends at " + end.UTC().Format(time.RFC3339)
+	}
+	return until + ": to free the address sooner, stop the other host and send " + kea.FamilyOf(l.IPAddress).Name("lease4-del") + " to every server"
 }
 
 func leaseHolder(l kea.Lease) string {

@@ -101,6 +101,18 @@ func (p *leasePoller) snapshotRead(o snapshot.Outcome) {
 // between snapshots.
 func (p *leasePoller) AwaitLease(k mirror.Key, waits bool) { p.awaiting.set(k, waits) }
 
+// AwaitingLease returns the topics of the devices that wait for a lease in a subnet.
+func (p *leasePoller) AwaitingLease(subnetID uint32) (out []mirror.Topic) {
+	p.awaiting.mu.Lock()
+	defer p.awaiting.mu.Unlock()
+	for k := range p.awaiting.devices {
+		if k.SubnetID == subnetID {
+			out = append(out, mirror.DeviceTopic(k.ID))
+		}
+	}
+	return out
+}
+
 // awaitingLease contains the devices that wait for a lease. It is safe for concurrent use.
 type awaitingLease struct {
 	// added receives a value when a device starts to wait.

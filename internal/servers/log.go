@@ -19,6 +19,8 @@ const (
 	OperationCreate Operation = "create"
 	OperationUpdate Operation = "update"
 	OperationDelete Operation = "delete"
+	// OperationHold marks the reservation of a deleted resource for a later release.
+	OperationHold Operation = "hold"
 	// OperationAdopt puts the resource's ownership marker on an existing object.
 	OperationAdopt Operation = "adopt"
 	// OperationRestore writes an object to a server that has lost or missed it.

@@ -14,6 +14,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -47,6 +48,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, err
 	}
 	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
+	desired.HasHeir = c.hasHeir(connection.RefOf(mg), scope.Servers)
 	if desired.Allocation != nil {
 		desired.Allocation.Named = c.namedByAnother(mg, scope)
 	}
@@ -109,7 +111,7 @@ func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate,
 	return managed.ExternalUpdate{}, e.reserve(ctx, mg, false)
 }
 
-// Delete removes the reservation from every server, unless a successor inherits it.
+// Delete removes or holds the reservation on every server, unless a successor inherits it.
 func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
 	switch {
 	case e.hasSuccessor(mg):
@@ -119,6 +121,7 @@ func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete,
 	case e.awaitsSuccessor(mg):
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
 	}
+	e.desired.Deleted, e.desired.KeepsLease = mg.GetDeletionTimestamp().Time, e.machineRemains(mg, e.desired.Device)
 	err := apply.Release(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
@@ -244,5 +247,5 @@ func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
 // upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
 // create.
 func upToDate(mg lifecycle.Resource, o apply.Observation) bool {
-	return len(o.Steps) == 0 || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
+	return len(o.Steps) == 0 && !o.Releases || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
 }

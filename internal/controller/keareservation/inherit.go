@@ -42,8 +42,8 @@ const longestWait = 10 * time.Minute
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
 // Leaving the reservation before the successor exists could orphan it.
 func (e *external[T]) awaitsSuccessor(mg T) bool {
-	remade := e.remade.Load()
-	return remade != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && (*remade)(mg)
+	machines := e.machines.Load()
+	return machines != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && machines.remade(mg)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.

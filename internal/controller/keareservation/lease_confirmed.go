@@ -34,8 +34,9 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case o.Lease == nil && o.Occupant != nil:
 		return condition(corev1.ConditionUnknown, occupantReason(o), reservation.Occupied(*o.Occupant))
 	case o.Lease == nil && o.Unattributed != nil:
-		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s",
-			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), reservation.NoLeaseShowsMAC))
+		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s; "+
+			"if it is not, this device gets a different address %s",
+			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), reservation.NoLeaseShowsMAC, reservation.UntilLeaseEnds(*o.Unattributed)))
 	case o.Lease == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet")
 	case o.Observed != nil && o.Observed.HasAddress(o.Lease.IPAddress) && notReserved(o) == nil:

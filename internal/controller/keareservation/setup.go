@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/gate"
@@ -17,10 +18,13 @@ import (
 
 // shared is the state that the external clients of all resources of one kind share.
 type shared[T Resource] struct {
-	sets   *connection.Sets
-	all    lifecycle.Finder[T]
-	remade atomic.Pointer[func(T) bool]
+	sets     *connection.Sets
+	all      lifecycle.Finder[T]
+	machines atomic.Pointer[machines[T]]
 }
+
+// machines contains the arguments of KeepIf.
+type machines[T Resource] struct{ remade, listed func(T) bool }
 
 // A Controller reconciles KeaReservations or KeaReservation6s.
 type Controller[T Resource] struct {
@@ -32,18 +36,24 @@ type Controller[T Resource] struct {
 // contain the servers of the kind's family.
 func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o lifecycle.Options, all *lifecycle.Lister[T]) *Controller[T] {
 	s := &shared[T]{sets: o.Sets, all: all}
-	return &Controller[T]{shared: s, controller: lifecycle.Setup(mgr, g, o, all, s.kind())}
+	c := lifecycle.Setup(mgr, g, o, all, s.kind())
+	// A manager accepts every runnable until it stops. Only the leader runs this one.
+	_ = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		s.maintainHeld(ctx, c.IsRunning, o.Logger)
+		return nil
+	}))
+	return &Controller[T]{shared: s, controller: c}
 }
 
-// KeepIf sets a function that reports whether a successor of a deleted resource is about to be
-// created. The deletion then waits for the successor, which inherits the reservation. The function
-// must read only caches. nil removes the function.
-func (c *Controller[T]) KeepIf(remade func(T) bool) {
+// KeepIf sets two functions for deleted resources, which must read only caches. If remade reports that a
+// successor is about to be created, the deletion waits for the successor, which inherits the reservation.
+// If listed reports that the machine still exists, its leases are kept. nil removes the functions.
+func (c *Controller[T]) KeepIf(remade, listed func(T) bool) {
 	if remade == nil {
-		c.shared.remade.Store(nil)
+		c.shared.machines.Store(nil)
 		return
 	}
-	c.shared.remade.Store(&remade)
+	c.shared.machines.Store(&machines[T]{remade, listed})
 }
 
 // ExpectedAddress returns the address of the device's lease, which a new resource will most

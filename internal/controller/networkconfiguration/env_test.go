@@ -112,12 +112,12 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 		return []mirror.Topic{mirror.DeviceTopic(device)}
 	})
 	o.ExpectedAddress = func(context.Context, *v1alpha1.KeaReservation) netip.Addr { return netip.Addr{} }
-	o.KeepIf = func(func(*v1alpha1.KeaReservation) bool) {}
+	o.KeepIf = func(_, _ func(*v1alpha1.KeaReservation) bool) {}
 	o.Sets = connection.NewFamilies().DHCP4
 	o.IPv6 = IPv6Options{
 		Sets:         connection.NewFamilies().DHCP6,
 		Reservations: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, func(*v1alpha1.KeaReservation6) []mirror.Topic { return nil }),
-		KeepIf:       func(func(*v1alpha1.KeaReservation6) bool) {},
+		KeepIf:       func(_, _ func(*v1alpha1.KeaReservation6) bool) {},
 	}
 	if err := Setup(mgr, g, o); err != nil {
 		tb.Fatal(err)

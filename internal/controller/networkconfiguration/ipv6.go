@@ -20,7 +20,7 @@ type IPv6Options struct {
 	Sets            *connection.Sets
 	Reservations    *lifecycle.Lister[*v1alpha1.KeaReservation6]
 	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation6) netip.Addr
-	KeepIf          func(remade func(*v1alpha1.KeaReservation6) bool)
+	KeepIf          func(remade, listed func(*v1alpha1.KeaReservation6) bool)
 }
 
 // toDelete6 is needed to delete KeaReservation6s.

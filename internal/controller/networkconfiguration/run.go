@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"golang.org/x/sync/errgroup"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -83,11 +85,15 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 		}
 		return r.remakes(ctx, gone)
 	}
-	s.options.KeepIf(func(gone *v1alpha1.KeaReservation) bool { return remakes(gone) })
-	defer s.options.KeepIf(nil)
+	listed := func(gone compose.Child) bool {
+		exists := func(nc *vitistack.NetworkConfiguration) bool { return !meta.WasDeleted(nc) }
+		return !machinesKnown.HasSynced() || slices.ContainsFunc(r.machines.withMAC(compose.HWAddressOf(gone)), exists)
+	}
+	s.options.KeepIf(forKind[*v1alpha1.KeaReservation](remakes), forKind[*v1alpha1.KeaReservation](listed))
+	defer s.options.KeepIf(nil, nil)
 	if hasIPv6 {
-		s.options.IPv6.KeepIf(func(gone *v1alpha1.KeaReservation6) bool { return remakes(gone) })
-		defer s.options.IPv6.KeepIf(nil)
+		s.options.IPv6.KeepIf(forKind[*v1alpha1.KeaReservation6](remakes), forKind[*v1alpha1.KeaReservation6](listed))
+		defer s.options.IPv6.KeepIf(nil, nil)
 	}
 	if err := g.Wait(); err != nil && !errors.Is(err, errIPv6Changed) {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
@@ -192,4 +198,9 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 		}
 	}
 	return c, nil
+}
+
+// forKind adapts a test of any child to one kind.
+func forKind[T compose.Child](test func(compose.Child) bool) func(T) bool {
+	return func(r T) bool { return test(r) }
 }

@@ -53,9 +53,10 @@ type Options struct {
 	// zero Addr if that is unknown. It must read only caches.
 	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation) netip.Addr
 
-	// KeepIf registers a function that reports whether a KeaReservation that is being deleted will
-	// be recreated. The controller calls KeepIf when it starts, and again with nil when it stops.
-	KeepIf func(remade func(*v1alpha1.KeaReservation) bool)
+	// KeepIf registers two functions that report whether a KeaReservation that is being deleted will
+	// be recreated, and whether a NetworkConfiguration still lists its device. The controller calls
+	// KeepIf when it starts, and again with nil when it stops.
+	KeepIf func(remade, listed func(*v1alpha1.KeaReservation) bool)
 
 	// IPv6 provides the KeaReservation6s.
 	IPv6 IPv6Options

@@ -58,6 +58,10 @@ func Reserve(ctx context.Context, set *servers.Set, desired reservation.Desired)
 // reserve writes the reservation. It starts over if another client takes an allocated address first,
 // or if a tentative address has to be withdrawn.
 func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
+	released, err := e.releaseEarly(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if run := dryrun.From(ctx); run != nil {
 		return e.simulate(&run.Write)
 	}
@@ -66,6 +70,9 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 			return nil, err
 		}
 		plan, err := e.write(ctx)
+		if released && plan.State == reservation.AwaitingLease && len(plan.Steps) == 0 {
+			return nil, nil // The release was all that the device needed.
+		}
 		if plan.Withdraws() {
 			if err != nil {
 				return nil, err // Another round would fail in the same way.

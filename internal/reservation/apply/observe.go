@@ -22,6 +22,8 @@ type Observation struct {
 
 	// Options are those of the subnet.
 	Options kea.SubnetOptions
+	// Releases means that Reserve has to release a held reservation, even if the plan has no steps.
+	Releases bool
 }
 
 // Observe returns the state of a desired reservation according to the mirror, without sending a
@@ -34,7 +36,8 @@ func Observe(set *servers.Set, desired reservation.Desired) (Observation, error)
 		return Observation{}, err
 	}
 	e.setOffer(v)
-	o := Observation{Observation: reservation.Observe(v.stores, e.desired, e.owner)}
+	early := e.earlyReleases(v)
+	o := Observation{Observation: reservation.Observe(reservation.WithoutHosts(v.stores, early), e.desired, e.owner), Releases: len(early) > 0}
 	e.enqueueForPlan(o.Plan, v)
 	if o.State == reservation.NotAllowed {
 		return o, nil

@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,33 +62,57 @@ func Remains(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	return remains.Load()
 }
 
-// Release deletes the reservations that carry the resource's ownership marker from all servers. If
-// wasReserved is true and the resource may use the subnet, it also deletes an unmarked reservation. A
-// reservation with delegated prefixes is only reduced to reservation.Unreserved.
+// Release deletes the reservations that carry the resource's ownership marker from all servers, or holds
+// them if the set has a release delay. If wasReserved is true and the resource may use the subnet, it also
+// deletes an unmarked reservation. A reservation with delegated prefixes is only reduced to
+// reservation.Unreserved.
 //
 // Release returns nil once every server has confirmed that nothing remains. It returns a
 // *WaitingError if only unavailable servers may still store the reservation; the resource is
 // enqueued when they return.
 func Release(ctx context.Context, set *servers.Set, desired reservation.Desired, wasReserved bool) error {
-	e := newExecutor(set, desired)
-	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
-	results := servers.EachForWrite(set.All(), func(one *servers.Server, _ []error) error {
+	return newExecutor(set, desired).release(ctx, wasReserved && set.Allows(desired.Subnet, desired.Grant))
+}
+
+func (e *executor) release(ctx context.Context, wasReserved bool) error {
+	hold, holds := e.newHold()
+	leaseErrs := map[*servers.Server]error{}
+	if !holds && e.expiresLease() {
+		// The leases end first: once a shared database has lost the reservation, nothing would repeat this.
+		for _, r := range servers.Each(e.set.All(), func(one *servers.Server) error {
+			left, err := server{one, e}.leftovers(ctx, wasReserved)
+			return cmp.Or(err, server{one, e}.endLeases(ctx, left))
+		}) {
+			if r.Err != nil && e.set.IsShared() && !slices.Contains(e.desired.Abandon, r.Server.Name) {
+				r.Server.EnqueueOnReturn(e.topic())
+				return r.Err
+			}
+			leaseErrs[r.Server] = r.Err
+		}
+	}
+	results := servers.EachForWrite(e.set.All(), func(one *servers.Server, _ []error) error {
+		if err := leaseErrs[one]; err != nil {
+			return err
+		}
 		s := server{one, e}
 		left, err := s.leftovers(ctx, wasReserved)
 		for _, c := range left {
-			if err := s.release(ctx, c); err != nil {
+			if err := s.releaseCopy(ctx, c, hold); err != nil {
 				return err
 			}
 		}
 		return err
 	})
+	op := servers.OperationDelete
 	for i, step := range e.accepted.steps {
-		if step.Old != nil {
+		if step.Old != nil && reservation.IsHeld(&step.Want) {
+			op = servers.OperationHold
+		} else if step.Old != nil {
 			e.accepted.steps[i].Want = *step.Old // The log names the addresses that were freed.
 		}
 	}
-	e.logChange(servers.OperationDelete)
-	waiting := &WaitingError{Family: desired.Family}
+	e.logChange(op)
+	waiting := &WaitingError{Family: e.desired.Family}
 	var errs []error
 	for _, r := range results {
 		if !servers.IsUnavailable(r.Err) {
@@ -104,11 +129,24 @@ func Release(ctx context.Context, set *servers.Set, desired reservation.Desired,
 	return err
 }
 
-// release deletes a copy, or reduces it to the host that stays in Kea. Kea refuses to update a host of
-// a subnet that it no longer has.
-func (s server) release(ctx context.Context, c reservation.Copy) error {
+// newHold returns the hold for the reservation of a deleted resource, or false if it is deleted at once.
+// The delay starts now, because a resource cannot be recreated while its deletion waits for a server.
+func (e *executor) newHold() (ownership.Hold, bool) {
+	delay, now := e.set.Release().Delay, time.Now().Truncate(time.Second)
+	if e.held != nil || delay == 0 {
+		return ownership.Hold{}, false
+	}
+	return ownership.Hold{Since: now, Until: now.Add(delay + time.Second), ExpireLease: e.expiresLease()}, true
+}
+
+// releaseCopy deletes a copy, or updates it to the host that stays in Kea. hold may be the zero value. Kea
+// refuses to update a host of a subnet that it no longer has.
+func (s server) releaseCopy(ctx context.Context, c reservation.Copy, hold ownership.Hold) error {
 	step := reservation.Step{Store: c.Store, Action: reservation.Remove, Want: c.Host}
 	rest, stays := reservation.Unreserved(c.Host, s.desired.OptionData)
+	if _, marked := ownership.OwnerOf(&c.Host); marked && !hold.Until.IsZero() {
+		rest, stays = reservation.WithHold(c.Host, s.desired, s.owner, hold), true
+	}
 	if _, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID}); stays && served && !c.Unreadable {
 		step.Action, step.Want, step.Old = reservation.Update, rest, &c.Host
 	}
@@ -145,13 +183,18 @@ func (s server) isServedElsewhere() bool {
 }
 
 // copies returns the reservations of the device that a server may hold for the desired reservation:
-// those in the subnet, and those with its mark wherever they are.
+// those in the subnet, and those with its mark wherever they are. Held reservations are left to their own
+// executor, which concerns itself with no others.
 func (s server) copies() []reservation.Copy {
 	settings := s.mirror.Settings(s.Name)
 	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
 	var out []reservation.Copy
 	for _, c := range s.mirror.Copies(s.Name, s.desired.Device) {
 		o, marked := ownership.OwnerOf(&c.Host)
+		hold, held := ownership.HoldOf(c.Host.UserContext)
+		if s.held == nil && held && s.set.Release().Delay > 0 || s.held != nil && hold != s.held.Hold {
+			continue
+		}
 		if found && c.Host.SubnetID == sub.ID || marked && s.desired.Grant.IsOwn(o, s.owner) {
 			out = append(out, reservation.Copy{
 				Store: c.Store, Primary: c.Store.Place == settings.Primary, Host: c.Host,

@@ -43,7 +43,13 @@ func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) e
 			continue
 		}
 		var left *kea.Reservation
-		if rest, stays := reservation.Unreserved(*got, nil); stays {
+		rest, stays := reservation.Unreserved(*got, nil)
+		for _, c := range s.Set().Mirror.Copies(s.Name, k.ID) {
+			if c.Store == at && keyOf(c.Host) == k && reservation.IsHeld(&c.Host) {
+				rest, stays = c.Host, true
+			}
+		}
+		if stays {
 			left, err = &rest, s.Client().UpdateReservation(ctx, at.Place, rest)
 		} else {
 			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)

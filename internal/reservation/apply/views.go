@@ -23,6 +23,9 @@ type executor struct {
 	// owner is the owner in the ownership marker of the desired reservation.
 	owner ownership.Owner
 
+	// held is set if the executor stands in for the deleted resource of a held reservation.
+	held *mirror.Held
+
 	accepted acceptedSteps
 	// unconfirmed is Result.Unconfirmed.
 	unconfirmed bool
@@ -222,6 +225,14 @@ func SubnetID(set *servers.Set, desired reservation.Desired) uint32 {
 		}
 	}
 	return 0
+}
+
+// IsInSubnet reports whether the subnet of a desired reservation has an ID on any server.
+func IsInSubnet(set *servers.Set, desired reservation.Desired, id uint32) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		sub, _ := set.Mirror.Resolve(s.Name, desired.SubnetOn(s.Name))
+		return sub.ID == id
+	})
 }
 
 // Owners returns the resources of this cluster, as "namespace/name", that the reservations of a

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/reservation"
+	"github.com/vitistack/provider-kea/internal/reservation/apply"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+const (
+	// heldInterval is how often the mirror is checked for held reservations that are due or lost.
+	heldInterval = 2 * time.Second
+	// heldRetry is the pause after Kea has refused a command for a held reservation.
+	heldRetry = time.Minute
+)
+
+// maintainHeld runs until the context ends. Held reservations have no resource that could be reconciled.
+// It does nothing until isRunning reports that the cache contains all resources.
+func (s *shared[T]) maintainHeld(ctx context.Context, isRunning func() bool, log logging.Logger) {
+	var busy sync.Map // contains the configurations that have a goroutine
+	var running sync.WaitGroup
+	defer running.Wait()
+	for pause(ctx, heldInterval) {
+		for ref, set := range s.sets.AllRunning() {
+			if !isRunning() || !set.Mirror.HasHeld() {
+				continue
+			}
+			if _, isBusy := busy.LoadOrStore(ref, true); isBusy {
+				continue
+			}
+			running.Go(func() {
+				defer busy.Delete(ref)
+				apply.EnqueueStarved(set)
+				if err := apply.MaintainHeld(ctx, set, apply.Resources{HasHeir: s.hasHeir(ref, set), Name: s.isNamed}); err != nil && ctx.Err() == nil {
+					log.Info("Cannot release or restore a held reservation", "config", ref.String(), "error", err)
+					pause(ctx, heldRetry)
+				}
+			})
+		}
+	}
+}
+
+// pause waits for a time, and returns false if the context ends first.
+func pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+// hasHeir returns reservation.HasHeir for the servers of a provider configuration.
+func (s *shared[T]) hasHeir(ref connection.Ref, set *servers.Set) reservation.HasHeir {
+	return func(resource string, subnetID uint32, device kea.Identifier) bool {
+		return slices.ContainsFunc(s.all.With(mirror.DeviceTopic(device)), func(mg T) bool {
+			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || !lastKnownOf(mg).allowed || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {
+				return false
+			}
+			desired, err := desiredOf(mg)
+			return err == nil && slices.Contains(s.sets.Sharing(ref), connection.RefOf(mg)) && apply.IsInSubnet(set, desired, subnetID)
+		})
+	}
+}
+
+// isNamed reports whether a resource that is not being deleted names a device.
+func (s *shared[T]) isNamed(device kea.Identifier) bool {
+	return slices.ContainsFunc(s.all.With(mirror.DeviceTopic(device)), func(mg T) bool { return !meta.WasDeleted(mg) })
+}
+
+// machineRemains reports whether the device of a deleted resource is still in use, because it has moved to
+// another resource or to another DHCP provider.
+func (s *shared[T]) machineRemains(mg T, device kea.Identifier) bool {
+	machines := s.machines.Load()
+	return s.isNamed(device) || machines != nil && machines.listed(mg)
+}

@@ -36,6 +36,8 @@ type IPv6Source interface {
 	SubnetState(at *Target) SubnetState
 	// Leases returns a device's active leases in a target of either family.
 	Leases(at *Target, device kea.Identifier) []kea.Lease
+	// IsUnowned reports whether a device has a reservation without an ownership marker in a target.
+	IsUnowned(at *Target, device kea.Identifier) bool
 }
 
 // IPv6Situation contains the input that only the decision about KeaReservation6s needs.
@@ -52,6 +54,9 @@ type IPv6Situation struct {
 
 	// ambiguous contains the interfaces whose identifier may also find another interface's lease.
 	ambiguous map[kea.Identifier]bool
+
+	// reservedByDUID contains the interfaces that have an unowned reservation only under their DUID.
+	reservedByDUID map[kea.Identifier]bool
 
 	// ipv4Target is the target of IPv4, or nil.
 	ipv4Target *Target

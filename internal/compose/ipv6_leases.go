@@ -5,6 +5,10 @@ package compose
 import (
 	"slices"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -20,6 +24,7 @@ func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identi
 		return from.Leases(s.ipv4Target, device)
 	}
 	s.Leases, s.ambiguous = map[kea.Identifier][]kea.Lease{}, map[kea.Identifier]bool{}
+	s.reservedByDUID = map[kea.Identifier]bool{}
 	for _, mac := range macs {
 		own, all := ipv4Leases(mac), from.Leases(at, mac)
 		for _, l := range own {
@@ -34,6 +39,7 @@ func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identi
 		if len(leases) > 0 {
 			slices.SortStableFunc(leases, func(a, b kea.Lease) int { return b.CLTT.Compare(a.CLTT) })
 			s.Leases[mac], s.ambiguous[mac] = leases, len(leases) < len(all) || len(macs) > 1 && !leases[0].BelongsTo(mac)
+			s.reservedByDUID[mac] = from.IsUnowned(at, leases[0].Identifier(kea.TypeDUID)) && !from.IsUnowned(at, mac)
 		}
 	}
 }
@@ -48,12 +54,21 @@ func leasedAs(l kea.Lease, mac kea.Identifier) kea.Identifier {
 }
 
 // newIdentifier returns the identifier for a new reservation of an interface, or the zero value if the
-// leases reveal none that the interface can use.
+// leases reveal none that the interface can use. A reservation by MAC address would hide or replace an
+// existing reservation or KeaReservation6 of the lease's DUID, so that DUID takes precedence.
 func (s *Situation) newIdentifier(mac kea.Identifier) kea.Identifier {
-	if leases := s.IPv6.Leases[mac]; len(leases) > 0 && s.DUIDHolder(mac).IsZero() {
-		return leasedAs(leases[0], mac)
+	leases := s.IPv6.Leases[mac]
+	if len(leases) == 0 || !s.DUIDHolder(mac).IsZero() {
+		return kea.Identifier{}
 	}
-	return kea.Identifier{}
+	duid := leases[0].Identifier(kea.TypeDUID)
+	namesDUID := func(r Child) bool {
+		return HWAddressOf(r) == mac && IdentifierOf(r) == duid && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+	}
+	if s.IPv6.reservedByDUID[mac] || slices.ContainsFunc(slices.Concat(s.Owned, s.Orphans), namesDUID) {
+		return duid
+	}
+	return leasedAs(leases[0], mac)
 }
 
 // DUIDHolder returns the other interface that gets the reservation for an interface's DUID, or the zero

@@ -40,6 +40,8 @@ func (c cluster6) Leases(at *compose.Target, device kea.Identifier) []kea.Lease 
 	return slices.DeleteFunc(slices.Clone(c.leases), func(l kea.Lease) bool { return !at.Family.Has(l.IPAddress) || !l.BelongsTo(device) })
 }
 
+func (cluster6) IsUnowned(*compose.Target, kea.Identifier) bool { return false }
+
 // leasedAs returns the leases of MAC1 that reveal an identifier, which is MAC1, a DUID or "".
 func leasedAs(id string) []kea.Lease {
 	switch id {
@@ -191,6 +193,7 @@ func TestFollowLeases(t *testing.T) {
 		"UnlistedInterface":        {one, both, nil, []string{byDUID1 + " [2001:db8:1::91]"}},
 		"SharedDUID":               {two, both, nil, []string{byDUID1 + " [2001:db8:1::91]", "create " + MAC2 + " []"}},
 		"OnlySecondHasLease":       {two, slices.Delete(slices.Clone(both), 1, 2), nil, []string{"create " + MAC1 + " []", byDUID1 + " [2001:db8:1::92]"}},
+		"WaitingDUIDIsLeased":      {one, leasedAs(MAC1), reservations{child(MAC1, "00:03:00:01:"+MAC1, Waiting)}, nil},
 		"SecondHasReservation":     {two, both, reservations{child(MAC1, "", Waiting), child(MAC2, duid1, Holding)}, nil},
 
 		"OldLeaseIsActive":    {one, leasedAs(duid2), reservations{child(MAC1, duid1, Holding, Leased(reserved))}, nil},

@@ -3,10 +3,12 @@
 package compose
 
 import (
+	"slices"
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -66,3 +68,14 @@ func serverNames(set *servers.Set) (out []string) {
 }
 
 func (p *Target) subnetRef() kea.SubnetRef { return kea.SubnetRef{Prefix: PrefixOf(p.Subnet)} }
+
+// IsUnowned implements IPv6Source.IsUnowned.
+func IsUnowned(set *servers.Set, at *Target, device kea.Identifier) bool {
+	return set != nil && slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		sub, found := set.Mirror.Resolve(s.Name, at.subnetRef())
+		return found && slices.ContainsFunc(set.Mirror.Copies(s.Name, device), func(c mirror.Copy) bool {
+			_, marked := ownership.OwnerOf(&c.Host)
+			return c.Host.SubnetID == sub.ID && !marked
+		})
+	})
+}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/insomniacslk/dhcp/dhcpv6"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -129,4 +130,30 @@ func TestTemplateMatchClientID(t *testing.T) {
 			t.Errorf("the %s got %s, %v; want %s", clientID, got, err, want)
 		}
 	}
+}
+
+// TestRouterKeepsPrefix checks that a NetworkConfiguration adopts a hand-made reservation by DUID, which a
+// reservation by MAC address would hide.
+func TestRouterKeepsPrefix(t *testing.T) {
+	t.Parallel()
+	fx := newDualStack(t)
+	m := &dualStackMachine{name: "router", mac: "52:54:00:67:00:04"}
+	router := host6(m.mac, ip6("50"))
+	router.Identifier = kea.Identifier{Type: kea.TypeDUID, Value: relay6.LinkLayerDUID(m.mac)}
+	router.SetDelegatedPrefixes(delegated)
+	if err := fx.at6.AddReservation(t.Context(), kea.TargetMemory, router); err != nil {
+		t.Fatal(err)
+	}
+	nn := fx.networkNamespace(subnet)
+	nn.Status.IPv6Prefix = ip6("/64")
+	fx.setPrefix(nn, subnet)
+	m.address = fx.bootInterface(m.mac, router.Identifier.Value, 1, 0)
+	fx.add(m)
+	fx.awaitShown(m.nc, "True", addr(ip6("50")))
+
+	advertise, err := fx.relay6.Solicit(relay6.Device{DUID: router.Identifier.Value, IAID: 1}, addr(ip6("1")), testenv.Patience, &dhcpv6.OptIAPD{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	equal(t, "the prefix", advertise.Options.OneIAPD().Options.Prefixes()[0].Prefix.String(), delegated[0].Prefix)
 }

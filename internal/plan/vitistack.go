@@ -159,3 +159,7 @@ func (s *source) Leases(at *compose.Target, device kea.Identifier) []kea.Lease {
 	}
 	return compose.Leases(set, at, device, time.Now())
 }
+
+func (s *source) IsUnowned(at *compose.Target, device kea.Identifier) bool {
+	return compose.IsUnowned(s.Servers6, at, device)
+}

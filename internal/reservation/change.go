@@ -88,7 +88,8 @@ func (s *situation) addWrite(c *change) {
 // The step runs after the database has been written.
 func (s *situation) addRemoval(c *change) {
 	hiding := c.server.hidingCopy()
-	if hiding == nil || !s.address.IsValid() {
+	inDatabase := c.server.primary.Host != nil || len(c.steps) > 0
+	if hiding == nil || !s.address.IsValid() && (!s.desired.setsMore() || !inDatabase) {
 		return
 	}
 	other := slices.DeleteFunc(differences(*hiding, c.want), func(d Difference) bool { return d.Field == fieldMark })

@@ -141,6 +141,8 @@ func (s *situation) losesReserved(c change) *finding {
 		case h.SubnetID == c.want.SubnetID && slices.ContainsFunc(s.addresses, h.HasAddress):
 			return s.otherReservation(c.server, h, "its address cannot be copied, because Kea reserves an address only once in a subnet")
 		case slices.Contains(s.addresses, a), named && s.desired.Adopt:
+		case h.SubnetID == c.want.SubnetID:
+			return s.otherReservation(c.server, h, "it has the address "+a.String())
 		case !f.subnet.Prefix.Contains(a):
 			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
 		case named:
@@ -235,14 +237,14 @@ func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
 // remedyFor returns the remedy for another reservation that is in the way.
 func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
 	switch _, allowed := s.desired.Grant.Allows(subnetOf(server, h).Prefix); {
+	case h.SubnetID != 0 && !allowed:
+		return "ask the administrator of Kea about that reservation"
 	case !unmarked(h):
 		return "keep only one of the two resources"
-	case h.SubnetID == 0:
-		return "change or delete that reservation in Kea, or delete this resource"
-	case !allowed:
-		return "ask the administrator of Kea to delete that reservation"
+	case h.SubnetID == server.primary.Subnet.ID:
+		return "in Kea, change the identifier of that reservation to " + s.desired.Device.String() + ", so that this resource adopts it with its settings"
 	default:
-		return s.desired.text("replace this resource with a KeaReservation of that identifier in that subnet, which adopts the reservation, or delete the reservation in Kea")
+		return "to keep its address, reserve the device in the subnet of that address; otherwise change or delete that reservation in Kea"
 	}
 }
 
@@ -259,7 +261,7 @@ func subnetOf(server serverViews, h *kea.Reservation) selection.Subnet {
 // hidingWarnings names the reservations that the resource's reservation hides.
 func hidingWarnings(s *situation) (out []Warning) {
 	for _, server := range s.servers {
-		if server.inForce() == nil {
+		if server.inForce() == nil || s.preferred(server) != nil {
 			continue
 		}
 		for _, h := range s.hidden(server, false) {

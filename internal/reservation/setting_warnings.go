@@ -59,14 +59,20 @@ func clientIDAsDUID(desired Desired) string {
 // competingBootFile explains that the device also gets option 67 from Kea's configuration, or returns "".
 // bootFileName sets only the file field of the response, and clients differ in which of the two they use.
 func (s *situation) competingBootFile(c *kea.Configuration, want kea.Reservation) string {
-	overrides := func(o kea.OptionData) bool {
+	isBootFile := func(o kea.OptionData) bool {
 		d, _ := o.Definition(nil)
 		return d.Space == kea.DefaultSpace && d.Name == bootFileName && len(o.ClientClasses) == 0
 	}
-	if s.desired.Texts[bootFileName] == nil || want.BootFileName == "" || slices.ContainsFunc(want.OptionData, overrides) {
+	if s.desired.Texts[bootFileName] == nil || want.BootFileName == "" || slices.ContainsFunc(s.desired.OptionData, isBootFile) {
 		return ""
 	}
 	source := bootFileOptionSource(c, want)
+	if i := slices.IndexFunc(want.OptionData, isBootFile); i >= 0 {
+		if o := want.OptionData[i]; o.Data == want.BootFileName || o.NeverSend != nil && *o.NeverSend {
+			return ""
+		}
+		source = "an unmanaged option of the reservation"
+	}
 	if source == "" {
 		return ""
 	}

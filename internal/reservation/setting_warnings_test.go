@@ -52,6 +52,7 @@ func TestSettingWarnings(t *testing.T) {
 		"OverriddenInKea": {func(i *input) {
 			i.policy.BootFileOption, i.host = true, host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
 		}, ""},
+		"OtherFileInKea": {func(i *input) { i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "b.efi"})) }, "from an unmanaged option"},
 
 		"UndefinedClass": {func(i *input) { forClass(i, "typo") }, `UndefinedClass option domain-name names client class "typo"`},
 		"DefinedClass":   {func(i *input) { forClass(i, "ipxe") }, ""},

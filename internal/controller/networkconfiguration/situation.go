@@ -102,6 +102,10 @@ func (c caches) Leases(at *compose.Target, device kea.Identifier) []kea.Lease {
 	return compose.Leases(c.r.children[at.Family].servers(at.Config), at, device, c.r.now())
 }
 
+func (c caches) IsUnowned(at *compose.Target, device kea.Identifier) bool {
+	return compose.IsUnowned(c.r.children[at.Family].servers(at.Config), at, device)
+}
+
 // cachedConfig returns a provider configuration, or nil if it does not exist.
 func cachedConfig(ctx context.Context, cache client.Reader, ref connection.Ref) client.Object {
 	pc := ref.Empty()

@@ -22,6 +22,7 @@ const (
 	wantNoSecretRef   = "source: None does not allow secretRef: set source to Secret, or remove secretRef"
 	wantTimeout       = "timeout must be a duration between 100ms and 5m, for example 10s"
 	wantInterval      = "snapshotInterval must be a duration between 1s and 1h, for example 30s"
+	wantDelay         = "delay must be a duration between 0s and 8760h, for example 1h"
 	wantLifetime      = "validLifetime must be a duration of at least 1s, for example 1h"
 )
 
@@ -143,6 +144,13 @@ func TestProviderConfigOtherFields(t *testing.T) {
 		"IntervalTooShort":      {reason: "Under the limit.", object: `snapshotInterval: 999ms`, want: wantInterval},
 		"IntervalTooLong":       {reason: "Over the limit.", object: `snapshotInterval: 61m`, want: wantInterval},
 		"IntervalHuge":          {reason: "More than a duration holds.", object: `snapshotInterval: 99999999999h`, want: wantInterval},
+		"Delay":                 {reason: "Both release settings are accepted.", object: `release: {delay: 1h, expireLease: true}`},
+		"DelayZero":             {reason: "0s disables the delay.", object: `release: {delay: 0s}`},
+		"DelayLongest":          {reason: "The limit is accepted in Go's format.", object: `release: {delay: 8760h0m0s}`},
+		"DelayTooLong":          {reason: "The delay exceeds the limit.", object: `release: {delay: 8761h}`, want: wantDelay},
+		"DelayNegative":         {reason: "The delay must not be negative.", object: `release: {delay: -1h}`, want: wantDelay},
+		"DelayInDays":           {reason: "Go cannot parse days.", object: `release: {delay: 1d}`, want: wantDelay},
+		"DelayNumber":           {reason: "The delay needs a unit.", object: `release: {delay: 60}`, want: wantDelay},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -212,6 +212,28 @@ type ProviderConfigSpec struct {
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="snapshotInterval must be a duration between 1s and 1h, for example 30s"
 	SnapshotInterval metav1.Duration `json:"snapshotInterval,omitzero"`
+
+	// Release configures what happens in Kea when a KeaReservation or KeaReservation6 is deleted.
+	// By default, the provider deletes the reservation at once and leaves the device's leases.
+	// +optional
+	Release Release `json:"release,omitzero"`
+}
+
+// Release configures how the address of a deleted KeaReservation or KeaReservation6 is released.
+type Release struct {
+	// Delay is how long Kea keeps the reservation of a deleted resource, for example 1h. If the
+	// resource is created again within this time, the device keeps its address. The default is 0s.
+	// +optional
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$') && duration(self) <= duration('8760h')",message="delay must be a duration between 0s and 8760h, for example 1h"
+	Delay metav1.Duration `json:"delay,omitzero"`
+
+	// ExpireLease ends the device's leases in the subnet just before the provider deletes the
+	// reservation, so that another device can get the address at once. A lease that was renewed
+	// after the resource was deleted is not ended. The default is false.
+	// +optional
+	ExpireLease bool `json:"expireLease,omitempty"`
 }
 
 // A ProviderConfig configures the Kea servers for the managed resources in its own namespace.

@@ -87,6 +87,24 @@ func TestResolveDHCP6(t *testing.T) {
 	}
 }
 
+// TestResolveRelease checks that spec.release applies to both families, and that an edit changes the
+// fingerprint, which reconfigures a running set.
+func TestResolveRelease(t *testing.T) {
+	list := []v1alpha1.Server{{Name: "kea1", URL: "http://kea1.example.com:8000"}}
+	spec := &v1alpha1.ProviderConfigSpec{Servers: list, DHCP6: &v1alpha1.DHCP6{Servers: list}}
+	for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
+		var previous string
+		for _, want := range []servers.Release{{}, {Delay: time.Hour}, {Delay: time.Hour, ExpireLease: true}} {
+			spec.Release.Delay.Duration, spec.Release.ExpireLease = want.Delay, want.ExpireLease
+			cfg, fingerprint := Resolve(SpecOf(family, spec), "", nil)
+			if cfg.Release != want || fingerprint == previous {
+				t.Errorf("%s: got %+v with the fingerprint %s, want %+v with a new fingerprint", family, cfg.Release, fingerprint, want)
+			}
+			previous = fingerprint
+		}
+	}
+}
+
 // TestGrantOfIPVersions checks that a prefix grants only subnets of its own IP version.
 func TestGrantOfIPVersions(t *testing.T) {
 	for name, tc := range map[string]struct {

@@ -86,6 +86,7 @@ func (r *resolver) resolve(spec *v1alpha1.ProviderConfigSpec) (servers.Config, s
 		Storage: servers.Storage(spec.Hosts.Storage),
 		Shared:  spec.Hosts.Shared, DHCP4Only: spec.Hosts.DHCP4Only,
 		Persist:  spec.Hosts.Persist == v1alpha1.HostPersistenceConfigWrite,
+		Release:  servers.Release{Delay: spec.Release.Delay.Duration, ExpireLease: spec.Release.ExpireLease},
 		Interval: spec.SnapshotInterval.Duration,
 		Memory:   snapshot.OwnMemory,
 	}

@@ -551,6 +551,28 @@ spec:
                 - message: 'shared requires a hosts-database: set storage to Database
                     or Auto, or shared to false'
                   rule: '!self.shared || self.storage != ''Memory'''
+              release:
+                description: |-
+                  Release configures what happens in Kea when a KeaReservation or KeaReservation6 is deleted.
+                  By default, the provider deletes the reservation at once and leaves the device's leases.
+                properties:
+                  delay:
+                    description: |-
+                      Delay is how long Kea keeps the reservation of a deleted resource, for example 1h. If the
+                      resource is created again within this time, the device keeps its address. The default is 0s.
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: delay must be a duration between 0s and 8760h, for
+                        example 1h
+                      rule: type(self) == string && self.matches('^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$')
+                        && duration(self) <= duration('8760h')
+                  expireLease:
+                    description: |-
+                      ExpireLease ends the device's leases in the subnet just before the provider deletes the
+                      reservation, so that another device can get the address at once. A lease that was renewed
+                      after the resource was deleted is not ended. The default is false.
+                    type: boolean
+                type: object
               servers:
                 description: |-
                   Servers lists a single kea-dhcp4 server, or all members of one HA group including the backup

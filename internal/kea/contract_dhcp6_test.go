@@ -89,6 +89,7 @@ func TestContractDHCPv6(t *testing.T) {
 				t.Run("Options", s.options)
 			}
 			t.Run("Leases", s.leases)
+			t.Run("EndLease", s.endLease)
 			t.Run("Restart", s.restarts)
 		})
 	}

@@ -99,7 +99,7 @@ func TestContract(t *testing.T) {
 	// These cases do not depend on where hosts are stored.
 	server := []string{
 		"Server", "Instance", "LeasesChanged", "MissingHooks", "BasicAuth", "LoginInUTF8", "TLS", "Expired", "ClientCertificate",
-		"Subnets", "SubnetsChanged", "SubnetOptions", "Leases", "LeasePages",
+		"Subnets", "SubnetsChanged", "SubnetOptions", "Leases", "EndLease", "LeasePages",
 		"SubnetConfig", "AddSubnet", "OverlappingSubnets", "ClosedSubnet", "UpdateSubnet", "SharedNetwork", "AddSubnets", "SubnetsLost",
 	}
 	parts := []struct {
@@ -163,6 +163,7 @@ func TestContract(t *testing.T) {
 		{"Reread", contractReread},
 		{"Unreadable", contractUnreadable},
 		{"Leases", contractLeases},
+		{"EndLease", contractEndLease},
 		{"LeasePages", contractLeasePages},
 	}
 	for _, s := range stands(t) {

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// ErrLeaseChanged means that a lease was renewed or given to another client after it was read.
+var ErrLeaseChanged = errors.New("the lease has changed since it was read")
+
+// EndLease ends a lease that was just read from this server, so that another client can get the
+// address. A lease that no longer exists is not an error. Kea does not notify its HA partner.
+//
+// Kea's commands do not compare the client, so EndLease reads the lease again (lease4-get) and
+// returns ErrLeaseChanged if the client or the last transaction time differs.
+func (c *Client) EndLease(ctx context.Context, l Lease) error {
+	const command = "lease4-get"
+	var raw jsontext.Value
+	err := c.run(ctx, request{Command: command, Arguments: map[string]any{memberIPAddress: l.IPAddress}}, &raw)
+	if errors.Is(err, ErrNotFound) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	var members map[string]jsontext.Value
+	stored, err := c.family.leaseParser()(raw)
+	if err = errors.Join(err, decode(raw, &members)); err != nil {
+		return shapeError(c.family.Name(command), err)
+	}
+	if stored.HWAddress != l.HWAddress || stored.ClientID != l.ClientID || stored.DUID != l.DUID || !stored.CLTT.Add(-c.clock.get()).Equal(l.CLTT) {
+		return fmt.Errorf("cannot end the lease of %s: %w", l.IPAddress, ErrLeaseChanged)
+	}
+
+	// kea-dhcp6 assigns a reserved address only if the address has no lease, not even an expired
+	// lease (TestEndLeaseInDHCPv6).
+	req := request{Command: "lease4-del", Arguments: map[string]any{memberIPAddress: l.IPAddress, "update-ddns": true}, effect: once}
+	if c.family == DHCPv4 {
+		// A deleted lease would return from the HA partner. The update erases omitted members, and
+		// Kea needs the host name and the FQDN flags to remove DNS records when it reclaims the lease.
+		delete(members, "cltt")
+		members["valid-lft"], members["expire"] = jsontext.Value("1"), strconv.AppendInt(nil, stored.CLTT.Unix()+1, 10)
+		req.Command, req.Arguments = "lease4-update", members
+	}
+	if err = c.run(ctx, req, nil); err != nil {
+		// lease4-update reports a missing lease with the same result code as other conflicts.
+		if _, again := c.LeaseOfAddress(ctx, l.IPAddress); errors.Is(again, ErrNotFound) {
+			return nil
+		}
+	}
+	return err
+}

@@ -135,7 +135,7 @@ func (fx *fixture) numbered(n int) *v1alpha1.KeaReservation {
 	return fx.reservation(fmt.Sprintf("vm%d", n), v1alpha1.KeaReservationParameters{HWAddress: macOf(n), IPAddress: fmt.Sprintf("10.123.0.%d", n)})
 }
 
-func macOf(n int) string { return fmt.Sprintf("00:02:12:34:57:%02x", n) }
+func macOf(n int) string { return fmt.Sprintf("00:02:12:34:%02x:%02x", 0x57+n/256, n%256) }
 
 // clusterConfig names the fixture's ClusterProviderConfig.
 func (fx *fixture) clusterConfig() *v1alpha1.ClusterProviderConfig {

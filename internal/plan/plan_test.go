@@ -98,7 +98,7 @@ func existing(n int, hostname, owner string) kea.Reservation {
 }
 
 func newKea(t testing.TB, prefix string, hosts ...kea.Reservation) *keatest.Server {
-	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, prefix)}})
+	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, prefix)}})
 	for _, h := range hosts {
 		k.PutReservation(kea.TargetMemory, h)
 	}
@@ -194,6 +194,7 @@ func TestOutput(t *testing.T) {
 		// resource names the second, and a paused resource names the third.
 		"allocation": {
 			servers: [][]kea.Reservation{{existing(10, "", "")}},
+			prepare: func(_ *testing.T, keas []*keatest.Server) { keas[0].SetSubnets(keatest.Subnet(1, "10.0.0.0/24")) },
 			manifests: host("first", 1, allocate(10, 13)) + host("second", 2, allocate(10, 13)) + host("no-pool", 3, "allocate: {}") +
 				host("later", 4, "ipAddress: 10.0.0.11") + host("paused", 5, "ipAddress: 10.0.0.12", "managementPolicies: []") + host("existing", 10, allocate(10, 13)),
 			status: 1,

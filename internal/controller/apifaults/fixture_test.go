@@ -87,12 +87,16 @@ func (fx *fixture) ip(s string) netip.Addr { return ip(inFamily(fx.kind.family, 
 
 // foreignReservations returns reservations that no resource of the test may change.
 func (fx *fixture) foreignReservations() []kea.Reservation {
-	return []kea.Reservation{
+	foreign := []kea.Reservation{
 		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:01"), IPAddress: fx.ip("10.123.0.90"), Hostname: "theirs"},
 		{SubnetID: 1, Identifier: kea.HWAddress("00:02:00:00:00:02"), IPAddress: fx.ip("10.123.0.91"), UserContext: map[string]any{"crossplane": map[string]any{"cluster": "c2", "resource": "ns/a"}}},
-		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeDUID, Value: "00:03:00:01:" + mac}, IPAddress: fx.ip("10.123.0.92")},
-		{SubnetID: 0, Identifier: kea.HWAddress(mac), Hostname: "global"},
+		{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeDUID, Value: mac}, IPAddress: fx.ip("10.123.0.92")},
 	}
+	if fx.kind.family == kea.DHCPv6 {
+		// kea-dhcp6 cannot update a host in memory with one command if its device has a global host.
+		return foreign
+	}
+	return append(foreign, kea.Reservation{SubnetID: 0, Identifier: kea.HWAddress(mac), Hostname: "global"})
 }
 
 // write passes a write of the provider to the API server, or to the fault.

@@ -81,6 +81,13 @@ func Subnet(id uint32, prefix string) SubnetConfig {
 	return SubnetConfig{Subnet: kea.Subnet{ID: id, Prefix: netip.MustParsePrefix(prefix)}}
 }
 
+// SubnetWithPool is Subnet with a pool of one address, so that a device can get a lease.
+func SubnetWithPool(id uint32, prefix string) SubnetConfig {
+	s := Subnet(id, prefix)
+	s.Pools = []kea.Pool{{First: s.Prefix.Addr().Next(), Last: s.Prefix.Addr().Next()}}
+	return s
+}
+
 // New starts a server that is stopped when the test ends.
 func New(tb testing.TB, o Options) *Server {
 	tb.Helper()

@@ -34,7 +34,7 @@ func (s setup) translate(lines ...string) []string {
 // useDHCPv6 makes the fixture start kea-dhcp6 servers.
 func (fx *fixture) useDHCPv6() {
 	fx.family, fx.options.DHCPv6 = kea.DHCPv6, true
-	fx.options.Subnets = []keatest.SubnetConfig{subnetWithPool(1, fx.prefix().String())}
+	fx.options.Subnets = []keatest.SubnetConfig{keatest.SubnetWithPool(1, fx.prefix().String())}
 }
 
 // prefix returns the prefix of subnet 1.

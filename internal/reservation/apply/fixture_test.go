@@ -104,7 +104,7 @@ type resource struct {
 func newFixture(t testing.TB) *fixture {
 	fx := &fixture{
 		t: t, resources: map[string]*resource{}, meanwhile: map[string][]string{}, observed: map[kea.Store][]string{}, serverStatus: map[string]string{}, servers: 1, databases: 1, reported: map[string]string{},
-		options: keatest.Options{Subnets: []keatest.SubnetConfig{subnetWithPool(1, "10.64.0.0/16")}},
+		options: keatest.Options{Subnets: []keatest.SubnetConfig{keatest.SubnetWithPool(1, "10.64.0.0/16")}},
 		config:  servers.Config{Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: cluster},
 	}
 	fx.config.Notify, fx.config.Restorers = fx.notify, []servers.NewRestorer{apply.NewRestorer}
@@ -139,7 +139,7 @@ func (fx *fixture) startKeas() {
 	for i := range fx.servers {
 		o := fx.options
 		if i > 0 && fx.ids {
-			o.Subnets = []keatest.SubnetConfig{subnetWithPool(uint32(i)+1, "10.64.0.0/16")}
+			o.Subnets = []keatest.SubnetConfig{keatest.SubnetWithPool(uint32(i)+1, "10.64.0.0/16")}
 		}
 		if i > 0 && fx.databases > 1 {
 			o.Database = keatest.NewDatabase()
@@ -506,11 +506,4 @@ func (p *pipe) RoundTrip(r *http.Request) (*http.Response, error) {
 		return fx.injection.roundTrip(p, command, body, r)
 	}
 	return p.kea.RoundTrip(r)
-}
-
-// subnetWithPool returns a subnet in which a device can get a lease.
-func subnetWithPool(id uint32, prefix string) keatest.SubnetConfig {
-	s := keatest.Subnet(id, prefix)
-	s.Pools = []kea.Pool{{First: s.Prefix.Addr().Next(), Last: s.Prefix.Addr().Next()}}
-	return s
 }

@@ -178,7 +178,7 @@ func (fx *fixture) stepConfig(words []string) {
 			},
 			"subnet": func() {
 				id, prefix, _ := strings.Cut(value, ":")
-				fx.options.Subnets = append(fx.options.Subnets, subnetWithPool(number(id), prefix))
+				fx.options.Subnets = append(fx.options.Subnets, keatest.SubnetWithPool(number(id), prefix))
 			},
 			"hidden": func() {
 				fx.options.Global.OptionData = append(fx.options.Global.OptionData, fx.option(value))
@@ -444,7 +444,7 @@ func (fx *fixture) setSubnets(k *keatest.Server, words []string) {
 	var subnets []keatest.SubnetConfig
 	for _, word := range words {
 		if id, prefix, ok := strings.Cut(word, ":"); ok {
-			subnets = append(subnets, subnetWithPool(number(id), prefix))
+			subnets = append(subnets, keatest.SubnetWithPool(number(id), prefix))
 		}
 	}
 	k.SetSubnets(subnets...)

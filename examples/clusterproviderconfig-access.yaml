@@ -8,6 +8,8 @@ spec:
   servers:
   - name: kea1
     url: https://kea1.example.com:8000
+  release:
+    delay: 1h # Kea keeps the reservation of a deleted resource for this long
   access:
   - namespaces:
       matchLabels:

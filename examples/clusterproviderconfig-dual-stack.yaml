@@ -13,6 +13,8 @@ spec:
     servers:
     - name: kea1
       url: https://kea1.example.com:8006
+  release:
+    delay: 1h # Kea keeps the reservation of a deleted resource for this long
   credentials:
     source: Secret
     secretRef:

@@ -57,6 +57,9 @@ spec:
     insecureSkipVerify: false # true accepts any certificate; use it only in tests
   timeout: 10s # for each command
   snapshotInterval: 30s # how often all reservations and leases are read
+  release: # applies when a KeaReservation or KeaReservation6 is deleted
+    delay: 1h # how long Kea keeps the reservation; default: 0s
+    expireLease: false # true ends the device's leases when the reservation is deleted
   subnetTemplate: # values for the KeaSubnets of VitiStack's NetworkNamespaces
     validLifetime: 4000s
     pool: # offsets in each network, for example 10.64.3.4 to 10.64.3.254 in 10.64.3.0/24

@@ -13,6 +13,8 @@ spec:
     url: https://kea1.example.com:8000
   - name: kea2
     url: https://kea2.example.com:8000
+  release:
+    delay: 1h # Kea keeps the reservation of a deleted resource for this long
   credentials: # for both servers; clusterproviderconfig-full.yaml shows per-server credentials
     source: Secret
     secretRef:

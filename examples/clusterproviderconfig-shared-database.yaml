@@ -13,6 +13,8 @@ spec:
   hosts:
     storage: Database
     shared: true
+  release:
+    delay: 1h # Kea keeps the reservation of a deleted resource for this long
   credentials:
     source: Secret
     secretRef:

@@ -11,6 +11,8 @@ spec:
   servers:
   - name: kea1
     url: http://kea1.example.com:8000
+  release:
+    delay: 1h # Kea keeps the reservation of a deleted resource for this long
   credentials:
     source: Secret
     secretRef:

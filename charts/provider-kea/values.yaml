@@ -55,6 +55,11 @@ kea:
     # dhcp4Only: false
     # persist: Never
 
+  # What happens in Kea when a reservation's resource is deleted. Applies to both kea.url and kea.servers.
+  release: {}
+    # delay: 0s # with 1h, a deletion can be undone for an hour
+    # expireLease: false
+
   # The kea-dhcp6 servers. They use the same credentials and TLS settings as the servers above.
   dhcp6:
     # With kea.url. kea.port does not apply.

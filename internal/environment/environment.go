@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -24,6 +25,7 @@ type Settings struct {
 	Timeout    time.Duration
 	// Hosts applies to kea-dhcp4, and DHCP6Hosts to kea-dhcp6.
 	Hosts, DHCP6Hosts Hosts
+	Release           Release
 	// ClientClasses are the additional client classes to evaluate for the pool of a new subnet.
 	ClientClasses  []string
 	StrictDefaults bool
@@ -39,6 +41,12 @@ type Hosts struct {
 	Persist   v1alpha1.HostPersistence `json:"persist,omitempty"`
 }
 
+// Release contains the fields of v1alpha1.Release that the environment sets.
+type Release struct {
+	Delay       *metav1.Duration `json:"delay,omitempty"`
+	ExpireLease *bool            `json:"expireLease,omitempty"`
+}
+
 // Ignored is a setting that has no effect.
 type Ignored struct{ Name, Reason string }
 
@@ -52,6 +60,7 @@ func (s Settings) usesTLS() bool {
 // Limits of the ClusterProviderConfig's schema.
 const (
 	maxTimeoutSeconds = 300
+	maxDelayHours     = 8760
 	maxClasses        = 16
 	maxClassLength    = 128
 )
@@ -92,6 +101,7 @@ func (v *variables) settings() (Settings, error) {
 	s.Timeout = time.Duration(v.number("KEA_TIMEOUT_SECONDS", maxTimeoutSeconds)) * time.Second
 	s.Hosts = v.hosts("KEA_HOSTS_")
 	s.Hosts.DHCP4Only = v.boolean("KEA_HOSTS_DHCP4_ONLY")
+	s.Release = Release{Delay: v.releaseDelay(), ExpireLease: v.boolean("KEA_RELEASE_EXPIRE_LEASE")}
 	s.ClientClasses, s.Ignored = v.clientClasses(), v.ignored
 	return s, v.err()
 }
@@ -166,6 +176,19 @@ func (v *variables) hosts(prefix string) Hosts {
 	return h
 }
 
+// releaseDelay returns nil if the variable is unset.
+func (v *variables) releaseDelay() *metav1.Duration {
+	const name = "KEA_RELEASE_DELAY"
+	if v.text(name) == "" {
+		return nil
+	}
+	d, err := time.ParseDuration(v.text(name))
+	if err != nil || d < 0 || d > maxDelayHours*time.Hour {
+		v.invalid(name, fmt.Sprintf("a duration between 0s and %dh, for example 1h", maxDelayHours))
+	}
+	return &metav1.Duration{Duration: d.Truncate(time.Millisecond)} // The schema allows no smaller unit.
+}
+
 // clientClasses returns nil if the variable is unset. For a value such as ",", which explicitly
 // requests no classes, it returns an empty list.
 func (v *variables) clientClasses() []string {
@@ -202,5 +225,5 @@ func (v *variables) ignoreWithoutServer() {
 	v.ignore(reason, dhcp6Variables...)
 	v.ignore(reason, "KEA_TLS_ENABLED", "KEA_TLS_INSECURE", "KEA_SECONDARY_URL", "KEA_SECONDARY_URLS", "KEA_TIMEOUT_SECONDS",
 		"KEA_DISABLE_KEEPALIVES", "KEA_BASIC_AUTH_USERNAME", "KEA_BASIC_AUTH_PASSWORD", "KEA_REQUIRE_CLIENT_CLASSES",
-		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST")
+		"KEA_HOSTS_STORAGE", "KEA_HOSTS_SHARED", "KEA_HOSTS_DHCP4_ONLY", "KEA_HOSTS_PERSIST", "KEA_RELEASE_DELAY", "KEA_RELEASE_EXPIRE_LEASE")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -89,6 +90,10 @@ func TestSettings(t *testing.T) {
 			Connection: connection.Environment{URLs: []string{"https://kea:1"}, DHCP6URLs: []string{"https://kea", "http://b:8006"}},
 			DHCP6Hosts: Hosts{Storage: v1alpha1.HostStorageMemory, Persist: v1alpha1.HostPersistenceConfigWrite},
 		},
+		server + "KEA_RELEASE_DELAY=1h30m;KEA_RELEASE_EXPIRE_LEASE=true": {
+			Connection: connection.Environment{URLs: urls}, Release: Release{Delay: &metav1.Duration{Duration: 90 * time.Minute}, ExpireLease: new(true)},
+		},
+		server + "KEA_RELEASE_DELAY=0":          {Connection: connection.Environment{URLs: urls}, Release: Release{Delay: &metav1.Duration{}}},
 		server + "KEA_REQUIRE_CLIENT_CLASSES=,": {Connection: connection.Environment{URLs: urls}, ClientClasses: []string{}},
 		server + "KEA_HOSTS_STORAGE=database;KEA_HOSTS_SHARED=true;KEA_HOSTS_DHCP4_ONLY=false;KEA_HOSTS_PERSIST=ConfigWrite": {
 			Connection: connection.Environment{URLs: urls},
@@ -145,6 +150,7 @@ func TestInvalid(t *testing.T) {
 		"KEA_TLS_ENABLED=true;KEA_TLS_CERT_FILE=crt", "KEA_TLS_ENABLED=true;KEA_TLS_KEY_FILE=key",
 		"POD_NAMESPACE=ns;KEA_TLS_SECRET_NAME=ns/tls", "KEA_TLS_SECRET_NAME=tls;KEA_TLS_SECRET_NAMESPACE=",
 		"KEA_REQUIRE_CLIENT_CLASSES=" + strings.Repeat("a", maxClassLength+1),
+		"KEA_RELEASE_DELAY=60", "KEA_RELEASE_DELAY=1d", "KEA_RELEASE_DELAY=-1h", "KEA_RELEASE_DELAY=8761h", "KEA_RELEASE_EXPIRE_LEASE=maybe",
 		"KEA_HOSTS_STORAGE=Redis", "KEA_HOSTS_PERSIST=Always", "KEA_HOSTS_STORAGE=Memory;KEA_HOSTS_SHARED=true",
 	} {
 		name, _, _ := strings.Cut(env[strings.LastIndex(env, ";")+1:], "=")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -43,6 +44,7 @@ func (s Settings) Spec() v1alpha1.ClusterProviderConfigSpec {
 	}
 	spec.Timeout.Duration, spec.SnapshotInterval.Duration = cmp.Or(s.Timeout, kea.DefaultTimeout), defaultSnapshotInterval
 	spec.Hosts = s.Hosts.withDefaults()
+	spec.Release = v1alpha1.Release{Delay: ptr.Deref(s.Release.Delay, metav1.Duration{}), ExpireLease: ptr.Deref(s.Release.ExpireLease, false)}
 	if servers := s.DHCP6Servers(); servers != nil {
 		h := s.DHCP6Hosts.withDefaults()
 		spec.DHCP6 = &v1alpha1.DHCP6{Servers: servers, Hosts: v1alpha1.DHCP6Hosts{Storage: h.Storage, Shared: h.Shared, Persist: h.Persist}}

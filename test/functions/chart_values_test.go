@@ -119,6 +119,21 @@ func TestChartSettings(t *testing.T) {
 			},
 			ignored: []string{"kea.dhcp6.url"},
 		},
+		"ReleaseWithURL": {
+			reason: "With kea.url, kea.release should set variables.",
+			values: `kea: {url: kea1, release: {delay: 1h, expireLease: true}}`,
+			want:   map[string]string{env + "KEA_RELEASE_DELAY value": `1h`, env + "KEA_RELEASE_EXPIRE_LEASE value": `"true"`},
+		},
+		"ReleaseWithServers": {
+			reason: "With kea.servers, kea.release should set spec.release.",
+			values: `kea: {` + servers + `, release: {delay: 8760h, expireLease: "true"}}`,
+			want:   map[string]string{"ClusterProviderConfig/default spec release": `{delay: 8760h, expireLease: true}`, env + "KEA_RELEASE_DELAY": `null`},
+		},
+		"ReleaseAlone": {
+			reason:  "Without servers, kea.release should be reported.",
+			values:  `kea: {release: {delay: 0s}}`,
+			ignored: []string{"kea.release.delay"},
+		},
 		"Variables": {
 			reason: "Each value should set its variable, whether it is a string, a boolean or a number.",
 			values: `
@@ -464,6 +479,10 @@ func TestChartInvalidValues(t *testing.T) {
 		"Switch":                {`kea: {tls: {insecure: "no"}}`, "insecure"},
 		"NumericSwitch":         {`kea: {tls: {insecure: 2}}`, "insecure"},
 		"Port":                  {`kea: {url: kea1, port: "80000"}`, "kea.port is 80000"},
+		"DelayWithoutUnit":      {`kea: {url: kea1, release: {delay: 60}}`, "kea.release.delay is 60, but must be a duration"},
+		"DelayNegative":         {`kea: {url: kea1, release: {delay: -1h}}`, "kea.release.delay is -1h, but must be a duration"},
+		"DelayTooLong":          {`kea: {url: kea1, release: {delay: 8761h}}`, "kea.release.delay is 8761h, but must be a duration"},
+		"ExpireLease":           {`kea: {url: kea1, release: {expireLease: maybe}}`, "expireLease"},
 		"Timeout":               {`kea: {url: kea1, timeoutSeconds: 301}`, "kea.timeoutSeconds is 301"},
 		"CertificateWithoutKey": {`kea: {url: kea1, tls: {enabled: true, certFile: /crt}}`, "kea.tls.keyFile"},
 		"SharedMemory":          {`{hosts: {shared: true}, kea: {url: kea1, hosts: {storage: Memory}}}`, "kea.hosts.shared requires"},

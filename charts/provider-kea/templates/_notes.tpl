@@ -16,7 +16,7 @@
   (list true `podLabels\.app\.kubernetes\.io/name` "the Deployment selects its pods by this label")
   (list (and (hasKey $settings "replicaCount") (ne (get $settings "replicas") "1")) `replicas` "replicaCount takes precedence")
   (list (include "provider-kea.off" (.Values.serviceAccount).create) `serviceAccount\.(automount|annotations\..*)` "serviceAccount.create is false")
-  (list (not (or $kea.url $kea.servers)) `(kea\.)?hosts\..*` "requires kea.url or kea.servers")
+  (list (not (or $kea.url $kea.servers)) `(kea\.)?hosts\..*|kea\.release\..*` "requires kea.url or kea.servers")
   (list (not $kea.url) `kea\.(port|secondaryUrls?|timeoutSeconds|disableKeepalives|requireClientClasses|auth\..*)` "requires kea.url")
   (list (not $kea.url) `kea\.tls\.(enabled|insecure|serverName|caFile|certFile|keyFile|secretName|secretNamespace)` "requires kea.url")
   (list (not $kea.servers) `kea\.credentials\..*` "requires kea.servers; with kea.url, use kea.auth")

@@ -39,6 +39,19 @@
 {{- toJson $hosts }}
 {{- end }}
 
+{{- /* spec.release of the ClusterProviderConfig as JSON. */ -}}
+{{- define "provider-kea.release" -}}
+{{- $settings := include "provider-kea.settings" . | fromJson }}
+{{- $release := dict }}
+{{- with get $settings "kea.release.delay" }}
+{{- $_ := set $release "delay" . }}
+{{- end }}
+{{- with get $settings "kea.release.expireLease" }}
+{{- $_ := set $release "expireLease" (include "provider-kea.on" . | eq "true") }}
+{{- end }}
+{{- toJson $release }}
+{{- end }}
+
 {{- /* The environment variable that each value sets, by the value's path. */ -}}
 {{- define "provider-kea.variables" -}}
 logging.level: LOG_LEVEL
@@ -52,6 +65,8 @@ kea.secondaryUrls: KEA_SECONDARY_URLS
 kea.timeoutSeconds: KEA_TIMEOUT_SECONDS
 kea.disableKeepalives: KEA_DISABLE_KEEPALIVES
 kea.requireClientClasses: KEA_REQUIRE_CLIENT_CLASSES
+kea.release.delay: KEA_RELEASE_DELAY
+kea.release.expireLease: KEA_RELEASE_EXPIRE_LEASE
 kea.tls.enabled: KEA_TLS_ENABLED
 kea.tls.insecure: KEA_TLS_INSECURE
 kea.tls.serverName: KEA_TLS_SERVER_NAME

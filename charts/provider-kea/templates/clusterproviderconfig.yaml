@@ -26,6 +26,9 @@ spec:
     hosts: {{ toJson . }}
     {{- end }}
   {{- end }}
+  {{- with include "provider-kea.release" . | fromJson }}
+  release: {{ toJson . }}
+  {{- end }}
   {{- with $credentials }}
   credentials:
     source: Secret

@@ -43,6 +43,15 @@
 {{- end }}
 {{- end }}
 
+{{- /* The same rule as in the CRD. Templates can parse a duration only by adding it to a date. */}}
+{{- with (include "provider-kea.release" . | fromJson).delay }}
+{{- $start := now }}
+{{- $valid := regexMatch `^([0-9]{1,7}([.][0-9]{1,9})?(ms|s)|[0-9]{1,4}([.][0-9]{1,9})?(m|h)){1,4}$` . }}
+{{- if or (not $valid) ((dateModify . $start).After (dateModify "8760h" $start)) }}
+{{- fail (printf "kea.release.delay is %s, but must be a duration between 0s and 8760h, for example 1h." .) }}
+{{- end }}
+{{- end }}
+
 {{- /* By convention the pod would use the ServiceAccount default, which all pods of the namespace share. */}}
 {{- if and (include "provider-kea.off" (.Values.serviceAccount).create) (not .Values.serviceAccount.name) }}
 {{- fail "serviceAccount.create is false, but serviceAccount.name is empty. Set it to the ServiceAccount that receives the provider's permissions, or set serviceAccount.create=true." }}

@@ -24,6 +24,7 @@ type appliedSpec struct {
 	Timeout        *metav1.Duration         `json:"timeout,omitempty"`
 	Hosts          *environment.Hosts       `json:"hosts,omitempty"`
 	DHCP6          *appliedDHCP6            `json:"dhcp6,omitempty"`
+	Release        *environment.Release     `json:"release,omitempty"`
 	SubnetTemplate *v1alpha1.SubnetTemplate `json:"subnetTemplate,omitempty"`
 }
 
@@ -50,6 +51,9 @@ func desired(s environment.Settings) (*unstructured.Unstructured, error) {
 		if s.DHCP6Hosts != (environment.Hosts{}) {
 			spec.DHCP6.Hosts = &s.DHCP6Hosts
 		}
+	}
+	if s.Release != (environment.Release{}) {
+		spec.Release = &s.Release
 	}
 	if s.ClientClasses != nil {
 		spec.SubnetTemplate = &v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: s.ClientClasses}

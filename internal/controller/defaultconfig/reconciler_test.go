@@ -6,6 +6,7 @@ import (
 	"context"
 	"path/filepath"
 	"testing"
+	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
@@ -160,6 +161,14 @@ func TestReconcile(t *testing.T) {
 	r.desired = object
 	if reconcileAfter(nil); pc.Spec.DHCP6 != nil {
 		t.Errorf("spec.dhcp6 without KEA_DHCP6_URL is %+v", pc.Spec.DHCP6)
+	}
+
+	for _, release := range []environment.Release{{Delay: &metav1.Duration{Duration: time.Hour}, ExpireLease: new(true)}, {Delay: &metav1.Duration{}}, {}} {
+		settings := environment.Settings{Connection: connection.Environment{URLs: []string{environmentURL}, Username: "kea"}, Release: release}
+		r.desired, err = desired(settings)
+		if reconcileAfter(err); pc.Spec.Release != settings.Spec().Release {
+			t.Errorf("spec.release is %+v, want %+v", pc.Spec.Release, settings.Spec().Release)
+		}
 	}
 
 	reconcileAfter(applyAsUser(`{"snapshotInterval": "5s"}`))

@@ -9,7 +9,9 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -20,7 +22,8 @@ import (
 // orphansCommand lists the reservations or subnets in Kea whose resources no longer exist.
 type orphansCommand struct {
 	ProviderConfig string `placeholder:"KIND/[NAMESPACE/]NAME" help:"Provider configuration to check: ClusterProviderConfig/name or ProviderConfig/namespace/name. The default is all of them."`
-	Subnets        bool   `help:"List orphaned subnets instead of orphaned reservations."`
+	Subnets        bool   `xor:"list" help:"List orphaned subnets instead of orphaned reservations."`
+	Held           bool   `xor:"list" help:"List the reservations that spec.release.delay holds, with their time of release, instead of orphaned reservations."`
 
 	Network networkFlags `embed:""`
 }
@@ -52,18 +55,27 @@ func (c *orphansCommand) Run(ctx context.Context) error {
 func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.Orphans, listErr error) error {
 	var note string
 	switch {
+	case c.Held && len(orphans.Held) == 0 && listErr == nil:
+		note = "No held reservations found."
+	case c.Held:
+		listErr = errors.Join(printOrphans(stdout, orphans.Held, true), listErr)
 	case c.Subnets && len(orphans.Subnets) == 0 && listErr == nil && orphans.SubnetsErr == nil:
 		note = "No orphaned subnets found."
 	case c.Subnets:
 		listErr = errors.Join(printOrphanSubnets(stdout, orphans.Subnets), listErr, orphans.SubnetsErr)
 		note = "An orphaned subnet keeps serving its clients, and may have been left in Kea on purpose. Deleting it ends its leases."
 	case len(orphans.Reservations) > 0 || listErr != nil:
-		listErr = errors.Join(printOrphans(stdout, orphans.Reservations), listErr)
+		listErr = errors.Join(printOrphans(stdout, orphans.Reservations, false), listErr)
 	case len(orphans.Subnets) == 0:
 		note = "No orphans found."
 	}
-	if !c.Subnets && len(orphans.Subnets) > 0 {
-		note = "Kea has orphaned subnets. Add --subnets to list them."
+	if !c.Subnets && !c.Held {
+		if len(orphans.Subnets) > 0 {
+			note = "Kea has orphaned subnets. Add --subnets to list them."
+		}
+		if len(orphans.Held) > 0 {
+			note = strings.TrimSpace(note + "\nKea has held reservations, which the provider will release. Add --held to list them.")
+		}
 	}
 	if note == "" {
 		return listErr
@@ -76,17 +88,17 @@ func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.
 func (c *orphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
 
 // printOrphans prints a table with a line for each reservation. The column KIND appears only if there
-// are DHCPv6 orphans, so that scripts written for IPv4 keep working.
-func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
+// are DHCPv6 orphans, so that scripts written for IPv4 keep working. held adds the column RELEASE-AT.
+func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) error {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	showsKind := slices.ContainsFunc(orphans, func(o providerconfig.Orphan) bool { return o.Kind == v1alpha1.KeaReservation6Kind })
-	kindColumn := func(text string) string {
-		if !showsKind {
+	column := func(shown bool, text string) string {
+		if !shown {
 			return ""
 		}
 		return "\t" + text
 	}
-	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+kindColumn("KIND"))
+	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+column(held, "RELEASE-AT")+column(showsKind, "KIND"))
 	for _, o := range orphans {
 		address := "-"
 		if o.IPAddress.IsValid() {
@@ -95,7 +107,8 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan) error {
 		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s%s\n",
-			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place, kindColumn(o.Kind))
+			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place,
+			column(held, o.HeldUntil.UTC().Format(time.RFC3339))+column(showsKind, o.Kind))
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

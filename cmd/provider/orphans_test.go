@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -65,7 +66,7 @@ func TestPrintOrphans(t *testing.T) {
 		},
 	}
 	var got strings.Builder
-	if err := printOrphans(&got, orphans); err != nil {
+	if err := printOrphans(&got, orphans, false); err != nil {
 		t.Fatal(err)
 	}
 	want := `PROVIDER-CONFIG       NAMESPACE/NAME   HW-ADDRESS          ADDRESS       SUBNET-ID   SERVER   STORE
@@ -77,7 +78,7 @@ ProviderConfig/ns/a   ns/ [2J vm02     client-id=01:aa     -             2      
 	}
 }
 
-// TestOrphansOutput checks that subnets never appear in the default output, which scripts parse.
+// TestOrphansOutput checks that subnets and held reservations never appear in the default output, which scripts parse.
 func TestOrphansOutput(t *testing.T) {
 	t.Parallel()
 	subnets := providerconfig.Orphans{Subnets: []providerconfig.OrphanSubnet{{
@@ -85,9 +86,15 @@ func TestOrphansOutput(t *testing.T) {
 		Orphan: subnetapply.Orphan{Subnet: kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.64.3.0/24")}, Resource: "ns/web", Server: "kea1"},
 	}}}
 	const header = "PROVIDER-CONFIG NAMESPACE/NAME SUBNET SUBNET-ID SERVER RESERVATIONS LEASES"
+	held := providerconfig.Orphans{Held: []providerconfig.Orphan{{Config: connection.DefaultRef, Orphan: mirror.Orphan{
+		Resource: "ns/vm01", Device: kea.HWAddress("02:00:00:00:00:01"), SubnetID: 1, Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
+		HeldUntil: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC),
+	}}}}
+	const heldTable = "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE RELEASE-AT " +
+		"ClusterProviderConfig/default ns/vm01 02:00:00:00:00:01 - 1 kea1 memory 2030-01-02T03:04:05Z"
 	unreadable := providerconfig.Orphans{SubnetsErr: errors.New("forbidden")}
 	cases := map[string]struct {
-		flag           bool
+		flag, held     bool
 		orphans        providerconfig.Orphans
 		stdout, stderr string
 		fails          bool
@@ -95,13 +102,16 @@ func TestOrphansOutput(t *testing.T) {
 		"None":              {stderr: "No orphans found."},
 		"OnlySubnets":       {orphans: subnets, stderr: "--subnets"},
 		"SubnetsUnreadable": {orphans: unreadable, stderr: "No orphans found."},
+		"OnlyHeld":          {orphans: held, stderr: "No orphans found.\nKea has held reservations"},
+		"HeldFlag":          {held: true, orphans: held, stdout: heldTable},
+		"HeldFlagNone":      {held: true, orphans: subnets, stderr: "No held reservations found."},
 		"FlagNone":          {flag: true, stderr: "No orphaned subnets found."},
 		"Flag":              {flag: true, orphans: subnets, stdout: header + " ClusterProviderConfig/default ns/web 10.64.3.0/24 7 kea1 2 3", stderr: "keeps serving"},
 		"FlagUnreadable":    {flag: true, orphans: unreadable, stdout: header, fails: true},
 	}
 	for name, tc := range cases {
 		var stdout, stderr strings.Builder
-		err := (&orphansCommand{Subnets: tc.flag}).print(&stdout, &stderr, tc.orphans, nil)
+		err := (&orphansCommand{Subnets: tc.flag, Held: tc.held}).print(&stdout, &stderr, tc.orphans, nil)
 		if got := strings.Join(strings.Fields(stdout.String()), " "); got != tc.stdout || !strings.Contains(stderr.String(), tc.stderr) || (err != nil) != tc.fails {
 			t.Errorf("%s: stdout %q, stderr %q, error %v; want stdout %q and %q in stderr", name, got, &stderr, err, tc.stdout, tc.stderr)
 		}

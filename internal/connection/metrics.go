@@ -41,11 +41,15 @@ var commandDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
 	Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, 1, 5, 10},
 }, []string{labelConfig, labelDaemon, labelServer, "command", "result"})
 
-// orphans and orphanSubnets count the objects in Kea whose resources do not exist.
+// orphans, heldReservations and orphanSubnets count the objects in Kea whose resources do not exist.
 var (
 	orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphans",
 		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the KeaReservation or KeaReservation6 does not exist.",
+	}, []string{labelConfig, labelDaemon})
+	heldReservations = prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "provider_kea_held_reservations",
+		Help: "Number of devices whose reservation stays in Kea for spec.release.delay after its resource was deleted. They are not counted as orphans.",
 	}, []string{labelConfig, labelDaemon})
 	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphan_subnets",
@@ -58,14 +62,20 @@ func (sets *Sets) SetOrphans(ref Ref, n int64) {
 	orphans.With(sets.labels(ref)).Set(float64(n))
 }
 
+// SetHeld sets the metric for the number of devices with a held reservation.
+func (sets *Sets) SetHeld(ref Ref, n int64) {
+	heldReservations.With(sets.labels(ref)).Set(float64(n))
+}
+
 // SetOrphanSubnets sets the metric for the number of orphaned subnets.
 func SetOrphanSubnets(ref Ref, n int64) {
 	orphanSubnets.WithLabelValues(metricName(ref)).Set(float64(n))
 }
 
-// ForgetOrphans removes a provider configuration from the orphan metrics.
+// ForgetOrphans removes a provider configuration from the metrics for orphans and held reservations.
 func (sets *Sets) ForgetOrphans(ref Ref) {
 	orphans.Delete(sets.labels(ref))
+	heldReservations.Delete(sets.labels(ref))
 	if sets.family == kea.DHCPv4 {
 		orphanSubnets.DeleteLabelValues(metricName(ref))
 	}
@@ -77,7 +87,7 @@ func (sets *Sets) labels(ref Ref) prometheus.Labels {
 }
 
 func init() { // controller-runtime's registry is global too.
-	metrics.Registry.MustRegister(commandDuration, orphans, orphanSubnets)
+	metrics.Registry.MustRegister(commandDuration, orphans, heldReservations, orphanSubnets)
 }
 
 // Metrics that Sets.Collect computes.

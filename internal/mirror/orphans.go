@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -18,10 +19,28 @@ type Orphan struct {
 	IPAddress netip.Addr // invalid if there is none
 	SubnetID  uint32
 	Store     kea.Store
+	// HeldUntil is the time of release in the marker, or zero if the marker has no hold.
+	HeldUntil time.Time
 }
 
-// Orphans returns the orphans in all stores, unsorted. exists reports whether a resource exists for
-// a device. It is called without the lock and may block. Orphans returns its first error.
+// maxOverdue is how long after its time of release a held reservation becomes an orphan.
+const maxOverdue = time.Hour
+
+// SplitHeld separates the reservations that the provider will release from the true orphans.
+func SplitHeld(all []Orphan, now time.Time) (orphans, held []Orphan) {
+	for _, o := range all {
+		if now.After(o.HeldUntil.Add(maxOverdue)) {
+			orphans = append(orphans, o)
+		} else {
+			held = append(held, o)
+		}
+	}
+	return orphans, held
+}
+
+// Orphans returns the orphans in all stores, unsorted. The result includes held reservations; see
+// SplitHeld. exists reports whether a resource exists for a device. It is called without the lock and
+// may block. Orphans returns its first error.
 //
 // Orphans also drops the tombstones of missing resources. Otherwise a resource that is created
 // again later would prefer the old address to the device's newer lease.
@@ -38,7 +57,11 @@ func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, 
 		case i < len(tombstone):
 			m.forgetTombstones(e)
 		default:
-			out = append(out, Orphan{e.resource, e.Identifier, e.IPAddress, e.SubnetID, e.at})
+			o := Orphan{Resource: e.resource, Device: e.Identifier, IPAddress: e.IPAddress, SubnetID: e.SubnetID, Store: e.at}
+			if e.hold != nil {
+				o.HeldUntil = e.hold.Until
+			}
+			out = append(out, o)
 		}
 	}
 	return out, nil

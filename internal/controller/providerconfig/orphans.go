@@ -96,9 +96,14 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("cannot count reservations without a %s: %w", kind.name, err)
 	}
+	orphans, held := mirror.SplitHeld(orphans, time.Now())
+	r.sets.SetHeld(ref, countDevices(held))
 	devices := countDevices(orphans)
 	unread := slices.ContainsFunc(running.Servers(), func(st servers.ServerStatus) bool { return st.LastRead.IsZero() })
 	next := orphansInterval
+	if len(held) > 0 { // A hold ends, or becomes overdue, without a change to any resource.
+		next = orphansRecheck
+	}
 	// A server that has not been read may have the rest of the orphans that were counted before.
 	update := func(stored *int64, counted int64, complete bool) int64 {
 		if counted > *stored {
@@ -260,7 +265,9 @@ type OrphanSubnet struct {
 // Orphans contains the orphans of each kind, in order.
 type Orphans struct {
 	Reservations []Orphan
-	Subnets      []OrphanSubnet
+	// Held contains the reservations that the provider will release. They are not orphans.
+	Held    []Orphan
+	Subnets []OrphanSubnet
 	// SubnetsErr explains why Subnets is incomplete although the servers could be read.
 	SubnetsErr error
 }
@@ -367,6 +374,10 @@ func (out *Orphans) read(ctx context.Context, t *connection.Target,
 	}
 	orphans, err := set.Mirror.Orphans(reservationExists)
 	slices.SortFunc(orphans, compareOrphans)
+	orphans, held := mirror.SplitHeld(orphans, time.Now())
+	for _, o := range held {
+		out.Held = append(out.Held, Orphan{Orphan: o, Config: ref, Kind: reservationKinds[t.Family].name})
+	}
 	for _, o := range orphans {
 		out.Reservations = append(out.Reservations, Orphan{Orphan: o, Config: ref, Kind: reservationKinds[t.Family].name})
 	}

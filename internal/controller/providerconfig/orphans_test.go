@@ -26,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -46,8 +47,20 @@ func markedHost(cluster string) kea.Reservation {
 	}
 }
 
+// heldHost is markedHost with a hold.
+func heldHost(cluster string, until time.Time) kea.Reservation {
+	r := markedHost(cluster)
+	r.UserContext = ownership.WithHold(r.UserContext, ownership.Hold{Since: until.Add(-time.Hour), Until: until})
+	return r
+}
+
 // orphansMetric returns the metric of a configuration; -1 if there is none.
 func orphansMetric(t *testing.T, config string) float64 {
+	t.Helper()
+	return gauge(t, "provider_kea_orphans", config)
+}
+
+func gauge(t *testing.T, name, config string) float64 {
 	t.Helper()
 	families, err := metrics.Registry.(prometheus.Gatherer).Gather()
 	if err != nil {
@@ -55,7 +68,7 @@ func orphansMetric(t *testing.T, config string) float64 {
 	}
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
-			if f.GetName() == "provider_kea_orphans" && m.GetLabel()[0].GetValue() == config {
+			if f.GetName() == name && m.GetLabel()[0].GetValue() == config {
 				return m.GetGauge().GetValue()
 			}
 		}
@@ -159,6 +172,30 @@ func TestOrphans(t *testing.T) {
 	}
 }
 
+// TestHeldReservationsAreCounted checks that a held reservation is an orphan only once it is more than
+// an hour overdue.
+func TestHeldReservationsAreCounted(t *testing.T) {
+	for remaining, want := range map[time.Duration]struct{ held, orphans float64 }{time.Hour: {1, 0}, -59 * time.Minute: {1, 0}, -61 * time.Minute: {0, 1}} {
+		synctest.Test(t, func(t *testing.T) {
+			r, pc, _ := orphansOf(t, watched(0), 0, nil)
+			defer runSet(t, r.sets, heldHost("here", time.Now().Add(remaining)), false)()
+			res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)})
+			if err := errors.Join(err, r.configs.Get(t.Context(), client.ObjectKeyFromObject(pc), pc)); err != nil {
+				t.Fatal(err)
+			}
+			held, orphans := gauge(t, "provider_kea_held_reservations", "orphans"), orphansMetric(t, "orphans")
+			if held != want.held || orphans != want.orphans || pc.Status.Orphans != int64(want.orphans) || res.RequeueAfter != time.Minute {
+				t.Errorf("release in %s: %v held, %v orphans, status.orphans %d, next count in %s; want %+v and 1m",
+					remaining, held, orphans, pc.Status.Orphans, res.RequeueAfter, want)
+			}
+			r.sets.ForgetOrphans(refOf("orphans"))
+			if n := gauge(t, "provider_kea_held_reservations", "orphans"); n != -1 {
+				t.Errorf("the metric is %v after ForgetOrphans, want no series", n)
+			}
+		})
+	}
+}
+
 // runSet runs a set with one server that holds a reservation and, optionally, a second server that does
 // not answer. The first server has been read when runSet returns. The returned function stops the set.
 func runSet(t *testing.T, sets *connection.Sets, host kea.Reservation, second bool) (end func()) {
@@ -238,6 +275,11 @@ func TestOrphanLister(t *testing.T) {
 			reason: "One configuration alone is looked at.", there: []client.Object{config("a", full), config("b", pair), reservation(withMAC(writtenMAC))}, only: refOf("b"),
 			want: []string{"b ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
+		"Held": {
+			reason: "A held reservation is listed separately, unless it is more than an hour overdue.",
+			there:  []client.Object{config("a", serverWith(heldHost("uid", time.Now())), serverWith(heldHost("uid", time.Now().Add(-2*time.Hour))))},
+			want:   []string{"a ns/vm01 00:02:12:34:56:7a memory@kea2", "held ns/vm01 memory@kea1"},
+		},
 		"Missing": {reason: "One that does not exist is an error.", there: []client.Object{config("a", full)}, only: refOf("b"), err: `cannot find ClusterProviderConfig "b"`},
 		"NotGenerated": {
 			reason: "Servers in KEA_URL that were not read must not look free of orphans.",
@@ -267,6 +309,9 @@ func TestOrphanLister(t *testing.T) {
 			var got []string
 			for _, o := range orphans.Reservations {
 				got = append(got, o.Config.Name+" "+o.Resource+" "+o.Device.Value+" "+o.Store.String())
+			}
+			for _, o := range orphans.Held {
+				got = append(got, "held "+o.Resource+" "+o.Store.String())
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nList(...): -want, +got:\n%s", tc.reason, diff)

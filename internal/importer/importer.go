@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -238,11 +239,15 @@ func (im *importer) noteSubnetCommands() {
 // checkUnowned returns an error if a user-context has an ownership marker. kind applies to a marker
 // that names no kind.
 func checkUnowned(kind string, userContext map[string]any) error {
+	hold, held := ownership.HoldOf(userContext)
 	switch owner, marked := ownership.MarkOf(userContext); {
 	case !marked:
 		return nil
 	case owner.Resource == "":
 		return fmt.Errorf("it has an unreadable ownership marker in %q of its user-context", kea.MarkerKey)
+	case held:
+		return fmt.Errorf("it is held for the deleted %s %s until %s: to keep the reservation, create that resource again",
+			cmp.Or(owner.Kind, kind), owner.Resource, hold.Until.UTC().Format(time.RFC3339))
 	default:
 		return fmt.Errorf("it already belongs to %s %s", cmp.Or(owner.Kind, kind), owner.Resource)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -62,6 +63,15 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{tc.existing}}, kea.Reservation{}); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: want %q in:\n%s", name, tc.want, got)
 		}
+	}
+}
+
+func TestHeldReservationIsSkipped(t *testing.T) {
+	marked := ownership.WithMark(nil, ownership.Owner{Cluster: "c1", Resource: "dhcp/vm"}, nil)
+	r := kea.Reservation{UserContext: ownership.WithHold(marked, ownership.Hold{Until: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)})}
+	const want = "it is held for the deleted KeaReservation dhcp/vm until 2030-01-02T03:04:05Z"
+	if got := notesOf(t, Options{}, r); !strings.Contains(got, want) {
+		t.Errorf("want %q in:\n%s", want, got)
 	}
 }
 

@@ -51,7 +51,8 @@ func (m marker) key() manifest.Key {
 // the cluster UID of the servers, and returns a note about that assumption.
 //
 // Every resource that a marker names is assumed to exist, and is returned in others. Otherwise the
-// plan would let a manifest inherit the object of a resource that it does not know.
+// plan would let a manifest inherit the object of a resource that it does not know. The
+// exception is a held reservation, whose resource is known to be deleted.
 func (o Options) inferCluster(ctx context.Context, items []*item) (others []lifecycle.Resource, note string, _ error) {
 	markers, err := subnetMarkers(ctx, o.Servers, items)
 	if err != nil {
@@ -73,13 +74,16 @@ func (o Options) inferCluster(ctx context.Context, items []*item) (others []life
 	if cluster == unknownCluster {
 		return nil, "", nil
 	}
+	deleted := o.heldFor(cluster)
 	for _, m := range markers {
 		if m.Cluster != cluster {
 			continue
 		}
 		r := planned[m.key()]
 		if r == nil {
-			others = append(others, m.placeholder())
+			if !deleted[heldKey{m.Resource, m.device}] {
+				others = append(others, m.placeholder())
+			}
 			continue
 		}
 		lifecycle.AssumeOwnMarker(r)
@@ -92,6 +96,32 @@ func (o Options) inferCluster(ctx context.Context, items []*item) (others []life
 	}
 	return others, fmt.Sprintf("No cluster was read. The plan assumes that your cluster has the UID %s, which it found in ownership markers, "+
 		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(cluster)), nil
+}
+
+// heldKey identifies a held reservation by the "namespace/name" in its marker and its device.
+type heldKey struct {
+	resource string
+	device   kea.Identifier
+}
+
+// heldFor returns the held reservations of a cluster. Mirror.Held cannot list them, because the
+// servers were read before the cluster UID was known.
+func (o Options) heldFor(cluster string) map[heldKey]bool {
+	out := map[heldKey]bool{}
+	for _, set := range o.sets() {
+		for _, s := range set.All() {
+			for _, hosts := range set.Mirror.AllHosts(s.Name) {
+				for _, h := range hosts {
+					userContext := h.UserContext()
+					owner, _ := ownership.MarkOf(userContext)
+					if _, held := ownership.HoldOf(userContext); held && owner.Cluster == cluster {
+						out[heldKey{owner.Resource, h.Identifier}] = true
+					}
+				}
+			}
+		}
+	}
+	return out
 }
 
 // likeliestCluster returns the UID whose markers name the most planned resources. The total number

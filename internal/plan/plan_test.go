@@ -309,3 +309,20 @@ func TestCommandsPerReservation(t *testing.T) {
 		t.Errorf("-with 2 reservations, +with 300:\n%s", diff)
 	}
 }
+
+// TestHeldReservation checks that a plan without a cluster does not assume that the resource of a held
+// reservation exists.
+func TestHeldReservation(t *testing.T) {
+	owned := existing(1, "", "c1:dhcp/old")
+	held := owned
+	held.UserContext = ownership.WithHold(owned.UserContext, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)})
+	for name, tc := range map[string]struct {
+		host kea.Reservation
+		want plan.Action
+	}{"Owned": {owned, plan.Blocked}, "Held": {held, plan.Adopt}} {
+		report := planOf(t, host("renamed", 1, ""), nil, newKea(t, "10.0.0.0/24", tc.host))
+		if got := report.Entries[0].Action; got != tc.want {
+			t.Errorf("%s: got %s, want %s:\n%s", name, got, tc.want, textOf(t, report))
+		}
+	}
+}

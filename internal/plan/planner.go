@@ -187,8 +187,13 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 
 // grantOf returns the rights of a namespace. Without a cluster, everything is allowed.
 func (p *planner[T]) grantOf(namespace string) ownership.Grant {
+	if p.Cluster == nil {
+		// The servers were read before the cluster UID was known, so Mirror.Owners needs the UID to find
+		// the deleted resource that a manifest inherits from.
+		return ownership.Grant{FormerClusters: []string{p.Servers.Cluster}}
+	}
 	grant, known := p.grants[namespace]
-	if !known && p.Cluster != nil {
+	if !known {
 		grant = connection.GrantOf(p.Cluster.config.Access, p.Cluster.labelsOf(namespace), p.kind.Allows)
 		grant.FormerClusters = p.Cluster.config.FormerClusterUIDs
 		p.grants[namespace] = grant

@@ -178,8 +178,24 @@ func (e *executor) server(name string) *servers.Server {
 }
 
 // take executes one step.
-func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step) error {
-	if err := e.write(ctx, s, step.Old != nil, step.Want); err != nil {
+func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step) (err error) {
+	opens := (step.Old == nil || subnet.IsClosed(*step.Old)) && !subnet.IsClosed(step.Want)
+	if opens && e.desired.Last.ID != 0 {
+		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, func(subnets []managedSubnet) error {
+			return e.writeStep(ctx, s, step, subnets[0].Config)
+		})
+	} else {
+		err = e.writeStep(ctx, s, step, step.Want)
+	}
+	if err == nil {
+		e.record(s, step.Want, step.To)
+	}
+	return err
+}
+
+// writeStep writes a form of the step's subnet, and moves the subnet to the step's shared network.
+func (e *executor) writeStep(ctx context.Context, s *servers.Server, step subnet.Step, config kea.SubnetConfig) error {
+	if err := e.write(ctx, s, step.Old != nil, config); err != nil {
 		return err
 	}
 	if step.From != step.To && step.From != "" {
@@ -192,7 +208,6 @@ func (e *executor) take(ctx context.Context, s *servers.Server, step subnet.Step
 			return fmt.Errorf("cannot add the subnet to shared network %s: %w", step.To, err)
 		}
 	}
-	e.record(s, step.Want, step.To)
 	return nil
 }
 

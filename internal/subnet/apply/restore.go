@@ -42,6 +42,9 @@ type restorer struct {
 	deleted map[uint32]bool
 	// deleting contains the owners of the subnets that the running changeSubnets call deletes.
 	deleting map[uint32]ownership.Owner
+	// syncUnanswered means that an ha-sync got no answer since Kea started. It is not repeated, because a
+	// synchronization that always exceeds the timeout would keep the subnets closed.
+	syncUnanswered bool
 	watch
 }
 
@@ -136,6 +139,9 @@ func (r *restorer) BeforeSnapshot(ctx context.Context, listed []kea.Subnet, rest
 		return nil, err
 	}
 	if restarted {
+		r.mu.Lock()
+		r.syncUnanswered = false
+		r.mu.Unlock()
 		if listed, err = r.deleteReturned(ctx, listed); err != nil {
 			return nil, err
 		}
@@ -221,16 +227,17 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 		return listed, nil
 	}
 
-	err = r.add(ctx, lost)
+	topics := make([]mirror.Topic, 0, len(lost))
+	for i, m := range lost {
+		topics = append(topics, m.topic())
+		lost[i].Config = r.withoutOpaqueOptions(m.Config)
+	}
+	defer r.server.EnqueueWhenUsable(topics...)
+	err = restoreWithLeases(ctx, r.server, lost, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
 	r.markRestored(lost) // Kea may have executed a command whose answer was lost.
 	if servers.IsUnavailable(err) {
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)
 	}
-	topics := make([]mirror.Topic, 0, len(lost))
-	for _, m := range lost {
-		topics = append(topics, m.topic())
-	}
-	defer r.server.EnqueueWhenUsable(topics...)
 	if listed, err = r.list(ctx); err != nil {
 		return nil, err
 	}
@@ -257,7 +264,7 @@ func (r *restorer) lost(listed []kea.Subnet) []managedSubnet {
 func (r *restorer) add(ctx context.Context, lost []managedSubnet) (err error) {
 	configs := make([]kea.SubnetConfig, 0, len(lost))
 	for _, m := range lost {
-		configs = append(configs, r.withoutOpaqueOptions(m.Config))
+		configs = append(configs, m.Config)
 	}
 	if len(configs) == 1 {
 		err = r.server.Client().AddSubnet(ctx, configs[0])

@@ -53,6 +53,11 @@ const (
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
 	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
 	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"
+	// ReasonLeasesLostAtRestart means that the subnet is not persisted, and that lease-checks
+	// is fix-del or del, so a restart or reload of Kea deletes the subnet's leases. Set
+	// lease-checks to warn in Kea, or set spec.hosts.persist to ConfigWrite in the provider
+	// configuration.
+	ReasonLeasesLostAtRestart xpv2.ConditionReason = "LeasesLostAtRestart"
 	// ReasonSharedNetworkConflict means that authoritative or interface differs between
 	// the subnet and its shared network, so Kea could not start with this configuration.
 	// Set the field to the shared network's value.

@@ -33,6 +33,9 @@ type Configuration struct {
 	Backend bool
 	// VolatileLeases is whether Kea keeps its leases only in memory (memfile with persist: false).
 	VolatileLeases bool
+	// DropsLeases is whether Kea deletes the leases of unknown subnets when it loads its lease file
+	// (memfile with lease-checks: fix-del or del).
+	DropsLeases bool
 	// ClearTextLogin is whether a control socket has a user or password in the configuration itself.
 	ClearTextLogin bool
 	// UnprotectedSocket is whether an HTTP control socket has neither authentication nor TLS.
@@ -225,6 +228,9 @@ type wireConfiguration struct {
 		Type    string `json:"type"`
 		Persist *bool  `json:"persist"`
 	} `json:"lease-database"`
+	Sanity struct {
+		LeaseChecks string `json:"lease-checks"`
+	} `json:"sanity-checks"`
 }
 
 type wireSocket struct {
@@ -374,6 +380,7 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 	out := Configuration{HostDatabases: w.HostsDatabases, Identifiers: w.Identifiers, AddressesUnique: w.Unique, Subnets: map[uint32]SubnetPolicy{}}
 	out.Backend, out.ServerAddresses = len(w.Control.Databases) > 0, w.serverAddresses()
 	out.VolatileLeases = w.Leases.Type == "memfile" && w.Leases.Persist != nil && !*w.Leases.Persist
+	out.DropsLeases = w.Leases.Type == "memfile" && (w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del")
 	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
 	out.UnprotectedSocket = slices.ContainsFunc(w.Sockets, wireSocket.isUnprotected)
 	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}

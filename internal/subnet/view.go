@@ -24,6 +24,8 @@ type View struct {
 	Networks map[string]kea.SharedNetwork
 	// Config is the server's configuration of the subnet, or nil if the server lacks the subnet.
 	Config *kea.SubnetConfig
+	// Unsaved means that the provider has not saved the subnet to the server's configuration file.
+	Unsaved bool
 	// Configuration is the server's configuration at the last snapshot, or nil if it is unknown.
 	Configuration *kea.Configuration
 	// Sample is one other subnet that was read just now. It covers the time since the snapshot.

@@ -25,6 +25,7 @@ type Warning struct {
 const (
 	reasonBootClasses    = "BootClassesOnPool"
 	reasonHAServerName   = "HAServerName"
+	reasonLeasesLost     = "LeasesLostAtRestart"
 	reasonNestedSubnet   = "NestedSubnet"
 	reasonNetwork        = "SharedNetworkConflict"
 	reasonOptionProblem  = "OptionProblem"
@@ -43,7 +44,7 @@ func (s *situation) warnings() []Warning {
 			continue
 		}
 		for _, w := range slices.Concat(
-			s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
 			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
 		) {
 			switch {
@@ -56,6 +57,17 @@ func (s *situation) warnings() []Warning {
 		}
 	}
 	return append(severe, others...)
+}
+
+// leaseWarnings reports a server that would delete the subnet's leases before the subnet is restored.
+func leaseWarnings(v *View) []Warning {
+	if !v.Unsaved || v.Configuration == nil || !v.Configuration.DropsLeases {
+		return nil
+	}
+	return []Warning{{Reason: reasonLeasesLost, Message: fmt.Sprintf(
+		"server %s has lease-checks: fix-del or del, so unless its configuration file contains the subnet, a restart or reload deletes the subnet's leases "+
+			"and Kea assigns addresses that are in use: set lease-checks to warn in Kea's sanity-checks, "+
+			"or set spec.hosts.persist to ConfigWrite in the provider configuration", v.Server)}}
 }
 
 // classWarnings reports client classes that no client can be a member of.

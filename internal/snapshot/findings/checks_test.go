@@ -159,6 +159,10 @@ func TestCheckOneServer(t *testing.T) {
 		"NotSavedDatabase": {func(s *Server) { s.Persist, s.Storage = false, database; s.reserve(database, 10, 1, "", owned) },
 			"info restart", "loses the subnets that", 0},
 		"VolatileLeases": {func(s *Server) { s.Configuration.VolatileLeases = true }, "warning restart", "loses all leases", 0},
+		"DropsLeases": {func(s *Server) {
+			s.Persist, s.Configuration.DropsLeases = false, true
+			s.Configuration.SubnetDigests = map[uint32]kea.SubnetDigest{10: {Marked: true}}
+		}, "error restart, warning restart", `"lease-checks": "warn"`, 0},
 		"OpaqueOption": {func(s *Server) {
 			s.Configuration.OpaqueOptions = []kea.ConfiguredOption{{Option: kea.OptionData{Code: 43}, Where: "class gold"}}
 		}, "info restart, warning restart", "of class gold", 0},

@@ -70,6 +70,13 @@ func checkRestart(s *Server) []Finding {
 	if s.Persist && saveable {
 		return orPassed(out, "the provider saves its changes with config-write, which needs a writable configuration file")
 	}
+	if c.DropsLeases {
+		out = append(out, naming(ownedSubnets(s), Finding{
+			Severity: Error,
+			Message:  "lease-checks is fix-del or del, so a restart or reload deletes the leases of %s, unless Kea's configuration file contains the subnet, and Kea then assigns addresses that are in use",
+			Remedy:   "set lease-checks to warn in Kea, or set " + s.hostsField() + ".persist to ConfigWrite", Paste: `"sanity-checks": {"lease-checks": "warn"}`,
+		})...)
+	}
 	if s.Persist && len(unsaveable) > 0 {
 		unsaveable[0].Severity = Warning
 	}
@@ -104,10 +111,15 @@ func OpaqueOptions(c *kea.Configuration) []string {
 	return slices.Compact(options)
 }
 
+// ownedSubnets returns the prefixes of the subnets that have an ownership marker.
+func ownedSubnets(s *Server) []string {
+	return s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.SubnetDigests[id].Marked })
+}
+
 // ownedInMemory describes the subnets and the reservations in memory that have an ownership marker.
 func ownedInMemory(s *Server) []string {
 	var out []string
-	for _, prefix := range s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.SubnetDigests[id].Marked }) {
+	for _, prefix := range ownedSubnets(s) {
 		out = append(out, "subnet "+prefix)
 	}
 	for i := range s.Hosts[kea.TargetMemory] {

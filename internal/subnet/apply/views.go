@@ -75,6 +75,10 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *subnet.View, 
 			return fmt.Errorf("cannot read %s from server %s: %w", own.Prefix, s.Name, err)
 		default:
 			v.Config = &c
+			withRestorer(s, func(r *restorer) {
+				_, saved := r.saved[own.ID]
+				v.Unsaved = !saved
+			})
 		}
 	}
 	return nil

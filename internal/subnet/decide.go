@@ -121,6 +121,9 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 			want.Pools = parts
 		}
 		want, restorable := s.inherit(v, s.alignHAName(v, s.withLosses(v, want)))
+		if s.inheritsRelays(v) {
+			restorable.RelayAddresses = nil
+		}
 		restored[v.Server] = without(restorable, opaque(restorable, desired))
 		if s.keepsMarker(v, want) {
 			want.UserContext = ownership.WithMarkOf(want.UserContext, v.Config.UserContext)

@@ -49,8 +49,22 @@ func (s *situation) inherited(v *View) []string {
 			names = append(names, name)
 		}
 	}
+	if s.inheritsRelays(v) {
+		names = append(names, FieldRelay)
+	}
 	slices.Sort(names)
 	return withoutOwnBounds(names)
+}
+
+// inheritsRelays reports whether the subnet's relays are those of its shared network. Kea copies them
+// into the members in its file, but not the interface. Outside the network, the relays would attract
+// the network's clients, and a member does not need them. Once no server has the subnet, the network
+// may be gone or changed too, so the last observation also applies.
+func (s *situation) inheritsRelays(v *View) bool {
+	v = s.source(v)
+	config, network, _ := s.before(v)
+	equal := len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
+	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.LastInherited, FieldRelay))
 }
 
 // withoutOwnBounds removes the bounds of the lifetime unless the lifetime itself is listed. Kea
@@ -72,10 +86,7 @@ func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.S
 		want.UserContext = ownership.AsCreated(want.UserContext)
 	}
 	network := s.networkOn(v)
-	// Kea also copies a shared network's relays into the members in its file. A subnet that kept them
-	// after leaving the network would attract the network's clients.
-	if _, former, _ := s.before(v); former != network && !slices.Contains(s.desired.Manages, "relay") &&
-		slices.Equal(want.RelayAddresses, v.Networks[former].Selector.Relays) {
+	if _, former, _ := s.before(v); (former != network || v.Config == nil) && s.inheritsRelays(v) {
 		want.RelayAddresses = nil
 	}
 	values, parent := want.Defaults(), v.parentOf(network)

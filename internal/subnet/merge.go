@@ -20,6 +20,9 @@ import (
 // FieldHAServer is the user-context member that selects the high-availability relationship.
 const FieldHAServer = kea.MemberHAServer
 
+// FieldRelay is the member that lists a subnet's relay addresses.
+const FieldRelay = "relay"
+
 // Kea's names for members, which are also their names in the ownership marker.
 const (
 	fieldPools             = "pools"

@@ -37,6 +37,9 @@ func (e *executor) keep(views []subnet.View, p subnet.Plan) {
 func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, network string) {
 	if _, kept := keptSubnet(s, observed.ID); !kept {
 		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.History.Managed(observed.UserContext, e.owner))
+		if slices.Contains(e.desired.LastInherited, subnet.FieldRelay) {
+			observed.RelayAddresses = nil
+		}
 		keepSubnet(s, managedSubnet{Config: subnet.Restorable(observed, e.desired), SharedNetwork: network}, false)
 	}
 }

@@ -85,6 +85,8 @@ type HostContent struct {
 	Address netip.Addr
 	Owner   ownership.Owner
 	Marked  bool
+	// Held means that the host is a Held reservation.
+	Held bool
 }
 
 // Content returns the hosts and active leases that a server stores under a subnet ID, even if the
@@ -104,7 +106,7 @@ func (m *Mirror) Content(name string, subnetID uint32, now time.Time) Content {
 		for k, e := range st.byKey {
 			if k.SubnetID == subnetID {
 				owner, marked := e.owner()
-				out.Hosts = append(out.Hosts, HostContent{e.Identifier, e.IPAddress, owner, marked})
+				out.Hosts = append(out.Hosts, HostContent{e.Identifier, e.IPAddress, owner, marked, e.hold != nil})
 			}
 		}
 	}

@@ -4,6 +4,7 @@ package apply
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -37,16 +38,18 @@ func Remains(ctx context.Context, set *servers.Set, desired subnet.Desired) bool
 }
 
 // InUse reports whether a server had reservations or active leases under a subnet ID when it was last read.
+// Held reservations do not count.
 func InUse(set *servers.Set, id uint32) bool {
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
 		c := set.Mirror.Content(s.Name, id, time.Now())
-		return len(c.Hosts)+len(c.Leases) > 0
+		return len(c.Leases) > 0 || slices.ContainsFunc(c.Hosts, func(h mirror.HostContent) bool { return !h.Held })
 	})
 }
 
 // Release deletes the subnet from all servers on which it belongs to the resource.
 // It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
-// true, leases and unmarked reservations do not block the deletion, and are lost.
+// true, leases and unmarked reservations do not block the deletion, and are lost. This cluster's
+// held reservations never block the deletion, and are deleted with the subnet.
 func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, confirmed bool) error {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
@@ -55,12 +58,23 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 		if err != nil || len(own)+len(lost) == 0 {
 			return err
 		}
-		if err := e.checkEmpty(ctx, own, lost, confirmed); err != nil {
+		held := e.heldIn(slices.Concat(own, lost))
+		if err := e.checkEmpty(ctx, own, lost, held, confirmed); err != nil {
 			for _, o := range own {
 				if !desired.NoCreate {
 					e.keepObserved(o.server, o.config, o.subnet.SharedNetwork)
 				}
 			}
+			return err
+		}
+		released, err := e.deleteHeld(ctx, held)
+		// The tombstones come last, because a held reservation is restored while its subnet exists.
+		defer func() {
+			for _, h := range released {
+				e.changes.Merge(set.Mirror.PutHost(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}, nil, ""))
+			}
+		}()
+		if err != nil {
 			return err
 		}
 		for _, o := range lost {
@@ -85,6 +99,28 @@ func Release(ctx context.Context, set *servers.Set, desired subnet.Desired, conf
 		}
 		return nil
 	})
+}
+
+// heldIn returns the held reservations that the servers have in the subnet.
+func (e *executor) heldIn(subnets []ownedSubnet) []mirror.Held {
+	return slices.DeleteFunc(e.set.Mirror.Held(), func(h mirror.Held) bool {
+		return h.Lost || !slices.ContainsFunc(subnets, func(o ownedSubnet) bool { return o.server.Name == h.Server && o.subnet.ID == h.SubnetID })
+	})
+}
+
+// deleteHeld deletes held reservations, and returns those that are gone. subnet4-del would leave them
+// in a hosts-database.
+func (e *executor) deleteHeld(ctx context.Context, held []mirror.Held) ([]mirror.Held, error) {
+	for i, h := range held {
+		s := e.server(h.Server)
+		if s == nil {
+			continue // The server has just been removed from the provider configuration.
+		}
+		if err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier); err != nil && !errors.Is(err, kea.ErrNotFound) {
+			return held[:i], fmt.Errorf("cannot delete the held reservation of %s from server %s: %w", h.Identifier, h.Server, err)
+		}
+	}
+	return held, nil
 }
 
 // ownedSubnet is the subnet on one server.
@@ -159,7 +195,7 @@ func waitingFor(names []string, cause error) error {
 
 // checkEmpty returns an error if the subnet contains reservations or leases that must not be lost.
 // For a server that has lost the subnet, its last known content counts.
-func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, confirmed bool) error {
+func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held []mirror.Held, confirmed bool) error {
 	var left leftovers
 	for _, o := range slices.Concat(own, lost) {
 		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
@@ -173,6 +209,11 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, conf
 		if err != nil {
 			return fmt.Errorf("cannot read the reservations in %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
 		}
+		// A hold that the mirror lacks blocks the deletion until the next snapshot, because deleteHeld would miss it.
+		hosts = slices.DeleteFunc(hosts, func(r kea.Reservation) bool {
+			_, stillHeld := ownership.HoldOf(r.UserContext)
+			return stillHeld && slices.ContainsFunc(held, func(h mirror.Held) bool { return h.Server == o.server.Name && h.Identifier == r.Identifier })
+		})
 		var leases []kea.Lease
 		if !confirmed { // A confirmed deletion does not depend on the leases.
 			if leases, err = o.server.Client().LeasesIn(ctx, o.subnet.ID); err != nil {
@@ -196,9 +237,11 @@ func (l *leftovers) add(c mirror.Content) {
 		l.marked, l.unmarked, l.leased = map[kea.Identifier]ownership.Owner{}, map[string]bool{}, map[string]bool{}
 	}
 	for _, h := range c.Hosts {
-		if h.Marked {
+		switch {
+		case h.Held:
+		case h.Marked:
 			l.marked[h.Device] = h.Owner
-		} else {
+		default:
 			l.unmarked[h.Device.String()] = true
 		}
 	}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/netip"
+	"net/url"
+	"os"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// awaitLeaseIn waits until a device gets a lease in the subnet of an address.
+func awaitLeaseIn(t *testing.T, relay *testenv.Relay, hw, subnet string) (got netip.Addr) {
+	t.Helper()
+	testenv.Eventually(t, hw+" to get a lease", func(context.Context) (err error) {
+		got, err = relay.Lease(hw, addr(subnet), time.Second)
+		return err
+	})
+	return got
+}
+
+// awaitState waits until the server is in a high-availability state.
+func (m *member) awaitState(want string) {
+	m.t.Helper()
+	testenv.Eventually(m.t, m.name+" to be in state "+want, func(ctx context.Context) error {
+		st, err := m.at.Status(ctx)
+		if err == nil && st.HA[0].State != want {
+			err = fmt.Errorf("the state is %s", st.HA[0].State)
+		}
+		return err
+	})
+}
+
+// forRestoreBy runs a test once for each way of restoring a subnet: by the server's loop, and from the
+// resource's status, as after a restart of the provider.
+func forRestoreBy(t *testing.T, test func(t *testing.T, fromStatus bool)) {
+	t.Helper()
+	for name, fromStatus := range map[string]bool{"Loop": false, "Status": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, fromStatus)
+		})
+	}
+}
+
+// forgetSubnet pauses a KeaSubnet if forget is true, so that the servers' loops do not restore it. It
+// returns the function that resumes the resource.
+func (fx *fixture) forgetSubnet(n *v1alpha1.KeaSubnet, forget bool) (resume func()) {
+	if !forget {
+		return func() {}
+	}
+	const paused = meta.AnnotationKeyReconciliationPaused
+	edit(fx, n, func(n *v1alpha1.KeaSubnet) { metav1.SetMetaDataAnnotation(&n.ObjectMeta, paused, "true") })
+	fx.await(n, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	return func() { edit(fx, n, func(n *v1alpha1.KeaSubnet) { delete(n.Annotations, paused) }) }
+}
+
+// TestRestoreFetchesLeases checks that a primary which synchronized before its subnet was restored
+// does not assign an address that the standby has leased meanwhile.
+func TestRestoreFetchesLeases(t *testing.T) {
+	t.Parallel()
+	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
+		relay, named := testenv.NewRelay(t, 2), testenv.DefaultSubnet()
+		named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
+		var options [2]testenv.KeaOptions
+		for i := range options {
+			options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, PersistLeases: true, WaitsForPartner: true}
+			relay.Configure(i, &options[i])
+		}
+		p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
+		primary, err := url.Parse(p.kea1.URL)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var cut atomic.Bool
+		proxy := httputil.NewSingleHostReverseProxy(primary)
+		proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }
+		link := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if cut.Load() {
+				panic(http.ErrAbortHandler)
+			}
+			proxy.ServeHTTP(w, r)
+		}))
+		t.Cleanup(link.Close)
+		edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Servers[0].URL = link.URL })
+		p.await(p.config(), allServe)
+		n := p.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+		p.await(n, replicated...)
+		p.kea2.awaitState(testenv.HotStandby)
+
+		resume := p.forgetSubnet(n, fromStatus)
+		cut.Store(true)
+		p.kea1.Stop()
+		standby := *p.fixture
+		standby.kea = p.kea2.Kea
+		standby.command("ha-maintenance-start", nil) // The standby takes over from a partner that does not answer.
+		first := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
+		p.kea1.Start(t)
+		p.kea1.awaitState(testenv.HotStandby)
+		p.kea2.awaitState(testenv.HotStandby)
+		cut.Store(false)
+		resume()
+
+		if second := awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"); second == first {
+			t.Fatalf("two devices have %s", first)
+		}
+		testenv.Eventually(t, "the first device to renew", func(context.Context) error { return relay.Renew(macOf(1), first, time.Second) })
+		p.await(n, replicated...)
+		p.checkHA()
+	})
+}
+
+// TestLeasesLostAtRestart checks that the warning appears while a restart deletes the subnet's leases,
+// and that persisting the subnet keeps them.
+func TestLeasesLostAtRestart(t *testing.T) {
+	t.Parallel()
+	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{PersistLeases: true, Extra: object{"sanity-checks": object{"lease-checks": "fix-del"}}}
+	relay.Configure(0, &o)
+	fx := newFixture(t, o)
+	n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+	fx.await(n, isReady, warned(v1alpha1.ReasonLeasesLostAtRestart, "ConfigWrite"))
+	leased := awaitLeaseIn(t, relay, macOf(1), "10.64.3.1")
+	fx.kea.Restart(t)
+	equal(t, "the second device's address", awaitLeaseIn(t, relay, macOf(2), "10.64.3.1"), leased)
+
+	edit(fx, fx.config(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.Hosts.Persist = v1alpha1.HostPersistenceConfigWrite })
+	fx.await(n, isReady, is{Type: v1alpha1.TypePersisted, Status: corev1.ConditionTrue})
+	fx.checkSubnetQuiet(n)
+	checkNoWarning(t, n)
+	fx.kea.Restart(t)
+	if got := awaitLeaseIn(t, relay, macOf(3), "10.64.3.1"); got == leased {
+		t.Errorf("two devices have %s", got)
+	}
+}
+
+// TestRestoreOutsideNetwork checks that a subnet whose shared network was renamed does not attract
+// the clients of the network's relay.
+func TestRestoreOutsideNetwork(t *testing.T) {
+	t.Parallel()
+	forRestoreBy(t, func(t *testing.T, fromStatus bool) {
+		relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{
+			Subnets: []testenv.Subnet{
+				{ID: 5, Prefix: "10.5.0.0/24", Pools: []string{"10.5.0.100 - 10.5.0.110"}, SharedNetwork: "floor"},
+				{ID: 6, Prefix: "10.6.0.0/24", Pools: []string{"10.6.0.100 - 10.6.0.110"}, SharedNetwork: "floor"},
+			},
+			SharedNetworks: map[string]map[string]any{"floor": {"relay": object{"ip-addresses": []string{"127.0.0.1"}}}},
+		}
+		relay.Configure(0, &o)
+		fx := newFixture(t, o)
+		n := fx.createdSubnet("web", subnetParams{Subnet: "10.5.0.0/24"})
+		fx.await(n, replicated...)
+		equal(t, "the number of relays that Kea copied", len(fx.inKea(n).RelayAddresses), 1)
+
+		resume := fx.forgetSubnet(n, fromStatus)
+		file, err := os.ReadFile(fx.kea.Config)
+		for old, replacement := range map[string]string{`"floor"`: `"hall"`, `"id": 5`: `"id": 7`, "10.5.0.": "10.7.0."} {
+			file = bytes.ReplaceAll(file, []byte(old), []byte(replacement))
+		}
+		if err := errors.Join(err, os.WriteFile(fx.kea.Config, file, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		fx.kea.Restart(t)
+		resume()
+		awaitSubnet(t, fx.at, 5, true)
+		restored := fx.inKea(n)
+		equal(t, "the number of restored relays", len(restored.RelayAddresses), 0)
+		equal(t, "the address of the subnet's own client", awaitLeaseIn(t, relay, macOf(1), "10.5.0.1"), addr("10.5.0.100"))
+		// Without an address in the subnet selection option, Kea selects the subnet by the relay.
+		if got := awaitLeaseIn(t, relay, macOf(2), "0.0.0.0"); restored.Prefix.Contains(got) {
+			t.Errorf("a client of the shared network got %s", got)
+		}
+		fx.await(n, replicated...)
+		fx.checkSubnetQuiet(n)
+	})
+}
+
+// TestDeleteSubnetWithHeldReservation checks that a held reservation is deleted with its subnet.
+func TestDeleteSubnetWithHeldReservation(t *testing.T) {
+	t.Parallel()
+	for _, target := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+		t.Run(string(target), func(t *testing.T) {
+			t.Parallel()
+			relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+			if target == kea.TargetDatabase {
+				o.Postgres = postgres(t)
+			}
+			relay.Configure(0, &o)
+			fx := newFixture(t, o)
+			n := fx.createdSubnet("web", subnetParams{Pools: poolIn("10.64.3")})
+			fx.await(n, isReady)
+			owner, _ := ownership.MarkOf(fx.inKea(n).UserContext)
+			owner.Resource = fx.namespace + "/deleted"
+			marker := ownership.WithHold(ownership.WithMark(nil, owner, nil), ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)})
+			held := kea.Reservation{SubnetID: networkID, Identifier: kea.HWAddress(mac), IPAddress: addr("10.64.3.10"), UserContext: marker}
+			if err := fx.at.AddReservation(t.Context(), target, held); err != nil {
+				t.Fatal(err)
+			}
+			fx.delete(n)
+			fx.awaitGone(n)
+			if r, err := fx.at.Reservation(t.Context(), kea.TargetDatabase, networkID, held.Identifier); err == nil {
+				t.Errorf("the database still has %+v", r)
+			}
+			fx.await(fx.createdSubnet("again", subnetParams{Pools: poolIn("10.64.3")}), isReady)
+			equal(t, "another device's address", awaitLeaseIn(t, relay, other, "10.64.3.1"), addr("10.64.3.100"))
+		})
+	}
+}

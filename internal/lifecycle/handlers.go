@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
@@ -34,13 +35,12 @@ type eventHandler struct {
 // come from the provider and would defeat the backoff.
 var enqueues = resource.DesiredStateChanged()
 
-// concerns accepts updates that affect the resource itself, or other resources with the same
-// external key.
+// concerns accepts updates that affect the resource itself, or other resources that wait for it.
 func (h *eventHandler) concerns() predicate.Predicate {
 	return predicate.Or(enqueues, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(Resource)
 		now, isNow := e.ObjectNew.(Resource)
-		return ok && isNow && h.kind.yields(before, now)
+		return ok && isNow && (h.kind.yields(before, now) || len(h.kind.released(before, now)) > 0)
 	}})
 }
 
@@ -66,6 +66,7 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 	if r, ok := e.Object.(Resource); ok {
 		h.forget(r)
 		h.enqueueRivals(r)
+		h.enqueueSharing(r, h.kind.published(r)...)
 	}
 	h.EnqueueRequestForObject.Delete(ctx, e, q)
 }
@@ -80,21 +81,37 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 		if h.kind.yields(before, now) {
 			h.enqueueRivals(before)
 		}
+		h.enqueueSharing(before, h.kind.released(before, now)...)
 	}
 	if enqueues.Update(e) {
 		h.EnqueueRequestForObject.Update(ctx, e, q)
 	}
 }
 
-// enqueueRivals enqueues all resources that have the same external key as the given resource,
-// whichever provider configuration they use to reach its servers.
+// released returns the topics that a resource no longer publishes for its former servers after an update.
+func (k kind) released(before, now Resource) []mirror.Topic {
+	if connection.RefOf(before) != connection.RefOf(now) {
+		return k.published(before)
+	}
+	kept := k.published(now)
+	return slices.DeleteFunc(k.published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })
+}
+
+// enqueueRivals enqueues all resources that have the same external key as the given resource.
 func (h *eventHandler) enqueueRivals(r Resource) {
-	externalKey := h.kind.externalKey(r)
-	if externalKey == "" {
+	if externalKey := h.kind.externalKey(r); externalKey != "" {
+		h.enqueueSharing(r, externalKey)
+	}
+}
+
+// enqueueSharing enqueues the resources that depend on topics, whichever provider configuration they
+// use to reach the servers of the given resource.
+func (h *eventHandler) enqueueSharing(r Resource, topics ...mirror.Topic) {
+	if len(topics) == 0 {
 		return
 	}
 	for _, ref := range h.sets.Sharing(connection.RefOf(r)) {
-		h.enqueuer.notify(ref, mirror.TopicsChanged(externalKey))
+		h.enqueuer.notify(ref, mirror.TopicsChanged(topics...))
 	}
 }
 

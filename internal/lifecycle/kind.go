@@ -62,6 +62,9 @@ type Kind[T Resource] struct {
 
 	// Allows reports whether an entry of spec.access applies to the kind. By default, all do.
 	Allows func(v1alpha1.Access) bool
+	// Published returns the topics of the values in a resource's status that other resources must not
+	// take. The resources that depend on such a topic are enqueued when the value is released.
+	Published func(T) []mirror.Topic
 	// Expect prepares the first reconcile of a new resource. It reports whether it started a lookup
 	// in Kea whose result enqueues the resource.
 	Expect func(T, Scope) bool
@@ -108,6 +111,7 @@ type kind struct {
 	creationState func(Resource) CreationState
 	isBlocked     func(xpv2.ConditionReason) bool
 	allows        func(v1alpha1.Access) bool
+	published     func(Resource) []mirror.Topic
 	expect        func(Resource, Scope) bool
 	forget        func(Resource, *servers.Set)
 	pause         func(Resource, *servers.Set)
@@ -123,10 +127,14 @@ func (k Kind[T]) untyped() kind {
 		creationState: func(r Resource) CreationState { return k.CreationState(r.(T)) },
 		isBlocked:     k.IsBlocked,
 		allows:        k.Allows,
+		published:     func(Resource) []mirror.Topic { return nil },
 		expect:        func(Resource, Scope) bool { return false },
 		forget:        func(Resource, *servers.Set) {},
 		pause:         func(Resource, *servers.Set) {},
 		count:         func([]Resource) {},
+	}
+	if k.Published != nil {
+		out.published = func(r Resource) []mirror.Topic { return k.Published(r.(T)) }
 	}
 	if k.Expect != nil {
 		out.expect = func(r Resource, s Scope) bool { return k.Expect(r.(T), s) }

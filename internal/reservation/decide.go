@@ -65,6 +65,7 @@ var checks = []func(*situation) *finding{
 	checkContested,
 	checkAwaitingLease,
 	checkConflict,
+	checkPublished,
 	checkHarm,
 	checkOpaque,
 	checkSharedRow,
@@ -221,11 +222,37 @@ func checkConflict(s *situation) *finding {
 	return nil
 }
 
+// checkPublished finds an address that another resource has published and that Kea lacks, for example
+// after a restart. It ignores an address that the device already has or that this resource has also
+// published. Otherwise two resources could wait for each other.
+func checkPublished(s *situation) *finding {
+	for _, a := range s.addresses {
+		if s.desired.PublishedBy == nil || s.hasAddress(a) {
+			continue
+		}
+		for _, server := range s.servers {
+			other := s.owner
+			if other.Resource = s.desired.PublishedBy(server.primary.Subnet, a); other.Resource != "" {
+				return &finding{state: AddressConflict, steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in the status of %s: %s",
+					a, other.NameFor(s.owner, "KeaReservation"), s.desired.text(moveRemedy))}
+			}
+		}
+	}
+	return nil
+}
+
+// hasAddress reports whether the device has an address on a reachable server or in the resource's status.
+func (s *situation) hasAddress(a netip.Addr) bool {
+	last := s.desired.LastObserved
+	return last != nil && last.HasAddress(a) || slices.ContainsFunc(s.views, func(v View) bool { return v.Host != nil && v.Host.HasAddress(a) })
+}
+
+const moveRemedy = "choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address"
+
 // conflictRemedy returns the remedy for an address that another host has.
 func conflictRemedy(holder *kea.Reservation, me ownership.Owner) string {
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
-		return "choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
-			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
+		return moveRemedy + "; to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
 	}
 	return "choose another spec.forProvider.ipAddress, or remove that reservation"
 }

@@ -60,6 +60,9 @@ type Desired struct {
 	Published     netip.Addr
 	MorePublished []netip.Addr
 	MayWithdraw   bool
+	// PublishedBy returns the resource of another device that has published an address of a subnet, as
+	// "namespace/name", or "". PublishedBy may be nil.
+	PublishedBy func(kea.Subnet, netip.Addr) string
 
 	// Texts contains the text fields, keyed by the names of kea.TextField.
 	Texts map[string]*string

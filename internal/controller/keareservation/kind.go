@@ -46,6 +46,7 @@ func (s *shared[T]) kind() lifecycle.Kind[T] {
 			return &connector[T]{shared: s, openScope: openScope, recorder: recorder}
 		},
 		SetExternalName: func(mg T) error { return setExternalName(mg) },
+		Published:       func(mg T) []mirror.Topic { return publishedBy(mg) },
 		Expect: func(mg T, scope lifecycle.Scope) bool {
 			desired, err := desiredInScope(mg, scope)
 			return err == nil && convert.SpecOf(mg).IPAddress == "" && apply.Expect(scope.Servers, desired)

@@ -148,11 +148,9 @@ func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
 		return true
 	}
 	if o.State == reservation.SubnetNotFound {
-		// After a restart of Kea, the subnet may be restored a moment later. The spec is sufficient to
-		// restore the reservation then if Kea has accepted the spec and it names every field.
-		last := lastObservedOf(mg)
-		desired, _ := convert.DesiredReservation(mg)
-		return last != nil && (acceptedOf(mg) == nil || desired.Omits(*last))
+		// After a restart of Kea, the subnet may be restored a moment later. Only the status keeps other
+		// resources from taking the address then.
+		return lastObservedOf(mg) != nil
 	}
 	return o.State == reservation.Pending || len(o.Steps) > 0
 }

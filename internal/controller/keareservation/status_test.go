@@ -448,9 +448,9 @@ func TestRemedyOfMachine(t *testing.T) {
 	}
 }
 
-// The status keeps a lost reservation while its subnet is missing, if the spec cannot replace it.
+// The status keeps a lost reservation while its subnet is missing, so that no other resource takes the address.
 func TestStatusKeepsLastGood(t *testing.T) {
-	for state, want := range map[reservation.State]string{reservation.Refused: ip50.String(), reservation.Reserved: ""} {
+	for state, want := range map[reservation.State]string{reservation.Refused: ip50.String(), reservation.Reserved: ip50.String()} {
 		mg := wanted(policies("*"))
 		setStatus(mg, seen(state, func(o *apply.Observation) {
 			o.Observed, o.Servers = observed(ip50), []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}

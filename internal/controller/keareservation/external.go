@@ -47,6 +47,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, err
 	}
 	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
+	desired.PublishedBy = c.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
 		desired.Allocation.Named = c.namedByAnother(mg, scope)
 	}

@@ -24,9 +24,9 @@ type lastKnown struct {
 	// without a marker. It is false if the resource was never Ready or observed another owner's
 	// reservation.
 	reserved bool
-	// drifts means that a difference in Kea is drift and is repaired, even after a failed repair or an
-	// address conflict. Otherwise, changing the address of an existing reservation requires the adopt
-	// annotation.
+	// drifts means that a difference in Kea is drift and is repaired, even after a failed repair, a
+	// refusal or an address conflict. Otherwise, changing the address of an existing reservation requires
+	// the adopt annotation.
 	drifts bool
 	// noAddress means that Kea held a reservation without an address for the resource.
 	noAddress bool
@@ -47,7 +47,7 @@ func lastKnownOf(mg lifecycle.Resource) lastKnown {
 		createFailed: mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse && !meta.GetExternalCreatePending(mg).IsZero(),
 	}
 	switch ready.Reason {
-	case xpv2.ReasonUnavailable, v1alpha1.ReasonAddressConflict, v1alpha1.ReasonIgnoredByKea, v1alpha1.ReasonWouldLoseAddress:
+	case xpv2.ReasonUnavailable, v1alpha1.ReasonAddressConflict, v1alpha1.ReasonRefused, v1alpha1.ReasonIgnoredByKea, v1alpha1.ReasonWouldLoseAddress:
 		out.drifts = p.IPAddress != ""
 	default:
 		out.drifts = out.reserved

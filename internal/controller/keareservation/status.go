@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
@@ -111,15 +112,15 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 		}
 	}
 	switch {
-	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
-		convert.SetReservationStatus(&out, o.Observed)
-	case o.Observed == nil && awaitsRestore(mg, o):
+	case o.Observed == nil && awaitsRestore(mg, o), wasReloaded(mg, o):
 		found := out
 		out = last
 		out.SubnetID, out.Subnet, out.Servers = found.SubnetID, found.Subnet, nil
 		if acceptedOf(mg) != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
+	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
+		convert.SetReservationStatus(&out, o.Observed)
 	}
 	out.Lease, out.LeaseDUID = leaseOf(last.Lease, o.Lease, now), ""
 	if o.Lease != nil {
@@ -153,6 +154,19 @@ func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
 		return lastObservedOf(mg) != nil
 	}
 	return o.State == reservation.Pending || len(o.Steps) > 0
+}
+
+// wasReloaded reports whether the status must keep the last good reservation, because Kea has an
+// unmarked reservation again and may not accept the spec.
+func wasReloaded(mg lifecycle.Resource, o apply.Observation) bool {
+	if o.Observed == nil || len(o.Steps) == 0 || !lastKnownOf(mg).drifts || !lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
+		return false
+	}
+	_, marked := ownership.OwnerOf(o.Observed)
+	inKea := o.Observed.Addresses()
+	// A resource that becomes Ready must show the addresses that Kea has.
+	readyWithOthers := o.State == reservation.Pending && acceptsAddresses(mg, inKea) && !slices.Equal(inKea, convert.StatusOf(mg).Addresses())
+	return !marked && !readyWithOthers && acceptedOf(mg) == nil
 }
 
 // lastSeen returns the states of the servers. For a server that has been down since the provider

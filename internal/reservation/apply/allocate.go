@@ -145,7 +145,7 @@ func hookMissing(server, hook, what string) reservation.Offer {
 func (e *executor) awaitedServer(v views) string {
 	for _, s := range v.servers {
 		lacksSubnet := slices.ContainsFunc(v.stores, func(store reservation.View) bool { return store.Server == s.Name && !store.SubnetFound })
-		if v.errs[s.Name] != nil && !lacksSubnet && !e.set.IsShared() && !isTakenOver(s, v) {
+		if v.errs[s.Name] != nil && !lacksSubnet && !e.set.IsShared() && !isTakenOver(s, v) && !isBackup(s, v) {
 			return s.Name
 		}
 	}
@@ -162,4 +162,25 @@ func isTakenOver(down *servers.Server, v views) bool {
 	return slices.ContainsFunc(v.servers, func(s *servers.Server) bool {
 		return v.errs[s.Name] == nil && slices.ContainsFunc(s.HA(), isPeer)
 	})
+}
+
+// isBackup reports whether an unreachable server has the role backup, and so serves no clients.
+// status-get does not list backup servers. A server that has not answered since the provider started
+// therefore counts as a backup if the reachable servers account for all active roles.
+func isBackup(down *servers.Server, v views) bool {
+	isActive := func(r kea.HAStatus) bool { return r.Role != "backup" }
+	if own := down.HA(); len(own) > 0 || !slices.Contains(v.unread, down.Name) {
+		return len(own) > 0 && !slices.ContainsFunc(own, isActive)
+	}
+	var reachable []kea.HAStatus
+	for _, s := range v.servers {
+		if v.errs[s.Name] == nil {
+			reachable = append(reachable, s.HA()...)
+		}
+	}
+	lacksPartner := func(r kea.HAStatus) bool {
+		return isActive(r) && r.Mode != "passive-backup" &&
+			!slices.ContainsFunc(reachable, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
+	}
+	return slices.ContainsFunc(reachable, isActive) && !slices.ContainsFunc(reachable, lacksPartner)
 }

@@ -98,6 +98,9 @@ func (fx *fixture) play(h history) string {
 	if wrong := fx.live(h); wrong != "" {
 		return wrong
 	}
+	if wrong := fx.checkClients(); wrong != "" {
+		return wrong
+	}
 	if wrong := fx.correctRefused(); wrong != "" {
 		return "after the correction of the refused KeaSubnets: " + wrong
 	}
@@ -141,7 +144,14 @@ func (fx *fixture) correctRefused() string {
 // live runs a history and waits for the recovery. It returns the violated checks.
 func (fx *fixture) live(h history) (wrong string) {
 	ctx, cancel := context.WithCancel(fx.t.Context())
-	watched := make(chan error, len(fx.keas)+1)
+	watched := make(chan error, len(fx.keas)+2)
+	go func() {
+		if !slices.ContainsFunc(h, func(s step) bool { return s.verb == "contend" }) {
+			watched <- nil // The lists would distort the soak test.
+			return
+		}
+		watched <- fx.watchOwners(ctx)
+	}()
 	go func() { watched <- fx.watchRanges(ctx) }()
 	for _, s := range fx.keas {
 		go func() { watched <- s.watchSubnetIDs(ctx) }()

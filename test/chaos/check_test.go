@@ -30,7 +30,7 @@ type pinned struct {
 	subnetID     uint32
 	addresses    []netip.Addr
 	hostname     string
-	state        string // the state of a resource without addresses
+	state        string // the state of a resource that is not Ready
 }
 
 // pinned returns the expected reservations of all devices in a family.
@@ -51,7 +51,9 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 		for _, n := range r.addresses {
 			p.addresses = append(p.addresses, addressIn(family, n))
 		}
-		if r.rangeFirst != 0 {
+		if f.waits(r) {
+			p.state = string(v1alpha1.ReasonAddressConflict)
+		} else if r.rangeFirst != 0 {
 			p.addresses, p.state = l.allocation(f, name)
 		} else if r.addresses == nil {
 			p.addresses, p.state = f.leasedTo(family, r.id)
@@ -147,7 +149,7 @@ func (s *server) wanted(all []pinned) []string {
 	out := slices.Clone(s.foreign)
 	for _, p := range all {
 		// A hostname is written even before the device has an address.
-		if p.config == s.config && (p.addresses != nil || p.hostname != "") {
+		if p.config == s.config && (p.addresses != nil && p.state == "" || p.hostname != "") {
 			out = append(out, fmt.Sprintf("%s %d %s %s ours", p.id.identifier(), p.subnetID, p.addresses, p.hostname))
 		}
 	}
@@ -238,7 +240,7 @@ func describeResource(r resource.ModernManaged, device string, inSpec ...string)
 func readiness(r resource.Conditioned, wanted ...xpv2.ConditionType) string {
 	for _, t := range wanted {
 		if c := r.GetCondition(t); c.Status != corev1.ConditionTrue {
-			if t == xpv2.TypeReady && (c.Reason == v1alpha1.ReasonAwaitingLease || c.Reason == v1alpha1.ReasonNoFreeAddress) {
+			if t == xpv2.TypeReady && slices.Contains([]xpv2.ConditionReason{v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAddressConflict}, c.Reason) {
 				return string(c.Reason)
 			}
 			return fmt.Sprintf("%s %s %s: %s", t, c.Status, c.Reason, c.Message)

@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"fmt"
+	"maps"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -70,6 +71,7 @@ type fixture struct {
 	webhook *webhook
 	targets map[string]target
 	links   map[string]*link
+	relays  map[string]*testenv.Relay // for DHCPv4, by provider configuration
 	fleet   fleet
 	ledger  *ledger
 }
@@ -171,22 +173,33 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 // startKeas starts the databases and the Kea servers. kea3 and kea3v6 share one database.
 func (fx *fixture) startKeas() {
 	fx.t.Helper()
+	fx.relays = map[string]*testenv.Relay{}
+	for _, config := range configs {
+		fx.relays[config] = testenv.NewRelay(fx.t, len(serversOf[config]))
+	}
+	relayed := func(o testenv.KeaOptions, config string, n int) testenv.KeaOptions {
+		if !o.DHCPv6 {
+			o.Extra = maps.Clone(o.Extra)
+			fx.relays[config].Configure(n, &o)
+		}
+		return o
+	}
 	postgres := testenv.StartPostgres(fx.t)
 	fx.targets["postgres"] = &database{t: fx.t, begin: postgres.Start, end: postgres.Stop}
 	for _, family := range families {
 		o, suffix := keaOptions(family), map[kea.Family]string{kea.DHCPv6: "v6"}[family]
-		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, o, o, func(from, to, address string) string {
+		pair := testenv.StartKeaPairBy(fx.t, testenv.HotStandby, relayed(o, pairConfig, 0), relayed(o, pairConfig, 1), func(from, to, address string) string {
 			return fx.link(from+suffix+"-"+to+suffix, address).address()
 		})
 		fx.addServer(&server{Kea: pair[0], name: "kea1" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		fx.addServer(&server{Kea: pair[1], name: "kea2" + suffix, family: family, config: pairConfig, store: kea.TargetMemory})
 		o.Postgres, o.Extra["hosts-database"] = postgres, postgres.HostsDatabase(survives)
-		fx.addServer(&server{Kea: testenv.StartKea(fx.t, o), name: "kea3" + suffix, family: family, config: postgresConfig, store: kea.TargetDatabase})
+		fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, postgresConfig, 0)), name: "kea3" + suffix, family: family, config: postgresConfig, store: kea.TargetDatabase})
 	}
 	maria, o := testenv.StartMariaDB(fx.t), keaOptions(kea.DHCPv4)
 	fx.targets["mysql"] = &mysql{database{t: fx.t, begin: maria.Start, end: maria.Kill}, maria}
 	o.MariaDB, o.Extra["hosts-database"] = maria, maria.HostsDatabase(survives)
-	fx.addServer(&server{Kea: testenv.StartKea(fx.t, o), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase})
+	fx.addServer(&server{Kea: testenv.StartKea(fx.t, relayed(o, mysqlConfig, 0)), name: "kea4", config: mysqlConfig, store: kea.TargetDatabase})
 }
 
 // addServer makes a running Kea server a target of faults and checks.

@@ -48,6 +48,9 @@ type reserved struct {
 	addresses  []int
 	rangeFirst int
 	hostname   string
+	// owner is the resource whose address this resource names. The planner sets contended on the owner.
+	owner     string
+	contended bool
 }
 
 // object returns an empty resource of the right kind.

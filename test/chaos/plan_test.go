@@ -36,6 +36,7 @@ type shape struct {
 	faults       []fault       // the faults to choose from
 	subnetChange time.Duration // the mean time between two steps on KeaSubnets; 0 for no KeaSubnets
 	rangeChange  time.Duration // the mean time between two steps in address ranges; 0 for no allocation
+	contends     bool          // whether resources name the addresses of others
 	moves        bool          // whether namespaces move to other servers
 }
 
@@ -45,7 +46,7 @@ type shape struct {
 func round(n int) shape {
 	return shape{
 		first: firstDevice + n%rounds*numbersPerRound, fleet: 20, start: time.Second, length: roundLength,
-		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true,
+		change: 500 * time.Millisecond, fault: 2 * time.Second, faults: allFaults(), moves: true, contends: true,
 		subnetChange: time.Second, rangeChange: 500 * time.Millisecond,
 	}
 }
@@ -120,6 +121,8 @@ func (p *planner) change(at time.Duration, of shape) {
 		p.disturb(at, name)
 	case n < 14 && of.moves:
 		p.move(at, pick(p, namespaces))
+	case n < 17 && of.contends && p.fleet.reservations[name] != nil:
+		p.contend(at, name)
 	default:
 		p.edit(at, name)
 	}

@@ -31,6 +31,7 @@ func init() { // A variable initializer would be an initialization cycle.
 		"move":      {2, false, (*fixture).move},
 		"reserve":   {4, false, (*fixture).createReservation},
 		"reserve6":  {4, false, (*fixture).createReservation6},
+		"contend":   {3, false, (*fixture).contend},
 		"readdress": {2, false, (*fixture).setAddress},
 		"hostname":  {2, false, (*fixture).setHostname},
 		"delete":    {1, false, (*fixture).deleteObject},

@@ -63,6 +63,7 @@ func contractConfiguration(t *testing.T, st stand) {
 	}
 	ip, prefix := netip.MustParseAddr, netip.MustParsePrefix
 	pools := []kea.Pool{{First: ip("10.123.0.64"), Last: ip("10.123.0.79")}, {First: ip("10.123.0.100"), Last: ip("10.123.0.200")}}
+	members := map[string][]uint32{"shared": {subnetB}}
 
 	// TestInheritedValues, TestOutlines and TestDoctorControlSockets cover these members.
 	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools", "SubnetDigests",
@@ -71,6 +72,7 @@ func contractConfiguration(t *testing.T, st stand) {
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{
 		HostDatabases: databases, Identifiers: []string{"hw-address", "duid", "circuit-id", "client-id"}, AddressesUnique: true,
+		NetworkMembers: members,
 		Subnets: map[uint32]kea.SubnetPolicy{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsInSubnet: true},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsInSubnet: true},
@@ -88,7 +90,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		"option-data": [{"code": 230, "csv-format": false, "data": ""}]}}`), 0)
 	hidden := option("vendor-encapsulated-options", 43, false, "")
 	want = kea.Configuration{
-		HostDatabases: databases, Identifiers: []string{"hw-address", "flex-id"},
+		HostDatabases: databases, Identifiers: []string{"hw-address", "flex-id"}, NetworkMembers: members,
 		Subnets: map[uint32]kea.SubnetPolicy{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsGlobal: true, ReservationsInSubnet: true, ReservationsOutOfPool: true, Pools: pools},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsOutOfPool: true},

@@ -131,7 +131,7 @@ func FuzzSubnets(f *testing.F) {
 		if class(err1) != class(err2) {
 			t.Errorf("got %v and %v", err1, err2)
 		}
-		membership := cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses"), cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork")}
+		membership := cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "NetworkClasses", "NetworkMembers"), cmpopts.IgnoreFields(kea.Outline{}, "SharedNetwork")}
 		if diff := cmp.Diff(alone, shared, compare, membership); err1 == nil && diff != "" {
 			t.Errorf("-alone +shared:\n%s", diff)
 		}

@@ -119,6 +119,7 @@ func TestDecideHonored(t *testing.T) {
 }
 
 func TestDecideOccupant(t *testing.T) {
+	const untilLeaseEnds = " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host and send lease4-del to every server"
 	t.Parallel()
 	occupied := func(l kea.Lease) func(*reservation.View) {
 		return func(v *reservation.View) { v.Occupants = []kea.Lease{l} }
@@ -131,19 +132,19 @@ func TestDecideOccupant(t *testing.T) {
 			reason:  "The note says which device has the address for now.",
 			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79: this device gets a different address until that lease expires"),
+			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device gets a different address" + untilLeaseEnds),
 		},
 		"NoHardwareAddress": {
 			reason:  "A lease need not say whose it is.",
-			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50)}))},
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 is leased to another device: this device gets a different address until that lease expires"),
+			want:    reserved("10.123.0.50 is leased to another device, so this device gets a different address" + untilLeaseEnds),
 		},
 		"Declined": {
 			reason:  "A declined address is not offered for a while.",
-			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined}))},
+			views:   []reservation.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined, CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
-			want:    reserved("10.123.0.50 was declined by a client that found the address in use; Kea offers the address again when the declined lease expires"),
+			want:    reserved("10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds),
 		},
 		"OtherAddress": {
 			reason:  "A lease of another address looked up says nothing.",

@@ -56,6 +56,7 @@ type stands struct {
 }
 
 func TestSetStatus(t *testing.T) {
+	const untilLeaseEnds = " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host and send lease4-del to every server"
 	type want struct {
 		Ready, LeaseConfirmed, Replicated stands
 	}
@@ -135,7 +136,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99: this device gets a different address until that lease expires"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "10.123.0.50 is leased to 00:02:12:34:56:99, so this device gets a different address" + untilLeaseEnds},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -149,7 +150,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99: this device gets a different address until that lease expires"},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonAddressInUse, "the device has 10.123.0.51; 10.123.0.50 is leased to 00:02:12:34:56:99, so this device gets a different address" + untilLeaseEnds},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},
@@ -163,7 +164,7 @@ func TestSetStatus(t *testing.T) {
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
-				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined by a client that found the address in use; Kea offers the address again when the declined lease expires"},
+				stands{corev1.ConditionUnknown, v1alpha1.ReasonAddressDeclined, "10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds},
 				stands{corev1.ConditionTrue, v1alpha1.ReasonOnEveryServer, ""},
 			},
 		},

@@ -38,6 +38,15 @@ func poolOfThree() testenv.KeaOptions {
 	}
 }
 
+// relayedSite starts a Kea with a relay for the cluster, and creates no provider configuration.
+func (c *cluster) relayedSite(o testenv.KeaOptions) relayedSite {
+	relay := testenv.NewRelay(c.t, 1)
+	relay.Configure(0, &o)
+	s := relayedSite{c.newFixture(c.t, testenv.StartKea(c.t, o)), relay}
+	s.look(s.kea, "", "")
+	return s
+}
+
 // prune deletes resources and waits until they are gone.
 func (fx *fixture) prune(rs ...*v1alpha1.KeaReservation) {
 	fx.t.Helper()
@@ -85,11 +94,8 @@ func TestUndoPrune(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}
-	relay.Configure(0, &o)
-	s := relayedSite{c.newFixture(t, testenv.StartKea(t, o)), relay}
-	s.look(s.kea, "", "")
-	config := s.config()
+	s := c.relayedSite(testenv.KeaOptions{})
+	relay, config := s.relay, s.config()
 	releasing(time.Hour, true)(config)
 	s.create(config)
 
@@ -119,6 +125,65 @@ func TestUndoPrune(t *testing.T) {
 		s.awaitAddress(r, before[rs[i].Name])
 		s.awaitHold(i+1, false)
 		equal(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
+	}
+}
+
+// Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
+func TestUndoCRDDeletion(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	s := c.relayedSite(testenv.KeaOptions{})
+	config := s.config()
+	releasing(time.Hour, true)(config)
+	s.create(config)
+	address := awaitLease(t, s.relay, macOf(1))
+	s.awaitAddress(s.apply(1, params{}), address)
+
+	c.uninstall(keaReservations)
+	s.awaitHold(1, true)
+	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
+		t.Errorf("the renewal during the delay: %v", err)
+	}
+	s.command("lease4-del", object{"ip-address": address})
+
+	c.install(keaReservations)
+	s.awaitAddress(s.apply(1, params{}), address)
+	s.awaitHold(1, false)
+	equal(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
+}
+
+// A provider that is killed during a release leaves the rest of it to its successor.
+func TestProviderDiesDuringRelease(t *testing.T) {
+	t.Parallel()
+	c := newEmptyCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.start("--leader-election=false")
+	s := c.relayedSite(poolOfThree())
+	proxy, config := newInterceptor(t, s.kea), s.config()
+	releasing(time.Second, true)(config)
+	config.Spec.Servers[0].URL = proxy.URL
+	s.create(config)
+
+	for i, command := range []string{"lease4-update", "reservation-del"} {
+		n := i + 1
+		address, r := awaitLease(t, s.relay, macOf(n)), s.apply(n, params{})
+		s.awaitAddress(r, address)
+		running, killed := c.provider, make(chan struct{})
+		proxy.before(command, macOf(n), func() bool {
+			running.kill()
+			close(killed)
+			return false
+		})
+		s.delete(r)
+		select {
+		case <-killed:
+		case <-time.After(testenv.Patience):
+			t.Fatalf("the provider sent no %s", command)
+		}
+		c.start("--leader-election=false")
+		awaitReleased(t, s.at, 1, n)
+		equal(t, "the lease is active after a death before "+command, isLeased(t, s.at, address), false)
 	}
 }
 

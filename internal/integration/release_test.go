@@ -128,6 +128,24 @@ func TestUndoPrune(t *testing.T) {
 	}
 }
 
+// A restart loads the file's version of an adopted reservation, which has no hold and another address.
+func TestHoldOfReservationFromFile(t *testing.T) {
+	t.Parallel()
+	o := subnetWithID(1)
+	o.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(1), "ip-address": addressOf(40), "boot-file-name": "file.pxe"}}
+	s := newRelayedSite(t, o, releasing(time.Hour, false))
+	r := s.apply(1, params{})
+	s.awaitAddress(r, addressOf(40))
+	edit(s.fixture, r, withAddress(addressOf(50)))
+	s.awaitAddress(r, addressOf(50))
+	s.prune(r)
+
+	s.kea.Restart(t)
+	s.awaitHold(1, true)
+	s.awaitOffer(macOf(1), addressOf(50), "file.pxe")
+	s.awaitAddress(s.apply(1, params{}), addressOf(50))
+}
+
 // Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
 func TestUndoCRDDeletion(t *testing.T) {
 	t.Parallel()
@@ -257,6 +275,18 @@ func TestHeldAddressIsWanted(t *testing.T) {
 	t.Log("A new network card in the same namespace gets the address at once.")
 	s.await(s.apply(1023, params{IPAddress: address}), isReady)
 	s.awaitOffer(macOf(1023), address, "")
+
+	t.Log("The remedy for another namespace works: the adopt annotation takes a held reservation over.")
+	s.prune(s.created(s.reservation("vm1024", params{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
+	r := other.reservation("vm1024", params{HWAddress: macOf(1024)})
+	r.Spec.ProviderConfigReference.Name = s.namespace
+	other.create(r)
+	other.await(r, notReady(v1alpha1.ReasonOwnedByAnother, "wait until then; to take over")...)
+	edit(other.fixture, r, func(r *v1alpha1.KeaReservation) {
+		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
+	})
+	other.awaitAddress(r, addressOf(24))
+	s.awaitHold(1024, false)
 }
 
 func TestFullRangeReleasesOldest(t *testing.T) {

@@ -143,6 +143,12 @@ func (s *Snapshot) Count(place kea.Target) int {
 // Lists reports whether a host of a place has been added.
 func (s *Snapshot) Lists(place kea.Target, k Key) bool { return s.hosts[place].byKey[k] != nil }
 
+// ListsWithoutHold reports whether a host of a place has been added, and has no hold.
+func (s *Snapshot) ListsWithoutHold(place kea.Target, k Key) bool {
+	e := s.hosts[place].byKey[k]
+	return e != nil && e.hold == nil
+}
+
 // Repeated returns how many of the added hosts were already in the snapshot. A host that is updated
 // during the snapshot is seen twice; a listing that goes in a circle repeats all hosts.
 func (s *Snapshot) Repeated() int {

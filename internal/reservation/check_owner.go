@@ -39,6 +39,10 @@ func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict owne
 	f := &finding{state: OwnedByAnother, server: server.name()}
 	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation")+heldUntil(r))
 	switch verdict {
+	case ownership.OwnedByAnother:
+		if IsHeld(r) {
+			f.state = HeldForAnother
+		}
 	case ownership.OwnedBySibling:
 		f.state = OwnedBySibling
 	case ownership.OwnedByOtherKind:

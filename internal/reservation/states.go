@@ -47,6 +47,8 @@ const (
 	// OwnedBySibling is OwnedByAnother for an owner in the same namespace. This resource inherits
 	// the reservation when that owner is deleted.
 	OwnedBySibling State = "OwnedBySibling"
+	// HeldForAnother is OwnedByAnother for the held reservation of a deleted resource.
+	HeldForAnother State = "HeldForAnother"
 	// KeptByAnother is OwnedByAnother for a resource that may not take over the reservation.
 	KeptByAnother State = "KeptByAnother"
 	// NotAllowed means that the resource may not use the subnet.
@@ -151,6 +153,10 @@ var states = map[State]Info{
 	OwnedBySibling: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
 		Remedy: "to replace that KeaReservation, delete it; this resource then inherits the reservation and its address",
+	},
+	HeldForAnother: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "wait until then; to take over the reservation and its address now, set the annotation kea.crossplane.io/adopt: \"true\" on this resource",
 	},
 	KeptByAnother: {
 		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,

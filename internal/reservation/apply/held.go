@@ -11,6 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/reservation"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -79,5 +80,22 @@ func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
 	if s.mirror.Holds(h.Store, keyOf(want)) {
 		return nil // An heir may have been faster.
 	}
+	return err
+}
+
+// holdAgain replaces an unmarked reservation from Kea's configuration file with its held version. The
+// file's version stays if another client has taken the address, or if Kea refuses the update.
+func (s server) holdAgain(ctx context.Context, h mirror.Held) error {
+	want := h.Reservation()
+	want.OptionData = option.WithoutLost(want.OptionData, nil)
+	got, err := s.FetchHost(ctx, h.Store, keyOf(want))
+	if _, marked := ownership.OwnerOf(got); err != nil || got == nil || marked {
+		return err
+	}
+	if !slices.Equal(got.Addresses(), want.Addresses()) && s.addressTaken(ctx, want) {
+		return nil
+	}
+	err = s.update(ctx, reservation.Step{Server: s.Name, Store: h.Store, Action: reservation.Update, Want: want, Old: got, Restore: true})
+	s.logChange(servers.OperationRestore)
 	return err
 }

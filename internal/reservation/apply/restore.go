@@ -28,7 +28,24 @@ func (restorer) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) (
 
 // AfterRestart deletes the reservations that Kea has loaded from its configuration file because
 // their deletion was not saved yet. Their resources no longer exist, so nothing else would.
+// For the same reason, it writes again the held reservations that the file's version has replaced.
 func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) error {
+	if err := r.repeatRemovals(ctx, snapshot); err != nil {
+		return err
+	}
+	for _, h := range r.server.Set().Mirror.Held() {
+		inMemory := h.Store == kea.Store{Server: r.server.Name, Place: kea.TargetMemory}
+		if !inMemory || !snapshot.ListsWithoutHold(kea.TargetMemory, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
+			continue
+		}
+		if err := (server{r.server, executorOf(r.server.Set(), h)}).holdAgain(ctx, h); servers.IsUnavailable(err) {
+			return fmt.Errorf("cannot restore the held reservation of %s: %w", h.Resource, err)
+		}
+	}
+	return nil
+}
+
+func (r restorer) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot) error {
 	s := r.server
 	at := kea.Store{Server: s.Name, Place: kea.TargetMemory}
 	for k, owner := range s.UnsavedRemovals() {

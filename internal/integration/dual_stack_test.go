@@ -270,7 +270,7 @@ func TestDualStack(t *testing.T) {
 	nn.Status.IPv6Prefix = "2001:db8:124::/64"
 	fx.setPrefix(nn, subnet)
 	fx.awaitIPv6(networkd, vitistack.ReasonIPv6SubnetNotFound)
-	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{"id": 2, "subnet": nn.Status.IPv6Prefix}}})
+	raw6.mustAsk("subnet6-add", object{"subnet6": []object{{"id": 2, "subnet": nn.Status.IPv6Prefix, "pools": []object{{"pool": "2001:db8:124::100/120"}}}}})
 	fx.awaitIPv6(networkd, vitistack.ReasonIPv6AwaitingLease)
 	equal(t, "ipv6Addresses during the move", fmt.Sprint(networkd.nc.Status.NetworkInterfaces[0].IPv6Addresses), "["+networkd.address.String()+"]")
 

@@ -108,7 +108,8 @@ SLOW := ./internal/integration ./internal/kea ./cmd/provider ./test/targets
 RACE_TESTS := AllocationForFleet|DualStack|ManagedNetworks|Outage|PairReplicates|Secrets
 
 # Go's test cache does not track the programs that tests start, so -count=1 disables it. make lint runs go vet.
-TEST := test -count=1 -vet=off -timeout 30m
+# The timeout includes the race build of the provider, which is slow on a cold machine with two cores.
+TEST := test -count=1 -vet=off -timeout 45m
 
 # GOGC trades memory for less garbage collection in the tests and in the servers that they start.
 .PHONY: test

@@ -208,7 +208,7 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 // A held reservation is deleted on time, and only then do the leases of a machine that is gone end.
 func TestReleaseOnTime(t *testing.T) {
 	t.Parallel()
-	s := newRelayedSite(t, poolOfThree(), releasing(5*time.Second, true))
+	s := newRelayedSite(t, poolOfThree(), releasing(15*time.Second, true))
 	gone, renewing := awaitLease(t, s.relay, macOf(1011)), awaitLease(t, s.relay, macOf(1012))
 	stranger := awaitLease(t, s.relay, macOf(1019))
 	rs := []*v1alpha1.KeaReservation{s.apply(1011, params{}), s.apply(1012, params{}), s.apply(1013, params{IPAddress: stranger})}
@@ -353,7 +353,7 @@ func TestReleaseOnReturningServer(t *testing.T) {
 		return o
 	}
 	p := pairOf(t, &shared.environment, testenv.HotStandby, options(1), options(7))
-	edit(p.fixture, p.clusterConfig(), releasing(8*time.Second, true))
+	edit(p.fixture, p.clusterConfig(), releasing(15*time.Second, true))
 	for _, m := range []*member{p.kea1, p.kea2} {
 		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{"ip-address": addressOf(100), "hw-address": macOf(1041), "subnet-id": m.subnetID, "valid-lft": 3600})
 	}

@@ -33,19 +33,26 @@ func heldUntil(r *kea.Reservation) string {
 }
 
 // HeldInTheWay returns the held reservations that the resource's namespace no longer needs, because the
-// resource names their address or their machine. An address that the resource has published was released
-// already, but a server that was down may still have the hold.
+// resource names their address or their machine. An address that the resource has on one server was released
+// already, but a server that was down may still have the hold. The resource's status is no evidence of
+// that, because a tenant may be able to write it.
 func HeldInTheWay(views []View, desired Desired, owner ownership.Owner) (out []kea.Reservation) {
-	add := func(r *kea.Reservation, published bool) {
+	hasElsewhere := func(held *kea.Reservation) bool {
+		return slices.ContainsFunc(views, func(v View) bool {
+			marked, ok := ownership.OwnerOf(v.Host)
+			return ok && desired.Grant.IsOwn(marked, owner) && slices.ContainsFunc(v.Host.Addresses(), held.HasAddress)
+		})
+	}
+	add := func(r *kea.Reservation, released bool) {
 		marked, _ := ownership.OwnerOf(r)
-		if IsHeld(r) && marked.Cluster == owner.Cluster && (published || desired.Grant.SameNamespace(marked, owner)) && !desired.HasHeir.of(r) {
+		if IsHeld(r) && marked.Cluster == owner.Cluster && (released || desired.Grant.SameNamespace(marked, owner)) && !desired.HasHeir.of(r) {
 			out = append(out, *r)
 		}
 	}
 	for _, v := range views {
 		for i := range v.Holders {
 			if r := &v.Holders[i]; slices.ContainsFunc(desired.Addresses(), r.HasAddress) {
-				add(r, slices.ContainsFunc(desired.AllPublished(), r.HasAddress))
+				add(r, hasElsewhere(r))
 			}
 		}
 		if v.Machine == nil {

@@ -40,6 +40,9 @@ func (e *executor) earlyReleases(v views) []kea.Reservation {
 // pools, if those are full. Releasing another namespace's reservation needs the adoption policy Any.
 func (e *executor) oldestHeld(v views) []kea.Reservation {
 	i := slices.IndexFunc(v.stores, func(s reservation.View) bool { return s.Primary && s.SubnetFound && !s.Unavailable })
+	if i < 0 {
+		return nil
+	}
 	at, wanted := v.stores[i], reservation.Allocation{}
 	if e.desired.Allocation != nil {
 		wanted = *e.desired.Allocation

@@ -40,6 +40,8 @@ func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) e
 		}
 		if err := (server{r.server, executorOf(r.server.Set(), h)}).holdAgain(ctx, h); servers.IsUnavailable(err) {
 			return fmt.Errorf("cannot restore the held reservation of %s: %w", h.Resource, err)
+		} else if err != nil { // A refusal must not block every later snapshot.
+			r.server.Log("Cannot restore a held reservation", "resource", kea.Printable(h.Resource, kea.MaxMessage), "reason", kea.Printable(err.Error(), kea.MaxMessage))
 		}
 	}
 	return nil

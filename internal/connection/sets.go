@@ -134,6 +134,12 @@ func (sets *Sets) Running(ref Ref) (*servers.Set, bool) {
 	return e.set, e.set != nil
 }
 
+// Reconciled reports whether Get returns at once. Listeners are called when the result changes.
+func (sets *Sets) Reconciled(ref Ref) bool {
+	_, ok := sets.entry(ref)
+	return ok
+}
+
 // Sharing returns ref and all other provider configurations that have a server in common with it.
 // Resources of these configurations may refer to the same object in Kea. Sharing does not block.
 func (sets *Sets) Sharing(ref Ref) []Ref {

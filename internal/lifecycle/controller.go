@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"context"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -23,12 +24,13 @@ type kindController struct {
 	shard    connection.Shard
 	enqueuer *enqueuer
 	limit    reconcileLimit
+	started  time.Time
 }
 
 func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
 	return &kindController{
 		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond),
+		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
 	}
 }
 

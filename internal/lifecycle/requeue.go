@@ -24,6 +24,9 @@ const (
 	// configPoll is how often the cache is checked for a provider configuration that is still
 	// missing.
 	configPoll = 250 * time.Millisecond
+	// startWait is how long after a controller's start its resources wait for the first reconcile of
+	// their provider configurations. The controllers start independently of each other.
+	startWait = time.Minute
 )
 
 // withBackoff requeues a resource with exponential backoff.
@@ -64,13 +67,14 @@ func (c *kindController) untilTried(ctx context.Context, r Resource) time.Durati
 		}
 		return 0
 	}
-	// The resource and its provider configuration may have been created together, and their caches
-	// are updated independently.
-	if time.Since(r.GetCreationTimestamp().Time).Abs() > readWait || meta.WasDeleted(r) {
+	switch _, err := configOf(ctx, c.reader, connection.RefOf(r)); {
+	case err == nil && !c.sets.Reconciled(connection.RefOf(r)):
+		return time.Until(c.started.Add(startWait))
+	case isConfigMissing(err) && time.Since(r.GetCreationTimestamp().Time).Abs() <= readWait && !meta.WasDeleted(r):
+		// The resource and its provider configuration may have been created together, and their caches
+		// are updated independently.
+		return configPoll
+	default:
 		return 0
 	}
-	if _, err := configOf(ctx, c.reader, connection.RefOf(r)); isConfigMissing(err) {
-		return configPoll
-	}
-	return 0
 }

@@ -4,6 +4,7 @@ package lifecycle
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
@@ -85,6 +87,25 @@ func TestOutage(t *testing.T) {
 		p.statusErr = nil
 		if got := when(p.mustReconcile(t)); got != "polled" {
 			t.Errorf("after the status write, the next reconcile is %q, want polled", got)
+		}
+	})
+}
+
+// TestSlowStart checks that a new pod reports no error while its provider configurations wait for their
+// first reconcile, unless that reconcile never comes.
+func TestSlowStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newFixture(t, &fakeExternal{ready: xpv2.Available()}, newThing(protected, existed), config())
+		p.sets.Close(connection.DefaultRef)
+
+		time.Sleep(10 * time.Second)
+		if got := p.mustReconcile(t).RequeueAfter; got != startWait-10*time.Second || len(p.writes) > 0 {
+			t.Errorf("10s after the start: RequeueAfter is %s and the writes are %v, want the rest of startWait and no write", got, p.writes)
+		}
+		time.Sleep(startWait)
+		p.mustReconcile(t)
+		if got := p.get(t).GetCondition(xpv2.TypeSynced).Message; !strings.Contains(got, "gave up waiting") {
+			t.Errorf("after startWait, Synced has the message %q", got)
 		}
 	})
 }

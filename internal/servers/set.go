@@ -222,9 +222,13 @@ func (set *Set) Probed() bool {
 	return !slices.ContainsFunc(set.All(), func(s *Server) bool { return !s.loop.isProbed() })
 }
 
-// firstSnapshot is how long resources wait for the first snapshot, measured from the creation of
-// the set or from the latest page.
-const firstSnapshot = 5 * time.Second
+// Resources wait for a server's first snapshot for these times, measured from the creation of the set
+// or from the latest page. The longer time applies until any server has been tried, because a resource
+// could only report an error meanwhile.
+const (
+	firstSnapshot      = 5 * time.Second
+	firstSnapshotOfAll = 30 * time.Second
+)
 
 // UntilTried returns how long the resources of the topics should wait for the first attempt to read
 // every server. It returns 0 once all attempts have ended or stopped making progress, as with a
@@ -242,15 +246,18 @@ func (set *Set) UntilTried(topics ...mirror.Topic) time.Duration {
 	if set.Probed() { // It may have notified its changes before the topics were added.
 		return 0
 	}
-	return left
+	return min(left, firstSnapshot) // The limit shortens without a notification if another server fails.
 }
 
 func (set *Set) untilTried() time.Duration {
-	left := time.Duration(0)
+	left, limit := time.Duration(0), firstSnapshotOfAll
+	if slices.ContainsFunc(set.All(), func(s *Server) bool { return s.loop.isProbed() }) {
+		limit = firstSnapshot
+	}
 	for _, s := range set.All() {
 		if !s.loop.isProbed() {
 			heard := time.Unix(0, max(s.loop.snapshots.lastPage.Load(), set.begun.UnixNano()))
-			left = max(left, time.Until(heard.Add(firstSnapshot)))
+			left = max(left, time.Until(heard.Add(limit)))
 		}
 	}
 	return left

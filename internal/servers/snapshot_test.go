@@ -94,19 +94,22 @@ func TestUntilTried(t *testing.T) {
 	skipIfShort(t)
 	const hosts, takes = 3000, 3 * time.Second // for each of four pages
 	for name, tc := range map[string]struct {
-		reason string
-		fault  *keatest.Fault
-		after  time.Duration
-		left   bool
+		reason  string
+		servers int
+		fault   *keatest.Fault
+		after   time.Duration
+		left    bool
 	}{
-		"Large":   {"Page after page comes.", nil, 8 * time.Second, true},
-		"Read":    {"All is read.", nil, 30 * time.Second, false},
-		"Hanging": {"There is no answer.", &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
-		"Hangs":   {"There are no more answers.", &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
+		"Large":      {"Pages keep arriving.", 2, nil, 8 * time.Second, true},
+		"Read":       {"The snapshot is complete.", 1, nil, 30 * time.Second, false},
+		"SlowStart":  {"No other server could serve the resource.", 1, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, true},
+		"Hanging":    {"The only server does not answer.", 1, &keatest.Fault{Kind: keatest.Hang}, 31 * time.Second, false},
+		"OneOfTwo":   {"The other server has been read.", 2, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
+		"HangsLater": {"The server stops answering.", 2, &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				fx := newFixture(t, 1)
+				fx := newFixture(t, tc.servers)
 				fx.config.Servers[0].Kea.Timeout = time.Minute
 				fx.config.Servers[0].Kea.Transport = &scripted{RoundTripper: fx.config.Servers[0].Kea.Transport, sent: map[string]int{}, reply: func(command string, _ int) string {
 					if strings.HasSuffix(command, "get-page") {

@@ -101,11 +101,17 @@ func (w *world) writes(from int) []string {
 func (w *world) unchanged(t *testing.T, before state, from int) {
 	t.Helper()
 	if diff := cmp.Diff(before, w.state(t)); diff != "" {
-		t.Errorf("-before, +after:\n%s", diff)
+		t.Errorf("-before, +after:\n%s\nfailures in the provider's log:\n%s", diff, strings.Join(w.failures(t), "\n"))
 	}
 	if writes := w.writes(from); len(writes) > 0 {
 		t.Errorf("Kea was told to change something:\n%s", strings.Join(writes, "\n"))
 	}
+}
+
+// failures returns the log lines about failed resources. A resource that has recovered shows no cause.
+func (w *world) failures(t *testing.T) []string {
+	t.Helper()
+	return regexp.MustCompile(`"Resource failed".*`).FindAllString(kubectl(t, "-n", crossplaneNamespace, "logs", w.thePod(t).Name), 5)
 }
 
 // coldStart has a new pod take over, and measures it.

@@ -74,6 +74,10 @@ const (
 	// ReasonHidesReservation means that Kea uses this reservation instead of another reservation of the
 	// same client, so edits of the other reservation have no effect. Make such edits in this resource.
 	ReasonHidesReservation xpv2.ConditionReason = "HidesReservation"
+	// ReasonMayBeIgnored means that Kea's use of the reservation depends on which subnet of a shared
+	// network it selects, or on which of the client's two leases it continues. Change the subnet, or
+	// delete the lease, that the message names.
+	ReasonMayBeIgnored xpv2.ConditionReason = "MayBeIgnored"
 
 	// ReasonNoConnectionDetails means that spec.writeConnectionSecretToRef is set, but the kind has no
 	// connection details, so no Secret is written. Remove the field, and read the values from

@@ -230,3 +230,27 @@ func TestNoLeaseToPin(t *testing.T) {
 	s.await(r, notReady(v1alpha1.ReasonAwaitingLease, "")...)
 	s.awaitAddress(r, awaitLease(t, s.relay, macOf(1)))
 }
+
+func TestSiblingSubnetWithoutReservations(t *testing.T) {
+	t.Parallel()
+	own := testenv.DefaultSubnet()
+	own.SharedNetwork = "floor"
+	guests := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24", SharedNetwork: "floor", Extra: object{"reservations-in-subnet": false}}
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{own, guests}, PersistLeases: true})
+	mayBeIgnored := warned(v1alpha1.ReasonMayBeIgnored, "10.124.0.0/24")
+
+	t.Log("A reservation that cannot harm is written with a warning, and is restored although the machine runs.")
+	s.await(s.apply(1, params{IPAddress: addressOf(101)}), isReady, mayBeIgnored)
+	equal(t, "the lease", awaitLease(t, s.relay, macOf(1)), addressOf(101))
+	s.kea.Restart(t)
+	s.awaitInKea(macOf(1), addressOf(101))
+
+	t.Log("A pin would renumber a machine behind a relay of the sibling subnet.")
+	leased := awaitLease(t, s.relay, macOf(2))
+	pinned := s.apply(2, params{})
+	s.await(pinned, notReady(v1alpha1.ReasonWouldLoseAddress, "reservations-in-subnet")...)
+	s.setConfig(func(dhcp4 object) {
+		list(list(dhcp4["shared-networks"])[0]["subnet4"])[1]["reservations-in-subnet"] = true
+	})
+	s.awaitAddress(pinned, leased)
+}

@@ -173,8 +173,11 @@ func checkAwaitingLease(s *situation) *finding {
 	f := &finding{state: AwaitingLease, message: fmt.Sprintf("%s has no active lease in %s", s.desired.Device, s.desired.Subnet)}
 	switch why := s.whyNoLease(); {
 	case s.desired.Family == kea.DHCPv4 && s.servers[0].primary.Anonymous:
-		f.state, f.message = NoLeaseToPin, fmt.Sprintf("Kea's leases in %s do not show the %s, because match-client-id is false: "+
-			"identify the device by hwAddress, or set spec.forProvider.ipAddress", s.desired.Subnet, s.desired.Device.Type)
+		f.state, f.message = NoLeaseToPin, fmt.Sprintf("Kea's leases in %s do not show the %s", s.desired.Subnet, s.desired.Device.Type)
+		if s.desired.Device.Type.InLeases() {
+			f.message += ", because match-client-id is false"
+		}
+		f.message += ": identify the device by hwAddress, or set spec.forProvider.ipAddress"
 	case why != "":
 		f.state, f.message = NoLeaseToPin, why
 	case s.desired.setsMore() && s.changes[0].deferred != "":

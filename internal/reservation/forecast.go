@@ -28,7 +28,7 @@ func (s serverViews) forecasts(device kea.Identifier) (out []forecast) {
 		return nil
 	}
 	sites := []selection.Site{m.Site}
-	if s.hasOtherHosts(device) {
+	if s.hasOtherHosts(device) || slices.ContainsFunc(m.Site.Subnets, func(sub selection.Subnet) bool { return !sub.InSubnet }) {
 		sites = m.Site.Selections()
 	}
 	for _, site := range sites {
@@ -64,6 +64,12 @@ func (f forecast) without() forecast {
 // reports a lease that is in the way.
 func (f forecast) unobstructed() forecast {
 	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return !f.client.Holds(l) })
+	return f
+}
+
+// withoutLease returns the forecast after the lease of an address has been deleted.
+func (f forecast) withoutLease(a netip.Addr) forecast {
+	f.site.Leases = slices.DeleteFunc(slices.Clone(f.site.Leases), func(l kea.Lease) bool { return l.IPAddress == a })
 	return f
 }
 
@@ -137,7 +143,28 @@ func (f forecast) addresses() (out []netip.Addr) {
 // it has one.
 func (f forecast) keepsAnswer(host kea.Reservation) bool {
 	after, has := f.with(host), f.addresses()
-	return !f.predict().Served() || after.predict().Served() && (has == nil || after.gets(has))
+	before, later := f.predict(), after.predict()
+	switch {
+	case !before.Served():
+		return true
+	case has != nil:
+		return after.gets(has)
+	default:
+		return later.Served() && !slices.ContainsFunc(before, func(b selection.Outcome) bool {
+			return b.Address.IsValid() && !slices.ContainsFunc(later, func(o selection.Outcome) bool { return o.Address == b.Address })
+		})
+	}
+}
+
+// closesPool reports whether a write shuts the client out of a pool.
+func (f forecast) closesPool(host kea.Reservation) bool {
+	var open []kea.Pool
+	for _, o := range f.with(host).predict() {
+		open = append(open, o.Pools...)
+	}
+	return slices.ContainsFunc(f.predict(), func(o selection.Outcome) bool {
+		return slices.ContainsFunc(o.Pools, func(p kea.Pool) bool { return !slices.Contains(open, p) })
+	})
 }
 
 // runsAt returns the address that the client has leased and would keep, or the zero Addr.

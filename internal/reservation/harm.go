@@ -70,10 +70,12 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 	case after.gets(s.addresses):
 		return nil
 	case !after.unobstructed().gets(s.addresses):
-		if f.keepsAnswer(c.want) {
+		// A restore must not wait for a subnet that Kea may never select.
+		skipped := s.skippedBySibling(f)
+		if f.keepsAnswer(c.want) || skipped != "" && s.restores(c.server) {
 			return nil
 		}
-		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), f.whyHarmful())}
+		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())}
 	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.AllPublished()):
 		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf(
 			"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...))}
@@ -89,7 +91,8 @@ func (s *situation) writesEarly(c *change) bool {
 	needed := s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0
 	for _, f := range c.server.forecasts(s.desired.Device) {
 		before, after := f.canLease(), f.with(c.want).canLease()
-		if !f.keepsAnswer(c.want) || before && !after {
+		// A device whose leases are invisible may be running in any pool.
+		if !f.keepsAnswer(c.want) || before && !after || c.server.primary.Anonymous && f.closesPool(c.want) {
 			c.deferred = f.whyHarmful()
 			return false
 		}
@@ -130,6 +133,9 @@ func (s *situation) leaseObstacle(server serverViews, f forecast) string {
 		pinned.setAddresses(listOf(sub.Pools[0].Range.First, nil))
 		if ignored := pinned.ignored(server); ignored != "" {
 			return "Kea would ignore the reservation of a leased address: " + ignored
+		}
+		if found := pinned.losesSettings(server); found != nil && !s.restores(server) {
+			return "a leased address cannot be reserved: " + found.message
 		}
 		return ""
 	case elsewhere != nil:

@@ -79,7 +79,7 @@ func checkHiding(s *situation) *finding {
 		if !c.server.hasOtherHosts(s.desired.Device) || s.restores(c.server) {
 			continue
 		}
-		if f := cmp.Or(s.losesSettings(c), s.losesReserved(c)); f != nil {
+		if f := cmp.Or(s.losesSettings(c.server), s.losesReserved(c)); f != nil {
 			f.server, f.message = c.server.name(), s.on(c.server)+f.message
 			return f
 		}
@@ -104,23 +104,28 @@ func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding 
 }
 
 // losesSettings finds a hidden reservation whose settings the device would lose.
-func (s *situation) losesSettings(c change) *finding {
-	hidden := s.hidden(c.server, true)
+func (s *situation) losesSettings(server serverViews) *finding {
+	hidden, current := s.hidden(server, true), server.inForce()
 	for _, h := range hidden {
-		if f := s.mayNotHide(c.server, h); f != nil {
+		if f := s.mayNotHide(server, h); f != nil {
 			return f
 		}
 		lost := lostOpaque(*h, s.desired)
 		switch {
 		case len(hidden) > 1:
-			return s.otherReservation(c.server, h, "it is one of several that match the device, so their settings cannot be copied")
+			return s.otherReservation(server, h, "it is one of several that match the device, so their settings cannot be copied")
 		case len(lost) > 0:
-			return s.otherReservation(c.server, h, "its "+kea.OptionName(lost[0])+" cannot be copied, because Kea does not return the content")
-		case c.server.inForce() != nil && s.desired.Omits(*c.server.inForce()):
-			return s.otherReservation(c.server, h, "its settings cannot be copied, because the reservation in "+s.desired.Subnet.String()+" has others")
+			return s.otherReservation(server, h, "its "+kea.OptionName(lost[0])+" cannot be copied, because Kea does not return the content")
+		case current != nil && s.desired.Omits(*current) && !s.sameUnmanaged(*current, *h):
+			return s.otherReservation(server, h, "its settings cannot be copied, because the reservation in "+s.desired.Subnet.String()+" has others")
 		}
 	}
 	return nil
+}
+
+// sameUnmanaged reports whether two reservations agree in the settings that the resource does not manage.
+func (s *situation) sameUnmanaged(a, b kea.Reservation) bool {
+	return onlyMark(differences(merged(a, 0, nil, s.desired, s.owner), merged(b, 0, nil, s.desired, s.owner)))
 }
 
 // losesReserved finds an address or a delegated prefix that the device would lose.

@@ -14,6 +14,7 @@ type Warning struct {
 var warners = []func(*situation) []Warning{
 	accessWarnings,
 	hidingWarnings,
+	uncertaintyWarnings,
 	allocationWarnings,
 	settingWarnings,
 }

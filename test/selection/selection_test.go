@@ -34,6 +34,8 @@ func TestReservationHarmsNoMachine(t *testing.T) {
 				} else if len(last.violations) > 0 {
 					result = "failed"
 					t.Errorf("%s\n%s\nfor machine %d, %s\n%s", strings.Join(last.violations, "\n"), s.Site, last.target, last.resource, describe(rounds))
+				} else if last.mayBeIgnored() {
+					result = "passed with the warning MayBeIgnored"
 				}
 				sites[kind+" "+result]++
 				states[last.observed.State]++
@@ -76,7 +78,7 @@ func play(t *testing.T, s *selectiontest.Server) []*round {
 	// a host that blocks the pin. Kea also leases the globally reserved addresses of other machines. The
 	// state must then change.
 	reservedGlobally := slices.ContainsFunc(s.Hosts, func(h kea.Reservation) bool { return h.SubnetID == 0 && h.HasAddress(leased) && !m.Sends(h.Identifier) })
-	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == "" && !reservedGlobally
+	mustPin := r.spec.Subnet.Prefix.Contains(leased) && first.exemption == "" && !reservedGlobally && !first.mayBeIgnored()
 	// Allowance: a DHCPv6 lease that Kea has reused shows the holder's MAC only after a renewal.
 	if !slices.ContainsFunc(second.leases, func(l kea.Lease) bool {
 		return l.IPAddress == leased && (l.IPAddress.Is4() || l.BelongsTo(r.spec.Device))
@@ -139,6 +141,12 @@ func (r *round) askAll() (out []selectiontest.Answer) {
 
 func (r *round) violate(format string, args ...any) {
 	r.violations = append(r.violations, fmt.Sprintf(format, args...))
+}
+
+// mayBeIgnored reports whether the resource warns that the machine's answer depends on a choice that Kea
+// does not reveal. Allowance: such a resource can be Ready, and its lease need not be pinned.
+func (r *round) mayBeIgnored() bool {
+	return slices.ContainsFunc(r.observed.Cautions, func(w reservation.Warning) bool { return w.Reason == "MayBeIgnored" })
 }
 
 // findExemption returns why the provider cannot know which hosts match the machine, or "".
@@ -230,7 +238,10 @@ func (r *round) checkKept() {
 		return
 	}
 	if !after.Address.IsValid() {
-		r.violate("(b) the machine lost its answer")
+		// Allowance: a reservation that Kea ignores can take the last free address.
+		if r.observed.State != reservation.IgnoredByKea || r.claim(r.target) != noClaim || before.Address != spec.Address {
+			r.violate("(b) the machine lost its answer")
+		}
 		return
 	}
 	lost := func(before, after string) bool { return before != "" && before != after }
@@ -244,6 +255,11 @@ func (r *round) checkKept() {
 	// Allowance: an allocation cannot return the address of an expired lease in another subnet, in a guarded
 	// pool, or under an identifier that leases do not show.
 	if spec.Allocation != nil && r.claim(r.target) == expiredLease && !r.Simple {
+		return
+	}
+	// Allowance: in a shared network, the selected subnet decides whether a stopped machine gets its expired
+	// lease or the address that a hand-made host has for it.
+	if r.Network != nil && r.claim(r.target) == expiredLease && r.reservedByHand(r.Machines[r.target], after.Address) {
 		return
 	}
 	// Allowance: Kea may offer either of two active leases of the machine.
@@ -268,7 +284,7 @@ func (r *round) checkReserved() {
 		return l.IPAddress == o.Address && !m.Holds(l) && (r.Family == kea.DHCPv6 || !selectiontest.Expired(l))
 	})
 	switch {
-	case o.State != reservation.Reserved || occupied:
+	case o.State != reservation.Reserved || occupied || r.mayBeIgnored():
 	case got.Address != o.Address:
 		r.violate("(c) the machine does not get the published address")
 	case r.resource.setsHostname() && got.Hostname != specText, r.resource.setsOption() && got.Spare != specText:

@@ -107,8 +107,12 @@ func newRequest(site *Site, client Client) *request {
 }
 
 func (r *request) findInSubnets() {
-	ids := r.ids
-	if len(r.Subnets) > len(ids) {
+	ids, count := r.ids, len(r.ids)
+	if c := r.client; r.Family == kea.DHCPv4 && !c.Identifier(kea.TypeDUID).IsZero() && c.Identifier(kea.TypeClientID).IsZero() &&
+		slices.Contains(r.Identifiers, kea.TypeClientID.String()) {
+		count++ // The DUID arrives in a client-id, even if the caller does not know that client-id.
+	}
+	if len(r.Subnets) > count {
 		// Kea then reads all hosts of each identifier, and later ones replace earlier ones.
 		ids = slices.Clone(ids)
 		slices.Reverse(ids)

@@ -125,3 +125,9 @@ func rotated[T any](list []T, first int) []T {
 func (sub Subnet) Honors(a netip.Addr) bool {
 	return sub.InSubnet && (!sub.OutOfPool || !slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return p.Range.Contains(a) }))
 }
+
+// SkipsSubnetHosts reports whether the selected subnet makes Kea disregard the reservations of all subnets
+// of the shared network. Without the early lookup, kea-dhcp6 disregards them only for existing leases.
+func (s Site) SkipsSubnetHosts() bool {
+	return !s.Subnets[0].InSubnet && (s.Globals.EarlyLookup || !s.Subnets[0].Global)
+}

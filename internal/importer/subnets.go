@@ -127,7 +127,7 @@ func inheritedSettings(views []subnet.View, bare subnet.Desired) (names []string
 	for i, v := range views {
 		own, _ := subnet.Find(v.Subnets, bare)
 		network, known := v.Networks[own.SharedNetwork]
-		// Kea also copies these two from a shared network when it reads its configuration file.
+		// These two equal the shared network's, so the subnet needs no values of its own.
 		if v.Config.RelayAddresses != nil && slices.Equal(v.Config.RelayAddresses, network.Selector.Relays) {
 			names = append(names, "relay")
 		}

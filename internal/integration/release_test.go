@@ -289,6 +289,18 @@ func TestHeldAddressIsWanted(t *testing.T) {
 	s.awaitHold(1024, false)
 }
 
+func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
+	t.Parallel()
+	elsewhere := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24"}
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, releasing(time.Hour, true))
+	address := awaitLease(t, s.relay, macOf(1025))
+	s.prune(s.created(s.reservation("old", params{HWAddress: macOf(1025), IPAddress: address})))
+	s.created(s.reservation("moved", params{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
+
+	s.await(s.apply(1026, params{IPAddress: address}), isReady)
+	equal(t, "the lease of the moved device is active", isLeased(t, s.at, address), true)
+}
+
 func TestFullRangeReleasesOldest(t *testing.T) {
 	t.Parallel()
 	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(time.Hour, false))

@@ -98,6 +98,9 @@ type Desired struct {
 	KeepsLease bool
 	// HasHeir protects held reservations from an early release.
 	HasHeir HasHeir
+	// IsNamed reports whether any resource names a device, whose leases an early release must keep. It may
+	// be nil.
+	IsNamed func(kea.Identifier) bool
 
 	// Accepted is the reservation that Kea returned when exactly this desired state was last found
 	// up to date; nil if unknown. Kea normalizes some values ("0xcafe" becomes "CAFE"), so a

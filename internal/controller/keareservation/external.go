@@ -48,7 +48,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, err
 	}
 	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
-	desired.HasHeir = c.hasHeir(connection.RefOf(mg), scope.Servers)
+	desired.HasHeir, desired.IsNamed = c.hasHeir(connection.RefOf(mg), scope.Servers), c.isNamed
 	desired.PublishedBy = c.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
 		desired.Allocation.Named = c.namedByAnother(mg, scope)

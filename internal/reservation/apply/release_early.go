@@ -57,13 +57,17 @@ func (e *executor) oldestHeld(v views) []kea.Reservation {
 			continue
 		}
 		l, now := e.mirror.LeaseOf(h.Server, h.IPAddress), time.Now()
-		staysLeased := l.State == kea.LeaseStateDeclined || l.Active(now) && (!h.ExpireLease || !reservation.EndsLease(l, h.SubnetID, h.Identifier, h.Since, now))
+		staysLeased := l.State == kea.LeaseStateDeclined || l.Active(now) && (!h.ExpireLease || e.isNamed(h.Identifier) || !reservation.EndsLease(l, h.SubnetID, h.Identifier, h.Since, now))
 		needed := e.desired.HasHeir != nil && e.desired.HasHeir(h.Resource, h.SubnetID, h.Identifier) || wanted.Named != nil && wanted.Named(at.Subnet.Prefix, h.IPAddress)
 		if !staysLeased && !needed && (takeover == ownership.TakeAny || e.desired.Grant.SameNamespace(ownership.Owner{Cluster: e.owner.Cluster, Resource: h.Resource}, e.owner)) {
 			return []kea.Reservation{h.Reservation()}
 		}
 	}
 	return nil
+}
+
+func (e *executor) isNamed(device kea.Identifier) bool {
+	return e.desired.IsNamed != nil && e.desired.IsNamed(device)
 }
 
 // spaceOf returns the IPv4 addresses of a range, or of the pools for the zero range, and whether a server
@@ -98,7 +102,8 @@ func (e *executor) releaseEarly(ctx context.Context) (released bool, _ error) {
 			run.Write.Add(h.Server, []dryrun.Field{{Name: "held reservation", Old: h.Identifier.String()}})
 			e.mirror.PutHost(h.Store, k, nil, e.desired.Cause())
 		case e.mirror.Holds(h.Store, k):
-			err = releaseHeld(ctx, e.set, h, slices.ContainsFunc(v.stores, func(s reservation.View) bool { return s.Machine != nil && s.Machine.Sends(h.Identifier) }))
+			sameMachine := slices.ContainsFunc(v.stores, func(s reservation.View) bool { return s.Machine != nil && s.Machine.Sends(h.Identifier) })
+			err = releaseHeld(ctx, e.set, h, sameMachine || e.isNamed(h.Identifier))
 		}
 		if _, waits := errors.AsType[*WaitingError](err); err != nil && !waits {
 			return false, wrap("cannot release the reservation of the deleted "+h.Resource, err)

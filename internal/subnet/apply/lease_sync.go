@@ -78,9 +78,12 @@ func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSub
 	if len(names) == 0 {
 		return nil
 	}
-	status, _ := s.Client().Status(ctx) // The next command reports an unavailable server.
+	relationships := s.HA() // The last known state applies if this one command fails.
+	if status, err := s.Client().Status(ctx); err == nil {
+		relationships = status.HA
+	}
 	partners := map[uint32]string{}
-	for _, r := range status.HA {
+	for _, r := range relationships {
 		// A waiting server has yet to synchronize by itself.
 		if r.PeerName == "" || r.PeerInterrupted || r.State == "waiting" || r.State == "partner-down" {
 			continue

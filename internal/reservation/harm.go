@@ -62,7 +62,9 @@ func checkHarm(s *situation) *finding {
 
 func (s *situation) harmTo(f forecast, c change) *finding {
 	after := f.with(c.want)
-	chosen := s.promised == nil && (!s.desired.Address.IsValid() || s.desired.LateInitialized)
+	// In a shared network, the address of another reservation may never have reached the device.
+	unpromised := s.promised == nil || slices.Equal(s.promised, addressesOfOther(s.servers, s.desired.Device))
+	chosen := unpromised && (!s.desired.Address.IsValid() || s.desired.LateInitialized)
 	switch has := f.runsAt(); {
 	case chosen && has.IsValid() && !slices.Contains(after.addresses(), has) && after.gets(s.addresses):
 		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: %s", has,

@@ -97,11 +97,10 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 # Packages that start goroutines are tested with the race detector, which is several times slower. -short
 # skips the exhaustive tests in BOTH, which test-others runs without the race detector. The other packages
 # use the provider's build flags to share Go's build cache. The slowest packages come first.
-# The API fault table runs one reconcile at a time, so it does not need the race detector.
-CONTROLLERS := $(addprefix ./internal/controller/,$(filter-out apifaults,$(notdir $(wildcard internal/controller/*))))
-BOTH := ./internal/reservation/apply ./internal/servers ./internal/subnet/apply
-CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/cached ./internal/connection ./internal/gate ./internal/kea/keatest ./internal/mirror
-SLOW := ./internal/integration ./internal/kea ./cmd/provider ./test/targets
+CONTROLLERS := $(addprefix ./internal/,controller/keareservation controller/keasubnet controller/providerconfig controller/defaultconfig composition/networkconfiguration composition/networknamespace)
+BOTH := ./internal/controller/keareservation/apply ./internal/servers ./internal/controller/keasubnet/apply
+CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/kube/cached ./internal/connection ./internal/kube/gate ./internal/kea/keatest ./internal/servers/mirror
+SLOW := ./test/integration ./internal/kea ./cmd/provider ./test/targets
 
 # These integration tests run a second time, in parallel against one provider with the race detector.
 # Together they use every controller, both daemons, a pair, an outage and a change of credentials.
@@ -119,7 +118,7 @@ test: servers ## Run all tests against real servers.
 
 .PHONY: test-concurrent
 test-concurrent:
-	CGO_ENABLED=0 go $(TEST) -trimpath ./internal/integration -run '^Test($(RACE_TESTS))$$' -race-provider
+	CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 	CGO_ENABLED=1 go $(TEST) -race -short $(CONCURRENT)
 
 # Many of these packages wait for servers, so more of them run at once than there are cores.
@@ -178,7 +177,7 @@ prometheus:
 
 .PHONY: generate
 generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tables in docs/reference.
-	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen object:headerFile=hack/boilerplate.go.txt paths=./apis/... paths=./internal/vitistack/...
+	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen object:headerFile=hack/boilerplate.go.txt paths=./apis/... paths=./internal/composition/vitistack/...
 	$(TOOLS) sigs.k8s.io/controller-tools/cmd/controller-gen crd:crdVersions=v1 paths=./apis/... output:crd:artifacts:config=package/crds
 	cat package/crds/*.yaml >cluster/standalone/crds.yaml
 	sed -i.old 's|newTag: [^ ]*|newTag: $(RELEASE)|' cluster/standalone/kustomization.yaml && rm cluster/standalone/kustomization.yaml.old
@@ -254,8 +253,8 @@ vulncheck: ## Check for known vulnerabilities with govulncheck; VULNDB=... selec
 
 .PHONY: faults
 faults: ## Run the full fault-injection matrix and 2,000 random sites (make test runs samples).
-	go test -count=1 -timeout 1h ./internal/reservation/apply -run '^TestFaults$$' -every-fault
-	go test -count=1 -timeout 1h ./internal/controller/apifaults -run '^TestAPIFaults$$' -every-fault
+	go test -count=1 -timeout 1h ./internal/controller/keareservation/apply -run '^TestFaults$$' -every-fault
+	go test -count=1 -timeout 1h ./test/apifaults -run '^TestAPIFaults$$' -every-fault
 	go test -count=1 -timeout 1h ./internal/kea/selection -run '^TestAgreesWithKea$$' -sites=2000
 	go test -count=1 -timeout 1h ./test/selection -run '^TestReservationHarmsNoMachine$$' -sites=2000
 

@@ -25,7 +25,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/manifest"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -47,7 +47,7 @@ func TestMain(m *testing.M) {
 
 func run(m *testing.M) (code int, err error) {
 	// The examples are written for VitiStack's current CRDs.
-	vitistack := filepath.Join(testenv.Root(), "internal", "vitistack", "testdata")
+	vitistack := filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata")
 	crossplane, err := crossplaneCRDs()
 	if err != nil {
 		return 0, err

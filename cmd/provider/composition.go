@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/environment"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
 
 // compositionFlags configure how VitiStack's objects are expanded into managed resources.

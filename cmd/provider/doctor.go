@@ -15,10 +15,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/vitistack/provider-kea/internal/controller/networkconfiguration"
-	"github.com/vitistack/provider-kea/internal/doctor"
-	"github.com/vitistack/provider-kea/internal/gate"
-	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/cli/doctor"
+	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // doctorCommand checks whether the provider will work with Kea servers, and with a cluster.

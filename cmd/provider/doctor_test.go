@@ -16,9 +16,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/vitistack/provider-kea/internal/doctor"
+	"github.com/vitistack/provider-kea/internal/cli/doctor"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/joho/godotenv"
 
-	"github.com/vitistack/provider-kea/internal/environment"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
 
 // dotEnvFile is read from the working directory, as in kea-operator.

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/vitistack"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
 // renewDeadline is how long a leader may keep writing after it last renewed its Lease. It is also

@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	subnetapply "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	subnetapply "github.com/vitistack/provider-kea/internal/subnet/apply"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 func TestOrphansRef(t *testing.T) {

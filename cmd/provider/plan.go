@@ -11,12 +11,12 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/convert"
-	"github.com/vitistack/provider-kea/internal/environment"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/manifest"
-	"github.com/vitistack/provider-kea/internal/plan"
 )
 
 // planCommand shows what the provider would change in Kea.

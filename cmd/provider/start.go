@@ -25,16 +25,16 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/cached"
+	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/composition/networknamespace"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/controller/defaultconfig"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
-	"github.com/vitistack/provider-kea/internal/controller/networkconfiguration"
-	"github.com/vitistack/provider-kea/internal/controller/networknamespace"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
-	"github.com/vitistack/provider-kea/internal/environment"
-	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 

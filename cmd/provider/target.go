@@ -11,8 +11,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
-	"github.com/vitistack/provider-kea/internal/environment"
 )
 
 // targetFlags select the Kea servers that doctor, import and plan read.

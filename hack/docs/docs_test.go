@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/vitistack"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
 const root = "../.."

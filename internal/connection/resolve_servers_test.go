@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/snapshot"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // TestResolveServers checks per-server overrides, and that an error in the second server's settings

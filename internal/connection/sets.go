@@ -12,11 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	reservations "github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	subnets "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	reservations "github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
-	subnets "github.com/vitistack/provider-kea/internal/subnet/apply"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Sets holds the set of Kea servers of each provider configuration. It is safe for concurrent use,

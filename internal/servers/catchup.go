@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/snapshot"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // TrackUnavailable arranges for topics to be notified when a server that is now unavailable has been

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Each and EachForWrite run a resource's task on the servers, and Outcome combines the results.

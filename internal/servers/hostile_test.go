@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 const page = `[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": %d, "source-index": 0}}}]`

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestLeaseChecks checks that leases are polled once a second, and less often if polling is

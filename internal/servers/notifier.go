@@ -5,7 +5,7 @@ package servers
 import (
 	"sync"
 
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // notifier passes a server's changes to Config.Notify, either at once or when the server returns.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vitistack/provider-kea/internal/snapshot"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // Progress is called after each page with the numbers of reservations and leases that have been

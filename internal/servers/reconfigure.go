@@ -5,7 +5,7 @@ package servers
 import (
 	"slices"
 
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Reconfigure changes the configuration of the set, and returns the servers that were removed. The

@@ -6,7 +6,7 @@ import (
 	"context"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // A Restorer repairs the objects of one resource kind on one server. Kea keeps changes in memory,

@@ -12,8 +12,8 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/logs"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/snapshot"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // snapshots takes the snapshots of a server with a snapshot.Reader, whose hooks it implements, and

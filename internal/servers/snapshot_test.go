@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestSnapshotEvery checks that the time between snapshots depends on how long Kea takes for the

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/vitistack/provider-kea/internal/allocation"
+	"github.com/vitistack/provider-kea/internal/servers/allocation"
 )
 
 // AddressUsage returns mirror.Mirror.Usage for all servers. It sends no command, but walks over all

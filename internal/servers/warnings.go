@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/snapshot"
-	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // warnings returns the Warnings of ServerStatus.

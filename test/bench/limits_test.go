@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/compose"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
-	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // rawSpace is the namespace of what is made to find out how fast the API server is.
@@ -118,8 +118,8 @@ func manifestOf(nc *vitistack.NetworkConfiguration, i int) (*unstructured.Unstru
 	if err != nil {
 		return nil, err
 	}
-	application := compose.Application{Name: nc.Name, MAC: mac, Identifier: mac, IsNew: true}
-	u := application.Manifest(nc, &compose.Target{Config: connection.DefaultRef, Network: "net", Subnet: prefix})
+	application := expand.Application{Name: nc.Name, MAC: mac, Identifier: mac, IsNew: true}
+	u := application.Manifest(nc, &expand.Target{Config: connection.DefaultRef, Network: "net", Subnet: prefix})
 	u.SetFinalizers([]string{managed.FinalizerName})
 	meta.SetExternalCreatePending(u, time.Now())
 	meta.AddAnnotations(u, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: addressOf(i)})

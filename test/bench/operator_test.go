@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/testenv"
-	"github.com/vitistack/provider-kea/internal/vitistack"
 )
 
 // operatorFirst is the number of the first machine of kea-operator, which no fleet has, and

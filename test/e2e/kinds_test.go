@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/vitistack"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
 // Kinds that steps look at.

@@ -111,8 +111,8 @@ func TestValidate(t *testing.T) {
 		composition + "/network-xrd.yaml",
 		"function-patch-and-transform/package/input",
 		strings.TrimSpace(run(t, "../../hack/crossplane", "crds")),
-		"../../internal/vitistack/testdata/networkconfigurations.yaml",
-		"../../internal/vitistack/testdata/networknamespaces-v0.8.70.yaml",
+		"../../internal/composition/vitistack/testdata/networkconfigurations.yaml",
+		"../../internal/composition/vitistack/testdata/networknamespaces-v0.8.70.yaml",
 	}
 	out := run(t, filepath.Join(crossplane(t), "crossplane"), "resource", "validate",
 		strings.Join(schemas, ","), examples+","+goldens, "--error-on-missing-schemas", "--skip-success-results",

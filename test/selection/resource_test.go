@@ -11,11 +11,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	reservation "github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection/selectiontest"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	reservation "github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection/selectiontest"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // TestReservationHarmsNoMachine applies one random reservation to each random site.

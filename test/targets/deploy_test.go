@@ -198,9 +198,9 @@ func foreignCRDs(t *testing.T, sh shell) {
 	const versions = "kubectl get crds -o jsonpath='{range .items[*]}{.metadata.name}={.metadata.generation} {end}'"
 
 	// VitiStack installs one CRD before make install, and replaces the other afterwards.
-	sh.succeeds(t, `kubectl create -f internal/vitistack/testdata/networkconfigurations.yaml
+	sh.succeeds(t, `kubectl create -f internal/composition/vitistack/testdata/networkconfigurations.yaml
 		make install
-		kubectl apply --server-side --force-conflicts -f internal/vitistack/testdata/networknamespaces-v0.8.70.yaml`)
+		kubectl apply --server-side --force-conflicts -f internal/composition/vitistack/testdata/networknamespaces-v0.8.70.yaml`)
 	sh.eventually(t, applyExample)
 
 	sh.succeeds(t, `kubectl patch crd keasubnets.kea.crossplane.io --type=merge -p '{"spec": {"names": {"shortNames": ["changed"]}}, "metadata": {"ownerReferences":
@@ -218,7 +218,7 @@ func foreignCRDs(t *testing.T, sh shell) {
 	// The example also applies with v1.0.0. No conversion webhook runs here.
 	sh.succeeds(t, `kubectl delete -f examples/networkconfiguration.yaml
 		kubectl delete crd networknamespaces.vitistack.io
-		kubectl patch --local -f internal/vitistack/testdata/networknamespaces-v1.0.0.yaml --type=merge -p '{"spec": {"conversion": null}}' -o json | kubectl create -f -`)
+		kubectl patch --local -f internal/composition/vitistack/testdata/networknamespaces-v1.0.0.yaml --type=merge -p '{"spec": {"conversion": null}}' -o json | kubectl create -f -`)
 	sh.eventually(t, applyExample)
 }
 

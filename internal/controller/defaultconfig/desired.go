@@ -12,7 +12,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/environment"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
 
 // appliedSpec contains the fields of a ClusterProviderConfig's spec that the environment can set.

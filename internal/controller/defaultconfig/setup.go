@@ -22,8 +22,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/environment"
-	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
 // Setup adds the controller once its CRD is served. It does nothing if the environment names no server.

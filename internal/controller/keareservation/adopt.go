@@ -5,21 +5,21 @@ package keareservation
 import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // desiredInScope returns the desired state of a KeaReservation with the rights of a scope.
-func desiredInScope(mg lifecycle.Resource, scope lifecycle.Scope) (reservation.Desired, error) {
+func desiredInScope(mg lifecycle.Resource, scope lifecycle.Scope) (decide.Desired, error) {
 	desired, err := desiredOf(mg)
 	desired.Grant = scope.Grant
 	return desired, err
 }
 
 // desiredWithPrecedence is desiredInScope with the resource's precedence among its rivals.
-func (s *shared[T]) desiredWithPrecedence(mg T, scope lifecycle.Scope) (reservation.Desired, error) {
+func (s *shared[T]) desiredWithPrecedence(mg T, scope lifecycle.Scope) (decide.Desired, error) {
 	desired, err := desiredInScope(mg, scope)
 	if err != nil {
 		return desired, err

@@ -10,18 +10,18 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
 // desiredOf returns the desired state of a resource, with its annotations and history. It
 // returns an error for a spec that the API server would refuse.
-func desiredOf(mg lifecycle.Resource) (reservation.Desired, error) {
+func desiredOf(mg lifecycle.Resource) (decide.Desired, error) {
 	desired, err := convert.DesiredReservation(mg)
 	if err != nil {
-		return reservation.Desired{}, err
+		return decide.Desired{}, err
 	}
 	desired.Adopt, desired.Abandon = lifecycle.Adopts(mg), lifecycle.Abandoned(mg)
 	desired.Begun, desired.Accepted, desired.LastObserved = hasBegun(mg), acceptedOf(mg), lastObservedOf(mg)

@@ -11,10 +11,10 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 func reservation6(addresses ...string) *v1alpha1.KeaReservation6 {
@@ -30,8 +30,8 @@ func reserved6(n int) (o apply.Observation) {
 	for a := ip("2001:db8::1"); len(addresses) < n; a = a.Next() {
 		addresses = append(addresses, a)
 	}
-	o.State, o.Address, o.MoreAddresses = reservation.Reserved, addresses[0], addresses[1:]
-	o.Servers = []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: reservation.Reserved}}
+	o.State, o.Address, o.MoreAddresses = decide.Reserved, addresses[0], addresses[1:]
+	o.Servers = []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved}}
 	o.Observed = &kea.Reservation{Identifier: kea.HWAddress(apiMAC)}
 	o.Observed.SetAddresses(addresses...)
 	o.Observed.SetDelegatedPrefixes([]kea.DelegatedPrefix{{Prefix: "2001:db8:9::/48"}})
@@ -62,7 +62,7 @@ func TestPrefixesOutlastMissingSubnet(t *testing.T) {
 	mg := reservation6("2001:db8::1")
 	setStatus(mg, reserved6(1), time.Now(), afterWrite)
 	var missing apply.Observation
-	missing.State = reservation.SubnetNotFound
+	missing.State = decide.SubnetNotFound
 	setStatus(mg, missing, time.Now(), beforeWrite)
 	setStatus(mg, missing, time.Now(), beforeWrite)
 	if last := lastObservedOf(mg); last == nil || len(last.DelegatedPrefixes()) != 1 {
@@ -74,7 +74,7 @@ func TestPrefixesOutlastMissingSubnet(t *testing.T) {
 func TestTwoReservedLeases(t *testing.T) {
 	o := reserved6(2)
 	for i, a := range o.Addresses() {
-		o.Leases = append(o.Leases, reservation.ServerLease{Lease: kea.Lease{IPAddress: a, DUID: "00:01:02", IAID: uint32(i)}})
+		o.Leases = append(o.Leases, decide.ServerLease{Lease: kea.Lease{IPAddress: a, DUID: "00:01:02", IAID: uint32(i)}})
 	}
 	o.Lease, o.LeasesKnown = &o.Leases[1].Lease, true
 	if got := leaseConfirmed(o); got.Reason != v1alpha1.ReasonLeaseMatches {

@@ -15,11 +15,11 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // connector creates the external client of a resource.
@@ -61,7 +61,7 @@ type external[T Resource] struct {
 	*connector[T]
 
 	scope   lifecycle.Scope
-	desired reservation.Desired
+	desired decide.Desired
 	// last and conditions describe the resource before this reconcile.
 	last       lastKnown
 	conditions []xpv2.Condition
@@ -80,7 +80,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	if o.State == reservation.NotAllowed {
+	if o.State == decide.NotAllowed {
 		e.stopWaiting(mg)
 	}
 	lifecycle.SetRetained(mg, o.Retained)
@@ -158,7 +158,7 @@ func (e *external[T]) remains(ctx context.Context, mg T) (bool, error) {
 func (e *external[T]) read(ctx context.Context, adds bool) (apply.Observation, error) {
 	grant, subnet := e.desired.Grant, e.desired.Subnet
 	if grant.Denies(subnet) {
-		return apply.Observation{Observation: reservation.Observe(nil, e.desired, ownership.Owner{})}, nil
+		return apply.Observation{Observation: decide.Observe(nil, e.desired, ownership.Owner{})}, nil
 	}
 	err := apply.Refresh(ctx, e.scope.Servers, e.desired, adds)
 	var o apply.Observation
@@ -225,11 +225,11 @@ func (e *external[T]) stopWaiting(mg T) {
 // waits or is blocked is no reason to create one.
 func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
 	switch {
-	case o.State == reservation.NotAllowed:
+	case o.State == decide.NotAllowed:
 		return true
 	case lifecycle.ObserveOnly(mg):
 		return o.Observed != nil
-	case o.State != reservation.Pending && !o.State.LacksLease(), len(o.Steps) == 0:
+	case o.State != decide.Pending && !o.State.LacksLease(), len(o.Steps) == 0:
 		return true
 	case o.State.LacksLease() && !lifecycle.Allows(mg, xpv2.ManagementActionUpdate):
 		// It would never get its address.

@@ -13,12 +13,12 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 const (
@@ -65,7 +65,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 }
 
 // hasHeir returns reservation.HasHeir for the servers of a provider configuration.
-func (s *shared[T]) hasHeir(ref connection.Ref, set *servers.Set) reservation.HasHeir {
+func (s *shared[T]) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
 		return slices.ContainsFunc(s.all.With(mirror.DeviceTopic(device)), func(mg T) bool {
 			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || !lastKnownOf(mg).allowed || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -48,7 +48,7 @@ func (e *external[T]) awaitsSuccessor(mg T) bool {
 
 // errAwaitingSuccessor explains why a deleted resource stays.
 func (e *external[T]) errAwaitingSuccessor() error {
-	return errors.New(reservation.InFamily(e.desired.Family, "cannot free the address yet: a NetworkConfiguration lists the device, or is being restored, and its new KeaReservation will keep the address. "+
+	return errors.New(decide.InFamily(e.desired.Family, "cannot free the address yet: a NetworkConfiguration lists the device, or is being restored, and its new KeaReservation will keep the address. "+
 		"The address is freed after ten minutes if no KeaReservation is created; to free it sooner, remove the device from the NetworkConfiguration"))
 }
 
@@ -68,9 +68,9 @@ func (e *external[T]) missingForSuccessor(ctx context.Context) (bool, error) {
 	o, err := e.read(ctx, false)
 	if err != nil {
 		return false, fmt.Errorf("cannot tell whether the reservation is there for the %s that replaces this one: %w",
-			reservation.InFamily(e.desired.Family, v1alpha1.KeaReservationKind), err)
+			decide.InFamily(e.desired.Family, v1alpha1.KeaReservationKind), err)
 	}
-	return e.desired.Address.IsValid() && o.Observed == nil && o.State == reservation.Pending, nil
+	return e.desired.Address.IsValid() && o.Observed == nil && o.State == decide.Pending, nil
 }
 
 // handOver leaves the reservation to the successor, and creates it first if it is missing.
@@ -95,7 +95,7 @@ func (s *shared[T]) inherits(mg T) bool {
 // inherited returns the resources, as namespace/name, from which a desired reservation inherits.
 // They are in the same namespace, are deleted or being deleted, and own the device's reservation on
 // a server.
-func (s *shared[T]) inherited(mg T, set *servers.Set, desired reservation.Desired) []string {
+func (s *shared[T]) inherited(mg T, set *servers.Set, desired decide.Desired) []string {
 	if set == nil {
 		return nil
 	}

@@ -14,14 +14,14 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/convert"
-	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/mirror"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // A Resource is a KeaReservation or a KeaReservation6.
@@ -71,7 +71,7 @@ func (s *shared[T]) kind() lifecycle.Kind[T] {
 	return k
 }
 
-func isBlocked(reason xpv2.ConditionReason) bool { return reservation.Blocks(string(reason)) }
+func isBlocked(reason xpv2.ConditionReason) bool { return decide.Blocks(string(reason)) }
 
 // externalKeyOf returns the topic of the device, or "" if its identifier is invalid.
 func externalKeyOf(mg lifecycle.Resource) mirror.Topic {

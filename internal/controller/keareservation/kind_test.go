@@ -14,7 +14,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/mirror"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestTopicsOf checks the topics that enqueue a resource. The topic of its device comes first.

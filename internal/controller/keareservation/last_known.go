@@ -10,9 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/reservation"
 )
 
 // lastKnown is the state of a KeaReservation at its last observation, according to its status and
@@ -57,5 +57,5 @@ func lastKnownOf(mg lifecycle.Resource) lastKnown {
 
 // lacksLease reports whether the resource waited for a lease at its last observation.
 func lacksLease(mg lifecycle.Resource) bool {
-	return reservation.State(mg.GetCondition(xpv2.TypeReady).Reason).LacksLease()
+	return decide.State(mg.GetCondition(xpv2.TypeReady).Reason).LacksLease()
 }

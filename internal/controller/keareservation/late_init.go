@@ -8,10 +8,10 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // maxAddresses is the limit of spec.forProvider.ipAddresses. An adopted reservation with more
@@ -28,8 +28,8 @@ func pin(mg lifecycle.Resource, o apply.Observation) bool {
 	}
 	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses())
 	switch {
-	case reservation.InfoOf(o.State).UpToDate:
-	case o.State == reservation.Pending && (reserved || toBeReserved(mg, o)):
+	case decide.InfoOf(o.State).UpToDate:
+	case o.State == decide.Pending && (reserved || toBeReserved(mg, o)):
 	default:
 		return false
 	}
@@ -57,7 +57,7 @@ func (e *external[T]) unpins(err error, creating bool) bool {
 		return false
 	}
 	if blocked, ok := errors.AsType[*apply.BlockedError](err); ok {
-		return blocked.State != reservation.Refused
+		return blocked.State != decide.Refused
 	}
 	return creating
 }

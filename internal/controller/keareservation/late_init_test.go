@@ -11,9 +11,9 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // TestPin: the address of a lease is filled in once before it is reserved, not before each attempt.
@@ -25,20 +25,20 @@ func TestPin(t *testing.T) {
 	failed := func(mg *v1alpha1.KeaReservation) { mg.SetConditions(xpv2.ReconcileError(errors.New("boom"))) }
 	for name, tc := range map[string]struct {
 		reason   string
-		state    reservation.State
+		state    decide.State
 		observed *kea.Reservation
 		change   []func(*v1alpha1.KeaReservation)
 		want     string
 	}{
-		"New":      {reason: "The API server has it before Kea does.", state: reservation.Pending, want: "10.123.0.50"},
-		"Lost":     {reason: "So it has where it was made before.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
-		"Outage":   {reason: "Nothing was tried while no server could be asked.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
-		"Again":    {reason: "A create that failed is tried again without it.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
-		"Made":     {reason: "It is filled in once Kea has it.", state: reservation.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Adopted":  {reason: "What Kea has of the device is no create.", state: reservation.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Conflict": {reason: "What is in the way has to go first.", state: reservation.AddressConflict},
-		"Observed": {reason: "A lease's address that is not to be reserved may be another device's tomorrow.", state: reservation.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
-		"Found":    {reason: "What is reserved is filled in where it is only observed.", state: reservation.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
+		"New":      {reason: "The API server has it before Kea does.", state: decide.Pending, want: "10.123.0.50"},
+		"Lost":     {reason: "So it has where it was made before.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
+		"Outage":   {reason: "Nothing was tried while no server could be asked.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
+		"Again":    {reason: "A create that failed is tried again without it.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
+		"Made":     {reason: "It is filled in once Kea has it.", state: decide.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Adopted":  {reason: "What Kea has of the device is no create.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Conflict": {reason: "What is in the way has to go first.", state: decide.AddressConflict},
+		"Observed": {reason: "A lease's address that is not to be reserved may be another device's tomorrow.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
+		"Found":    {reason: "What is reserved is filled in where it is only observed.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(func(mg *v1alpha1.KeaReservation) {
@@ -48,7 +48,7 @@ func TestPin(t *testing.T) {
 					change(mg)
 				}
 			})
-			o := apply.Observation{Observation: reservation.Observation{Plan: reservation.Plan{State: tc.state, Address: address}, Observed: tc.observed}}
+			o := apply.Observation{Observation: decide.Observation{Plan: decide.Plan{State: tc.state, Address: address}, Observed: tc.observed}}
 			if got := pin(mg, o); got != (tc.want != "") || mg.Spec.ForProvider.IPAddress != tc.want {
 				t.Errorf("%s\npin(...): %t, %q", tc.reason, got, mg.Spec.ForProvider.IPAddress)
 			}
@@ -59,7 +59,7 @@ func TestPin(t *testing.T) {
 // TestUnpins: an address that was filled in and not reserved goes.
 func TestUnpins(t *testing.T) {
 	boom := errors.New("boom")
-	blocked := func(state reservation.State) error { return &apply.BlockedError{State: state, Message: "blocked"} }
+	blocked := func(state decide.State) error { return &apply.BlockedError{State: state, Message: "blocked"} }
 	for name, tc := range map[string]struct {
 		reason          string
 		err             error
@@ -69,11 +69,11 @@ func TestUnpins(t *testing.T) {
 		"Reserved":        {reason: "What is reserved stays.", creates: true},
 		"ByUser":          {reason: "What a user has set is a user's.", err: boom, creates: true, byUser: true},
 		"NotAnswered":     {reason: "The device may have got another one.", err: boom, creates: true, want: true},
-		"Conflict":        {reason: "Another host has it.", err: blocked(reservation.AddressConflict), creates: true, want: true},
-		"Refused":         {reason: "Another address would not be accepted either.", err: blocked(reservation.Refused), creates: true},
+		"Conflict":        {reason: "Another host has it.", err: blocked(decide.AddressConflict), creates: true, want: true},
+		"Refused":         {reason: "Another address would not be accepted either.", err: blocked(decide.Refused), creates: true},
 		"UpdateAnswer":    {reason: "A reservation that was read before an update has that address.", err: boom},
-		"UpdateConflict":  {reason: "Of several servers one may have been updated.", err: blocked(reservation.AddressConflict), want: true},
-		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(reservation.OwnedByAnother), want: true},
+		"UpdateConflict":  {reason: "Of several servers one may have been updated.", err: blocked(decide.AddressConflict), want: true},
+		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(decide.OwnedByAnother), want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := (&external[*v1alpha1.KeaReservation]{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {

@@ -10,9 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // leaseConfirmed returns the condition that reports whether the device has leased the reserved
@@ -23,7 +23,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	}
 	other := otherLease(o)
 	switch {
-	case o.State == reservation.NotAllowed:
+	case o.State == decide.NotAllowed:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "")
 	case !o.LeasesKnown && o.Subnet.ID == 0:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition")
@@ -32,11 +32,11 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case o.Anonymous && o.Occupant == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "Kea's leases in this subnet do not show this type of identifier")
 	case o.Lease == nil && o.Occupant != nil:
-		return condition(corev1.ConditionUnknown, occupantReason(o), reservation.Occupied(*o.Occupant))
+		return condition(corev1.ConditionUnknown, occupantReason(o), decide.Occupied(*o.Occupant))
 	case o.Lease == nil && o.Unattributed != nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, fmt.Sprintf("%s is leased %s, and Kea cannot tell whether that client is this device%s; "+
 			"if it is not, this device gets a different address %s",
-			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), reservation.NoLeaseShowsMAC, reservation.UntilLeaseEnds(*o.Unattributed)))
+			o.Unattributed.IPAddress, leaseIdentity(*o.Unattributed), decide.NoLeaseShowsMAC, decide.UntilLeaseEnds(*o.Unattributed)))
 	case o.Lease == nil:
 		return condition(corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet")
 	case o.Observed != nil && o.Observed.HasAddress(o.Lease.IPAddress) && notReserved(o) == nil:
@@ -44,7 +44,7 @@ func leaseConfirmed(o apply.Observation) xpv2.Condition {
 	case other != nil:
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonTwoLeases, twoLeases(*o.Lease, *other))
 	case o.Occupant != nil:
-		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, reservation.Occupied(*o.Occupant)))
+		return condition(corev1.ConditionFalse, occupantReason(o), fmt.Sprintf("the device has %s; %s", o.Lease.IPAddress, decide.Occupied(*o.Occupant)))
 	default:
 		return condition(corev1.ConditionFalse, v1alpha1.ReasonOtherLease, otherAddress(o))
 	}
@@ -62,7 +62,7 @@ func otherAddress(o apply.Observation) string {
 	switch {
 	case o.Ignored != "":
 		return text + "; " + o.Ignored
-	case o.State == reservation.Reserved:
+	case o.State == decide.Reserved:
 		return text + "; it gets the reserved address at its next DHCP request"
 	default:
 		return text
@@ -71,7 +71,7 @@ func otherAddress(o apply.Observation) string {
 
 // notReserved returns an active lease of the device that is not a reserved address; nil if there is
 // none.
-func notReserved(o apply.Observation) *reservation.ServerLease {
+func notReserved(o apply.Observation) *decide.ServerLease {
 	for i, l := range o.Leases {
 		if o.Observed == nil || !o.Observed.HasAddress(l.IPAddress) {
 			return &o.Leases[i]

@@ -15,12 +15,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 // moment tells whether an observation precedes or follows a write.
@@ -92,7 +92,7 @@ func keepTransitions(mg lifecycle.Resource, before []xpv2.Condition) {
 func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) convert.ReservationStatus {
 	var out convert.ReservationStatus
 	last := convert.StatusOf(mg)
-	if o.State == reservation.NotAllowed {
+	if o.State == decide.NotAllowed {
 		if wasInKea(mg) {
 			out.SubnetID, out.Subnet, out.HWAddress, out.Identifier = last.SubnetID, last.Subnet, last.HWAddress, last.Identifier
 			out.IPAddress, out.MoreAddresses = last.IPAddress, last.MoreAddresses
@@ -103,7 +103,7 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 	if o.Subnet.Prefix.IsValid() {
 		out.Subnet = o.Subnet.Prefix.String()
 	}
-	if o.State == reservation.SubnetNotFound {
+	if o.State == decide.SubnetNotFound {
 		// The last subnet-id identifies the network if its prefix becomes wider or narrower. The
 		// prefix from the spec fills the SUBNET column of kubectl.
 		out.SubnetID = last.SubnetID
@@ -119,7 +119,7 @@ func atProvider(mg lifecycle.Resource, o apply.Observation, now time.Time) conve
 		if acceptedOf(mg) != nil {
 			out.LostAtGeneration = mg.GetGeneration()
 		}
-	case o.Observed != nil && (!reservation.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
+	case o.Observed != nil && (!decide.InfoOf(o.State).Foreign || lifecycle.ObserveOnly(mg)):
 		convert.SetReservationStatus(&out, o.Observed)
 	}
 	out.Lease, out.LeaseDUID = leaseOf(last.Lease, o.Lease, now), ""
@@ -148,12 +148,12 @@ func awaitsRestore(mg lifecycle.Resource, o apply.Observation) bool {
 		// its only record.
 		return true
 	}
-	if o.State == reservation.SubnetNotFound {
+	if o.State == decide.SubnetNotFound {
 		// After a restart of Kea, the subnet may be restored a moment later. Only the status keeps other
 		// resources from taking the address then.
 		return lastObservedOf(mg) != nil
 	}
-	return o.State == reservation.Pending || len(o.Steps) > 0
+	return o.State == decide.Pending || len(o.Steps) > 0
 }
 
 // wasReloaded reports whether the status must keep the last good reservation, because Kea has an
@@ -165,23 +165,23 @@ func wasReloaded(mg lifecycle.Resource, o apply.Observation) bool {
 	_, marked := ownership.OwnerOf(o.Observed)
 	inKea := o.Observed.Addresses()
 	// A resource that becomes Ready must show the addresses that Kea has.
-	readyWithOthers := o.State == reservation.Pending && acceptsAddresses(mg, inKea) && !slices.Equal(inKea, convert.StatusOf(mg).Addresses())
+	readyWithOthers := o.State == decide.Pending && acceptsAddresses(mg, inKea) && !slices.Equal(inKea, convert.StatusOf(mg).Addresses())
 	return !marked && !readyWithOthers && acceptedOf(mg) == nil
 }
 
 // lastSeen returns the states of the servers. For a server that has been down since the provider
 // started, it uses the state in the status: a server that had the desired reservation most likely
 // still has it. The provider reads the server when it returns.
-func lastSeen(mg lifecycle.Resource, servers []reservation.ServerPlan) []reservation.ServerPlan {
+func lastSeen(mg lifecycle.Resource, servers []decide.ServerPlan) []decide.ServerPlan {
 	if mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
 		return servers
 	}
 	out := slices.Clone(servers)
 	for i, s := range out {
 		for _, last := range convert.StatusOf(mg).Servers {
-			if s.State == reservation.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
-				out[i] = reservation.ServerPlan{
-					Name: s.Name, State: reservation.Reserved, Exists: true, Unavailable: true,
+			if s.State == decide.Unknown && last.Name == s.Name && last.State == v1alpha1.ServerStateReserved && last.SubnetID != nil {
+				out[i] = decide.ServerPlan{
+					Name: s.Name, State: decide.Reserved, Exists: true, Unavailable: true,
 					SubnetID: convert.SubnetID(last.SubnetID),
 				}
 			}
@@ -223,7 +223,7 @@ func subnetOptions(last v1alpha1.KeaReservationObservation, o apply.Observation)
 
 // firstSubnetID returns the subnet-id on the first server that has the subnet, or 0. The id may
 // come from the status (see lastSeen).
-func firstSubnetID(servers []reservation.ServerPlan) uint32 {
+func firstSubnetID(servers []decide.ServerPlan) uint32 {
 	for _, s := range servers {
 		if s.SubnetID != 0 {
 			return s.SubnetID
@@ -259,8 +259,8 @@ func leaseOf(before *v1alpha1.Lease, l *kea.Lease, now time.Time) *v1alpha1.Leas
 	return out
 }
 
-func serverState(s reservation.ServerPlan) v1alpha1.ServerState {
-	if state := reservation.InfoOf(s.State).Server; state != "" {
+func serverState(s decide.ServerPlan) v1alpha1.ServerState {
+	if state := decide.InfoOf(s.State).Server; state != "" {
 		return v1alpha1.ServerState(state)
 	}
 	if s.Exists {
@@ -272,11 +272,11 @@ func serverState(s reservation.ServerPlan) v1alpha1.ServerState {
 // ready returns the Ready condition, which is True if the address is reserved and Kea honors the
 // reservation. It returns false if a create follows that will determine the condition.
 func ready(mg lifecycle.Resource, o apply.Observation, m moment) (xpv2.Condition, bool) {
-	info := reservation.InfoOf(o.State)
+	info := decide.InfoOf(o.State)
 	switch {
 	case lifecycle.ObserveOnly(mg) && o.Observed != nil && o.Observed.IPAddress.IsValid():
 		return observeOnlyReady(o), true
-	case o.State == reservation.Reserved:
+	case o.State == decide.Reserved:
 		return reserved(o.Message), true
 	case info.Reason != "":
 		return lifecycle.Unavailable(info.Reason, joinNonEmpty(": ", o.Message, remedy(mg, o.State))), true
@@ -294,15 +294,15 @@ func ready(mg lifecycle.Resource, o apply.Observation, m moment) (xpv2.Condition
 
 // remedy returns the remedy for a state. If a NetworkConfiguration controls the resource, the
 // subnet comes from VitiStack and has to be corrected there.
-func remedy(mg lifecycle.Resource, s reservation.State) string {
+func remedy(mg lifecycle.Resource, s decide.State) string {
 	family := convert.FamilyOf(mg)
-	if c := metav1.GetControllerOf(mg); s == reservation.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
-		return reservation.InFamily(family, "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace")
+	if c := metav1.GetControllerOf(mg); s == decide.SubnetNotFound && c != nil && c.Kind == "NetworkConfiguration" {
+		return decide.InFamily(family, "add the subnet to Kea, or correct status.ipv4Prefix of the machine's NetworkNamespace")
 	}
-	if s == reservation.AwaitingLease && lifecycle.ObserveOnly(mg) {
+	if s == decide.AwaitingLease && lifecycle.ObserveOnly(mg) {
 		return "this resource only observes Kea, so it neither reserves nor allocates an address: to reserve an address, remove spec.managementPolicies"
 	}
-	return reservation.Remedy(s, family)
+	return decide.Remedy(s, family)
 }
 
 // mayCreate reports whether the reservation is missing and the management policies allow creating
@@ -356,13 +356,13 @@ func acceptsAddresses(mg lifecycle.Resource, addresses []netip.Addr) bool {
 // For an observe-only resource, any reservation of the device counts.
 func replicated(mg lifecycle.Resource, o apply.Observation) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
-	if reservation.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
+	if decide.InfoOf(o.State).Blocked && !lifecycle.ObserveOnly(mg) {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
 		return c.WithMessage("the spec cannot be applied to any server; see the Ready condition")
 	}
 	var missing []string
 	for _, s := range o.Servers {
-		if reservation.InfoOf(s.State).UpToDate || (s.Exists && lifecycle.ObserveOnly(mg)) || (s.State == reservation.SubnetNotFound && o.Subnet.ID != 0) {
+		if decide.InfoOf(s.State).UpToDate || (s.Exists && lifecycle.ObserveOnly(mg)) || (s.State == decide.SubnetNotFound && o.Subnet.ID != 0) {
 			continue // Servers of a hub-and-spoke setup may lack a subnet that others have.
 		}
 		missing = append(missing, joinNonEmpty(": ", s.Name, s.Message))

@@ -15,9 +15,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/reservation"
-	"github.com/vitistack/provider-kea/internal/reservation/apply"
 )
 
 var (
@@ -42,8 +42,8 @@ func policies(p ...xpv2.ManagementAction) func(*v1alpha1.KeaReservation) {
 func observed(ip netip.Addr) *kea.Reservation { return &kea.Reservation{SubnetID: 1, IPAddress: ip} }
 
 // seen is an observation.
-func seen(state reservation.State, change func(*apply.Observation)) apply.Observation {
-	o := apply.Observation{Observation: reservation.Observation{Plan: reservation.Plan{State: state}}}
+func seen(state decide.State, change func(*apply.Observation)) apply.Observation {
+	o := apply.Observation{Observation: decide.Observation{Plan: decide.Plan{State: state}}}
 	change(&o)
 	return o
 }
@@ -60,10 +60,10 @@ func TestSetStatus(t *testing.T) {
 	type want struct {
 		Ready, LeaseConfirmed, Replicated stands
 	}
-	servers := func(st reservation.State) []reservation.ServerPlan {
-		return []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: st, Exists: true}}
+	servers := func(st decide.State) []decide.ServerPlan {
+		return []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: st, Exists: true}}
 	}
-	hostname := []reservation.Difference{{Field: "hostname", Observed: "a", Want: "b"}}
+	hostname := []decide.Difference{{Field: "hostname", Observed: "a", Want: "b"}}
 	lease := func(ip netip.Addr) *kea.Lease {
 		return &kea.Lease{IPAddress: ip, CLTT: someTime, ValidLifetime: time.Hour}
 	}
@@ -76,8 +76,8 @@ func TestSetStatus(t *testing.T) {
 		"Reserved": {
 			reason: "A device that has what is reserved is confirmed.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip50), servers(reservation.Reserved)
+			o: seen(decide.Reserved, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip50), servers(decide.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionTrue, v1alpha1.ReasonLeaseMatches, ""},
@@ -87,8 +87,8 @@ func TestSetStatus(t *testing.T) {
 		"OtherLease": {
 			reason: "A device that has another address is reported, and the reservation is ready all the same.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(reservation.Reserved)
+			o: seen(decide.Reserved, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(decide.Reserved)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
@@ -99,9 +99,9 @@ func TestSetStatus(t *testing.T) {
 		"Ignored": {
 			reason: "A reservation that Kea ignores is not ready though every server holds it, and the device is not promised its address.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.IgnoredByKea, func(o *apply.Observation) {
+			o: seen(decide.IgnoredByKea, func(o *apply.Observation) {
 				o.Message, o.Ignored = "Kea ignores the reservation: x", "Kea ignores the reservation: x"
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(reservation.IgnoredByKea)
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip51), servers(decide.IgnoredByKea)
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -112,11 +112,11 @@ func TestSetStatus(t *testing.T) {
 		"TwoLeases": {
 			reason: "Two leases under two client-ids are named with the remedy, though one of them is the reserved address.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
+			o: seen(decide.Reserved, func(o *apply.Observation) {
 				os, firmware := lease(ip51), lease(ip50)
 				os.ClientID, firmware.ClientID = "01:02", "ff:01"
-				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, os, servers(reservation.Reserved)
-				o.Leases = []reservation.ServerLease{{Lease: *os, Server: "kea1"}, {Lease: *firmware, Server: "kea1"}}
+				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, os, servers(decide.Reserved)
+				o.Leases = []decide.ServerLease{{Lease: *os, Server: "kea1"}, {Lease: *firmware, Server: "kea1"}}
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""},
@@ -129,8 +129,8 @@ func TestSetStatus(t *testing.T) {
 		"InUse": {
 			reason: "A reserved address that another device has is named with the device.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(reservation.Reserved)
+			o: seen(decide.Reserved, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -143,8 +143,8 @@ func TestSetStatus(t *testing.T) {
 		"InUseAndOther": {
 			reason: "A device that has another address is not promised the one that is in use.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Lease = true, observed(ip50), true, servers(reservation.Reserved), lease(ip51)
+			o: seen(decide.Reserved, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Lease = true, observed(ip50), true, servers(decide.Reserved), lease(ip51)
 				o.Occupant = lease(ip50)
 				o.Occupant.HWAddress = kea.HWAddress("00:02:12:34:56:99")
 			}),
@@ -157,8 +157,8 @@ func TestSetStatus(t *testing.T) {
 		"Declined": {
 			reason: "Kea offers no one an address that was declined.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Reserved, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(reservation.Reserved)
+			o: seen(decide.Reserved, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
 				o.Occupant = lease(ip50)
 				o.Occupant.State = kea.LeaseStateDeclined
 			}),
@@ -171,11 +171,11 @@ func TestSetStatus(t *testing.T) {
 		"Waiting": {
 			reason: "A device without a lease makes the resource wait, not fail.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.AwaitingLease, func(o *apply.Observation) {
-				o.LeasesKnown, o.Servers = true, servers(reservation.AwaitingLease)
+			o: seen(decide.AwaitingLease, func(o *apply.Observation) {
+				o.LeasesKnown, o.Servers = true, servers(decide.AwaitingLease)
 			}),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, reservation.InfoOf(reservation.AwaitingLease).Remedy},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonAwaitingLease, decide.InfoOf(decide.AwaitingLease).Remedy},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
 			},
@@ -183,8 +183,8 @@ func TestSetStatus(t *testing.T) {
 		"Observed": {
 			reason: "A reservation that is only observed is ready as it is, whoever owns it.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(reservation.OwnedByAnother, func(o *apply.Observation) {
-				o.Observed, o.LeasesKnown, o.Servers = observed(ip50), true, servers(reservation.OwnedByAnother)
+			o: seen(decide.OwnedByAnother, func(o *apply.Observation) {
+				o.Observed, o.LeasesKnown, o.Servers = observed(ip50), true, servers(decide.OwnedByAnother)
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, ""}, stands{corev1.ConditionUnknown, v1alpha1.ReasonNoActiveLease, "the device has no active lease in the subnet"},
@@ -194,8 +194,8 @@ func TestSetStatus(t *testing.T) {
 		"ObservedDiffers": {
 			reason: "How Kea differs is what a change of the policies would do.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(reservation.Pending, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Differences = true, observed(ip50), true, servers(reservation.Pending), hostname
+			o: seen(decide.Pending, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Differences = true, observed(ip50), true, servers(decide.Pending), hostname
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
@@ -206,8 +206,8 @@ func TestSetStatus(t *testing.T) {
 		"ObservedIgnored": {
 			reason: "A reservation that Kea ignores is not ready, though it is only observed.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
-			o: seen(reservation.Pending, func(o *apply.Observation) {
-				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Ignored = true, observed(ip50), true, servers(reservation.Pending), "Kea ignores the reservation: x"
+			o: seen(decide.Pending, func(o *apply.Observation) {
+				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Ignored = true, observed(ip50), true, servers(decide.Pending), "Kea ignores the reservation: x"
 			}),
 			want: want{
 				stands{corev1.ConditionFalse, v1alpha1.ReasonIgnoredByKea, "Kea ignores the reservation: x"},
@@ -218,9 +218,9 @@ func TestSetStatus(t *testing.T) {
 		"SubnetNotFound": {
 			reason: "A missing subnet is not reported as a missing lease hook.",
 			mg:     wanted(policies("*")),
-			o:      seen(reservation.SubnetNotFound, func(o *apply.Observation) { o.Message = "no subnet" }),
+			o:      seen(decide.SubnetNotFound, func(o *apply.Observation) { o.Message = "no subnet" }),
 			want: want{
-				stands{corev1.ConditionFalse, v1alpha1.ReasonSubnetNotFound, "no subnet: " + reservation.InfoOf(reservation.SubnetNotFound).Remedy},
+				stands{corev1.ConditionFalse, v1alpha1.ReasonSubnetNotFound, "no subnet: " + decide.InfoOf(decide.SubnetNotFound).Remedy},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonLeasesUnknown, "leases cannot be looked up until the subnet is found; see the Ready condition"},
 				stands{corev1.ConditionUnknown, v1alpha1.ReasonNotReserved, "the spec cannot be applied to any server; see the Ready condition"},
 			},
@@ -228,10 +228,10 @@ func TestSetStatus(t *testing.T) {
 		"Differs": {
 			reason: "What differs is not the address: the address is pinned.",
 			mg:     wanted(policies("*")),
-			o: seen(reservation.Pending, func(o *apply.Observation) {
+			o: seen(decide.Pending, func(o *apply.Observation) {
 				o.Subnet.ID = 1
-				o.Exists, o.Observed, o.Servers, o.Differences = true, observed(ip50), servers(reservation.Pending), hostname
-				o.Steps = []reservation.Step{{Action: reservation.Update}}
+				o.Exists, o.Observed, o.Servers, o.Differences = true, observed(ip50), servers(decide.Pending), hostname
+				o.Steps = []decide.Step{{Action: decide.Update}}
 			}),
 			want: want{
 				stands{corev1.ConditionTrue, v1alpha1.ReasonReserved, "Kea differs: hostname a, wanted b"},
@@ -260,7 +260,7 @@ func TestSetStatus(t *testing.T) {
 
 // TestAtProvider: the status has each field of what Kea holds, as Kea returns it.
 func TestAtProvider(t *testing.T) {
-	o := seen(reservation.Reserved, func(o *apply.Observation) {
+	o := seen(decide.Reserved, func(o *apply.Observation) {
 		o.Subnet, o.Exists = kea.Subnet{ID: 1, Prefix: netip.MustParsePrefix("10.123.0.0/24")}, true
 		o.Observed = &kea.Reservation{
 			SubnetID: 1, Identifier: kea.HWAddress(apiMAC), IPAddress: ip50, Hostname: "a", NextServer: "10.0.0.9", ServerHostname: "boot", BootFileName: "caf\xe9", ClientClasses: []string{"b", "a"},
@@ -285,23 +285,23 @@ func TestAtProvider(t *testing.T) {
 
 // TestFirstSubnetID: what the status says of a subnet does not follow which server is down.
 func TestFirstSubnetID(t *testing.T) {
-	server := func(name string, id uint32, unavailable bool) reservation.ServerPlan {
-		return reservation.ServerPlan{Name: name, SubnetID: id, State: reservation.Reserved, Exists: true, Unavailable: unavailable}
+	server := func(name string, id uint32, unavailable bool) decide.ServerPlan {
+		return decide.ServerPlan{Name: name, SubnetID: id, State: decide.Reserved, Exists: true, Unavailable: unavailable}
 	}
 	cases := map[string]struct {
 		reason  string
-		servers []reservation.ServerPlan
+		servers []decide.ServerPlan
 		want    *int64
 	}{
-		"Both":       {reason: "The ids of a prefix can differ.", servers: []reservation.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstDown":  {reason: "It has the subnet as before.", servers: []reservation.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstLacks": {reason: "A server without the subnet has no id for it.", servers: []reservation.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)}, want: new(int64(7))},
-		"NoneHas":    {reason: "There is none.", servers: []reservation.ServerPlan{server("kea1", 0, false)}},
+		"Both":       {reason: "The ids of a prefix can differ.", servers: []decide.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)}, want: new(int64(1))},
+		"FirstDown":  {reason: "It has the subnet as before.", servers: []decide.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)}, want: new(int64(1))},
+		"FirstLacks": {reason: "A server without the subnet has no id for it.", servers: []decide.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)}, want: new(int64(7))},
+		"NoneHas":    {reason: "There is none.", servers: []decide.ServerPlan{server("kea1", 0, false)}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(policies("*"))
-			setStatus(mg, seen(reservation.Reserved, func(o *apply.Observation) {
+			setStatus(mg, seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.Servers = true, observed(ip50), tc.servers
 			}), someTime, afterWrite)
 			if diff := cmp.Diff(tc.want, mg.Status.AtProvider.SubnetID); diff != "" {
@@ -377,9 +377,9 @@ func TestLeaseOf(t *testing.T) {
 
 func TestExists(t *testing.T) {
 	type want struct{ Exists, UpToDate bool }
-	steps := []reservation.Step{{}}
-	absent := seen(reservation.Pending, func(o *apply.Observation) { o.Steps = steps })
-	drifted := seen(reservation.Pending, func(o *apply.Observation) { o.Steps, o.Exists, o.Observed = steps, true, observed(ip50) })
+	steps := []decide.Step{{}}
+	absent := seen(decide.Pending, func(o *apply.Observation) { o.Steps = steps })
+	drifted := seen(decide.Pending, func(o *apply.Observation) { o.Steps, o.Exists, o.Observed = steps, true, observed(ip50) })
 	nothing := func(*apply.Observation) {}
 	cases := map[string]struct {
 		reason string
@@ -389,8 +389,8 @@ func TestExists(t *testing.T) {
 	}{
 		"Absent":         {reason: "What is not there is to be created.", mg: wanted(policies("*")), o: absent},
 		"Drifted":        {reason: "What differs is to be updated.", mg: wanted(policies("*")), o: drifted, want: want{Exists: true}},
-		"Waiting":        {reason: "What waits is neither created nor updated.", mg: wanted(policies("*")), o: seen(reservation.AwaitingLease, nothing), want: want{true, true}},
-		"Blocked":        {reason: "Nor is what is blocked.", mg: wanted(policies("*")), o: seen(reservation.AddressConflict, nothing), want: want{true, true}},
+		"Waiting":        {reason: "What waits is neither created nor updated.", mg: wanted(policies("*")), o: seen(decide.AwaitingLease, nothing), want: want{true, true}},
+		"Blocked":        {reason: "Nor is what is blocked.", mg: wanted(policies("*")), o: seen(decide.AddressConflict, nothing), want: want{true, true}},
 		"ObserveNothing": {reason: "What is only observed and not there does not exist.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: absent, want: want{false, true}},
 		"ObserveDrifted": {reason: "What is only observed is never updated.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: drifted, want: want{true, true}},
 		"MayNotCreate": {
@@ -443,7 +443,7 @@ func TestRemedyOfMachine(t *testing.T) {
 		mg.OwnerReferences = []metav1.OwnerReference{{APIVersion: "vitistack.io/v1alpha1", Kind: "NetworkConfiguration", Name: "vm", Controller: new(true)}}
 	})
 	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "update spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the machine's NetworkNamespace"} {
-		if c, _ := ready(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
+		if c, _ := ready(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
 		}
 	}
@@ -451,13 +451,13 @@ func TestRemedyOfMachine(t *testing.T) {
 
 // The status keeps a lost reservation while its subnet is missing, so that no other resource takes the address.
 func TestStatusKeepsLastGood(t *testing.T) {
-	for state, want := range map[reservation.State]string{reservation.Refused: ip50.String(), reservation.Reserved: ip50.String()} {
+	for state, want := range map[decide.State]string{decide.Refused: ip50.String(), decide.Reserved: ip50.String()} {
 		mg := wanted(policies("*"))
 		setStatus(mg, seen(state, func(o *apply.Observation) {
-			o.Observed, o.Servers = observed(ip50), []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
+			o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
 		}), someTime, beforeWrite)
 		for range 2 {
-			setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+			setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 		}
 		if p := mg.Status.AtProvider; p.IPAddress != want || p.Subnet != mg.Spec.ForProvider.Subnet {
 			t.Errorf("after state %s: address %q in subnet %q, want %q in the spec's subnet", state, p.IPAddress, p.Subnet, want)
@@ -469,18 +469,18 @@ func TestStatusKeepsLastGood(t *testing.T) {
 func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	mg := wanted(policies("*"))
 	mg.Generation = 1
-	setStatus(mg, seen(reservation.Reserved, func(o *apply.Observation) {
-		o.Observed, o.Servers = observed(ip50), []reservation.ServerPlan{{Name: "kea1", SubnetID: 1, State: reservation.Reserved, Exists: true}}
+	setStatus(mg, seen(decide.Reserved, func(o *apply.Observation) {
+		o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved, Exists: true}}
 		o.Observed.BootFileName = "hand-made.0"
 	}), someTime, beforeWrite)
 	for range 2 {
-		setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+		setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	}
 	if r := acceptedOf(mg); r == nil || r.BootFileName != "hand-made.0" {
 		t.Errorf("the reservation to restore is %+v, want the hand-made boot file", r)
 	}
 	mg.Generation++
-	setStatus(mg, seen(reservation.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+	setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	if r := acceptedOf(mg); r != nil {
 		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
 	}

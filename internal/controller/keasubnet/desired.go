@@ -8,14 +8,14 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // desiredOf returns the desired state of a KeaSubnet, with its history.
-func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
+func desiredOf(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
 	desired, err := convert.DesiredSubnet(mg)
 	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
 	desired.SettingsInKea = mg.Annotations[v1alpha1.AnnotationKeySettingsInKea]
@@ -23,7 +23,7 @@ func desiredOf(mg *v1alpha1.KeaSubnet) (subnet.Desired, error) {
 }
 
 // noteSettingsInKea updates the annotation that names the settings that the spec omits.
-func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
+func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p decide.Plan) {
 	switch {
 	case p.Observed == nil || p.Foreign || lifecycle.ObserveOnly(mg):
 	case len(p.Unmanaged) == 0:

@@ -13,10 +13,10 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/subnet"
-	"github.com/vitistack/provider-kea/internal/subnet/apply"
 )
 
 // connector creates the external client of a KeaSubnet.
@@ -59,7 +59,7 @@ func samePrefix(mg *v1alpha1.KeaSubnet) func(*v1alpha1.KeaSubnet) bool {
 // external manages one subnet in Kea during one reconcile.
 type external struct {
 	scope    lifecycle.Scope
-	desired  subnet.Desired
+	desired  decide.Desired
 	rivals   lifecycle.Rivals[*v1alpha1.KeaSubnet]
 	recorder event.Recorder
 	// wasReady is the Ready condition before this reconcile.
@@ -79,7 +79,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed
 	}
 	lifecycle.SetRetained(mg, p.Retained)
 	noteSettingsInKea(mg, p)
-	missing := p.Observed == nil && p.State == subnet.Pending
+	missing := p.Observed == nil && p.State == decide.Pending
 	if missing && !e.desired.ObserveOnly {
 		if err := e.scope.CheckNew(); err != nil {
 			return managed.ExternalObservation{}, err
@@ -87,7 +87,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed
 	}
 	mayUpdate := lifecycle.Allows(mg, xpv2.ManagementActionUpdate)
 	mayWrite := p.Observed != nil && mayUpdate || p.Observed == nil && !e.desired.NoCreate
-	if mayWrite && (len(p.Steps) > 0 || subnet.InfoOf(p.State).Retried) {
+	if mayWrite && (len(p.Steps) > 0 || decide.InfoOf(p.State).Retried) {
 		// Restoring a lost subnet is an update, so that the resource does not report Creating again.
 		// Create or Update sets the status.
 		restores := e.desired.Last.ID != 0 && mayUpdate
@@ -146,7 +146,7 @@ func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) (bool, e
 
 // toRelease returns the desired state for a deletion. It gives up an unmarked subnet that another
 // resource also holds, so that the subnet stays in Kea.
-func (e *external) toRelease(mg *v1alpha1.KeaSubnet) subnet.Desired {
+func (e *external) toRelease(mg *v1alpha1.KeaSubnet) decide.Desired {
 	desired := e.desired
 	desired.Held = desired.Held && !e.rivals.HeldByAnother(samePrefix(mg))
 	return desired
@@ -180,7 +180,7 @@ func (e *external) missingForClients(ctx context.Context, mg *v1alpha1.KeaSubnet
 }
 
 // restores reports whether a plan restores the subnet from the status.
-func (e *external) restores(p subnet.Plan) bool {
+func (e *external) restores(p decide.Plan) bool {
 	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate
 }
 
@@ -197,9 +197,9 @@ func (e *external) handOver(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 }
 
 // plan reads the subnet from Kea, unless the resource may not use the prefix.
-func (e *external) plan(ctx context.Context) (subnet.Plan, error) {
+func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 	if _, allowed := e.desired.Grant.Allows(e.desired.Prefix); !allowed {
-		return subnet.Decide(nil, e.desired, ownership.Owner{}), nil
+		return decide.Decide(nil, e.desired, ownership.Owner{}), nil
 	}
 	return apply.Observe(ctx, e.scope.Servers, e.desired)
 }
@@ -216,7 +216,7 @@ func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 	return err
 }
 
-func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
+func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan) {
 	lifecycle.ReportLosses(e.recorder, mg, "subnet", e.desired.LostOptions, p.LostOptions)
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

@@ -6,18 +6,18 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // withLossWarning returns the warnings of a plan, preceded by the warning about lost options. That
 // warning comes first so that the length limit of the condition cannot cut it off.
-func withLossWarning(p subnet.Plan) []subnet.Warning {
+func withLossWarning(p decide.Plan) []decide.Warning {
 	if len(p.LostOptions) == 0 {
 		return p.Warnings
 	}
-	loss := subnet.Warning{Reason: string(v1alpha1.ReasonOptionProblem), Message: lifecycle.LossMessage("subnet", p.LostOptions)}
-	return append([]subnet.Warning{loss}, p.Warnings...)
+	loss := decide.Warning{Reason: string(v1alpha1.ReasonOptionProblem), Message: lifecycle.LossMessage("subnet", p.LostOptions)}
+	return append([]decide.Warning{loss}, p.Warnings...)
 }
 
 // lostOptionsOf returns the lost options in the status. If Kea and the provider restart together, the

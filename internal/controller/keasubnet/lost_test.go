@@ -9,7 +9,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/subnet"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 )
 
 func TestLostOptionsOf(t *testing.T) {
@@ -30,7 +30,7 @@ func TestLostOptionsOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		mg := &v1alpha1.KeaSubnet{}
-		setStatus(mg, subnet.Plan{State: subnet.Served, LostOptions: tc.lost}, false)
+		setStatus(mg, decide.Plan{State: decide.Served, LostOptions: tc.lost}, false)
 		mg.SetConditions(xpv2.Condition{Type: v1alpha1.TypeWarning, Message: tc.message})
 		if got := lostOptionsOf(mg); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: %s\nlostOptionsOf(...) = %q, want %q", name, tc.reason, got, tc.want)

@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // TestLostWithTheProvider restores an adopted subnet from the status after Kea and the provider
@@ -24,7 +24,7 @@ func TestLostWithTheProvider(t *testing.T) {
 		RenewTimer: new(uint32(1000)), RebindTimer: new(uint32(2000)), NextServer: "10.0.0.5", ServerHostname: "boot", BootFileName: "pxelinux.0",
 		RelayAddresses: []netip.Addr{netip.MustParseAddr("10.0.0.1")}, ClientClasses: []string{"known"}, AdditionalClasses: []string{"late"},
 		MatchClientID: new(false), ReservationsGlobal: new(true), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false),
-		UserContext: ownership.WithMark(map[string]any{subnet.FieldHAServer: "branch"}, me, nil),
+		UserContext: ownership.WithMark(map[string]any{decide.FieldHAServer: "branch"}, me, nil),
 		Pools: []kea.PoolConfig{{
 			Range:             kea.Pool{First: netip.MustParseAddr("10.64.3.4"), Last: netip.MustParseAddr("10.64.3.254")},
 			AdditionalClasses: []string{"ueficlients"},
@@ -34,17 +34,17 @@ func TestLostWithTheProvider(t *testing.T) {
 	}
 	mg := &v1alpha1.KeaSubnet{}
 	mg.Namespace, mg.Name, mg.Spec.ForProvider.Subnet = "web", "web", prefix.String()
-	setStatus(mg, subnet.Plan{State: subnet.Served, ID: 7, Observed: &observed, SharedNetwork: "floor-1"}, false)
-	setStatus(mg, subnet.Plan{State: subnet.Pending, ID: 7, Observed: new(subnet.Closed(observed, me))}, false)
+	setStatus(mg, decide.Plan{State: decide.Served, ID: 7, Observed: &observed, SharedNetwork: "floor-1"}, false)
+	setStatus(mg, decide.Plan{State: decide.Pending, ID: 7, Observed: new(decide.Closed(observed, me))}, false)
 	desired, err := desiredOf(mg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := subnet.Decide([]subnet.View{{Server: "kea1", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}}, desired, me)
-	if p.State != subnet.Pending || len(p.Steps) != 1 {
+	p := decide.Decide([]decide.View{{Server: "kea1", Networks: map[string]kea.SharedNetwork{"floor-1": {}}}}, desired, me)
+	if p.State != decide.Pending || len(p.Steps) != 1 {
 		t.Fatalf("the subnet is %s with %d steps, want one", p.State, len(p.Steps))
 	}
-	want := subnet.Step{Server: "kea1", Want: observed, To: "floor-1"}
+	want := decide.Step{Server: "kea1", Want: observed, To: "floor-1"}
 	want.Want.UserContext = ownership.AsCreated(observed.UserContext)
 	if diff := cmp.Diff(want, p.Steps[0], cmp.Comparer(func(a, b netip.Addr) bool { return a == b }), cmp.Comparer(func(a, b netip.Prefix) bool { return a == b })); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

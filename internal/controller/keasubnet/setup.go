@@ -14,14 +14,14 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/convert"
-	"github.com/vitistack/provider-kea/internal/gate"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/mirror"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/subnet"
-	"github.com/vitistack/provider-kea/internal/subnet/apply"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // Setup registers the KeaSubnet controller with the gate, which adds it to the manager. lister
@@ -54,7 +54,7 @@ func Kind(sets *connection.Sets, all lifecycle.Finder[*v1alpha1.KeaSubnet]) life
 	}
 }
 
-func isBlocked(reason xpv2.ConditionReason) bool { return subnet.Blocks(string(reason)) }
+func isBlocked(reason xpv2.ConditionReason) bool { return decide.Blocks(string(reason)) }
 
 // forget stops the servers from restoring the subnet of a KeaSubnet.
 func forget(mg *v1alpha1.KeaSubnet, set *servers.Set) {

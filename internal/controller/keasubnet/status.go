@@ -10,18 +10,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/convert"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // maxOverlaps bounds status.atProvider.overlappingSubnets.
 const maxOverlaps = 256
 
 // setStatus reports a plan in the status of a KeaSubnet.
-func setStatus(mg *v1alpha1.KeaSubnet, p subnet.Plan, saved bool) {
-	if p.State != subnet.NotAllowed {
+func setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan, saved bool) {
+	if p.State != decide.NotAllowed {
 		mg.Status.AtProvider = atProvider(mg.Status.AtProvider, p)
 	}
 	conditions := []xpv2.Condition{ready(p), replicated(p)}
@@ -44,16 +44,16 @@ func isHeld(mg *v1alpha1.KeaSubnet) bool {
 
 // atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
 // or the subnet belongs to another resource.
-func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaSubnetObservation {
+func atProvider(last v1alpha1.KeaSubnetObservation, p decide.Plan) v1alpha1.KeaSubnetObservation {
 	out := last
-	if p.Observed != nil && p.State != subnet.OwnedByAnother && p.State != subnet.IDsDiffer {
-		out = convert.SubnetStatus(subnet.Reopened(*p.Observed))
+	if p.Observed != nil && p.State != decide.OwnedByAnother && p.State != decide.IDsDiffer {
+		out = convert.SubnetStatus(decide.Reopened(*p.Observed))
 		out.InheritedFields, out.Marked = p.Inherited, p.Marked
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
 		}
 		out.SharedNetworkName = last.SharedNetworkName
-		if p.State == subnet.Served {
+		if p.State == decide.Served {
 			out.SharedNetworkName = p.SharedNetwork
 		}
 	}
@@ -66,21 +66,21 @@ func atProvider(last v1alpha1.KeaSubnetObservation, p subnet.Plan) v1alpha1.KeaS
 	return out
 }
 
-func ready(p subnet.Plan) xpv2.Condition {
-	info := subnet.InfoOf(p.State)
+func ready(p decide.Plan) xpv2.Condition {
+	info := decide.InfoOf(p.State)
 	switch {
 	case ineffective(p) != "":
 		return lifecycle.Unavailable(string(v1alpha1.ReasonIgnoredByKea), ineffective(p))
-	case p.State == subnet.Served:
+	case p.State == decide.Served:
 		return xpv2.Available()
-	case p.State == subnet.Pending && p.HalfServed:
+	case p.State == decide.Pending && p.HalfServed:
 		return lifecycle.Unavailable(info.Reason, "the pair does not serve the subnet until both servers have it: "+p.Difference())
-	case p.State == subnet.Pending && p.Observed != nil:
+	case p.State == decide.Pending && p.Observed != nil:
 		// Clients are served, although with other settings than the spec has.
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Difference(), kea.MaxMessage))
-	case p.State == subnet.AwaitingServer && p.Serves:
+	case p.State == decide.AwaitingServer && p.Serves:
 		return xpv2.Available().WithMessage(kea.Printable("Kea differs: "+p.Message, kea.MaxMessage))
-	case p.State == subnet.Pending:
+	case p.State == decide.Pending:
 		return lifecycle.Unavailable(info.Reason, "the subnet does not exist in Kea")
 	case info.Remedy == "":
 		return lifecycle.Unavailable(info.Reason, p.Message)
@@ -90,15 +90,15 @@ func ready(p subnet.Plan) xpv2.Condition {
 }
 
 // replicated returns the condition that reports whether the subnet is up to date on every server.
-func replicated(p subnet.Plan) xpv2.Condition {
+func replicated(p decide.Plan) xpv2.Condition {
 	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
-	if p.State != subnet.Served && p.State != subnet.Pending || p.Foreign {
+	if p.State != decide.Served && p.State != decide.Pending || p.Foreign {
 		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
 		return c
 	}
 	var missing []string
 	for _, s := range p.Servers {
-		if s.State != subnet.ServerServed {
+		if s.State != decide.ServerServed {
 			missing = append(missing, s.Name+": "+s.Message)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // TestReadyOfHalf: the second server has lost the subnet, and refuses to add it again.
@@ -22,13 +22,13 @@ func TestReadyOfHalf(t *testing.T) {
 		"":             corev1.ConditionTrue, // They are no pair.
 	} {
 		has := kea.SubnetConfig{ID: 7, Prefix: prefix}
-		views := []subnet.View{{Server: "kea1", Config: &has, Subnets: []kea.Subnet{{ID: 7, Prefix: prefix}}}, {Server: "kea2"}}
+		views := []decide.View{{Server: "kea1", Config: &has, Subnets: []kea.Subnet{{ID: 7, Prefix: prefix}}}, {Server: "kea2"}}
 		if state != "" {
 			views[0].HA = []kea.HAStatus{{Mode: "hot-standby", ServerName: "a", Role: "primary", PeerName: "b", State: state}}
 			views[1].HA = []kea.HAStatus{{Mode: "hot-standby", ServerName: "b", Role: "standby", PeerName: "a", State: state}}
 		}
-		p := subnet.Decide(views, subnet.Desired{Prefix: prefix, Resource: "web/web"}, ownership.Owner{Cluster: "c1", Resource: "web/web"})
-		if got := ready(p); got.Status != want || p.State != subnet.Pending {
+		p := decide.Decide(views, decide.Desired{Prefix: prefix, Resource: "web/web"}, ownership.Owner{Cluster: "c1", Resource: "web/web"})
+		if got := ready(p); got.Status != want || p.State != decide.Pending {
 			t.Errorf("in state %q, the subnet is %s, and Ready is %s %q, want %s", state, p.State, got.Status, got.Message, want)
 		}
 	}

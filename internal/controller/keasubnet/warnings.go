@@ -6,16 +6,16 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/subnet"
 )
 
 // setWarnings sets or removes the Warning condition.
-func setWarnings(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
+func setWarnings(mg *v1alpha1.KeaSubnet, p decide.Plan) {
 	var reason xpv2.ConditionReason
 	var messages []string
 	// The warnings about another owner's subnet would disclose its settings.
-	if p.State != subnet.OwnedByAnother && p.State != subnet.NotAllowed && len(p.Warnings) > 0 {
+	if p.State != decide.OwnedByAnother && p.State != decide.NotAllowed && len(p.Warnings) > 0 {
 		reason = xpv2.ConditionReason(p.Warnings[0].Reason)
 		for _, w := range p.Warnings {
 			messages = append(messages, w.Message)
@@ -26,8 +26,8 @@ func setWarnings(mg *v1alpha1.KeaSubnet, p subnet.Plan) {
 
 // ineffective returns the reason why a subnet that Kea has does not work, or "". An obstacle to
 // writing the subnet takes precedence.
-func ineffective(p subnet.Plan) string {
-	unblocked := p.State == subnet.Served || p.State == subnet.Pending || p.State == subnet.AwaitingServer
+func ineffective(p decide.Plan) string {
+	unblocked := p.State == decide.Served || p.State == decide.Pending || p.State == decide.AwaitingServer
 	if unblocked && len(p.Warnings) > 0 && p.Warnings[0].Ineffective {
 		return p.Warnings[0].Message
 	}

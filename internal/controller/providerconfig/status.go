@@ -17,8 +17,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/snapshot"
-	"github.com/vitistack/provider-kea/internal/snapshot/findings"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
 
 // storageNames maps Kea's operation-target values to their names in the API.

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	authnv1 "k8s.io/api/authentication/v1"
+	extclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+)
+
+const (
+	codeCRDs        = "crds"
+	codePermissions = "permissions"
+)
+
+// ClusterCodes are the codes of the checks of the cluster.
+var ClusterCodes = []string{codeCRDs, codePermissions}
+
+// A Cluster checks whether a cluster meets the needs of the provider's controllers.
+type Cluster struct {
+	Kube  kubernetes.Interface
+	CRDs  extclient.Interface
+	Needs []gate.Need
+	// Account is the provider's ServiceAccount. The zero value makes Check search for it.
+	Account types.NamespacedName
+}
+
+// Check returns at least one finding for each of ClusterCodes.
+func (c Cluster) Check(ctx context.Context) []findings.Finding {
+	missing, err := gate.MissingCRDs(ctx, c.CRDs.ApiextensionsV1().CustomResourceDefinitions(), c.Needs)
+	if err != nil {
+		return []findings.Finding{
+			{Code: codeCRDs, Severity: findings.Skipped, Message: err.Error()},
+			{Code: codePermissions, Severity: findings.Skipped, Message: "the required permissions depend on the installed CRDs, which could not be read"},
+		}
+	}
+	return append(crdFindings(missing), c.checkPermissions(ctx, gate.Permissions(c.Needs, missing))...)
+}
+
+func crdFindings(missing []gate.CRD) []findings.Finding {
+	var out []findings.Finding
+	var optional []string
+	for _, crd := range missing {
+		name := crd.GroupResource().String()
+		if crd.Group != v1alpha1.Group {
+			optional = append(optional, name)
+			continue
+		}
+		f := findings.Finding{
+			Code: codeCRDs, Severity: findings.Error, Message: "the cluster does not serve " + name, Items: []string{name}, NamesItems: true,
+			Remedy: crd.Remedy, Paste: "kubectl get customresourcedefinition " + name,
+		}
+		if crd.GroupResource() == gate.KeaSubnets.GroupResource() {
+			f.Severity, f.Message = findings.Warning, f.Message+", so the provider manages only reservations"
+		}
+		out = append(out, f)
+	}
+	if len(out) == 0 {
+		out = append(out, findings.Finding{Code: codeCRDs, Severity: findings.OK, Message: "the cluster serves the provider's CRDs"})
+	}
+	if len(optional) > 0 {
+		out = append(out, findings.Finding{
+			Code: codeCRDs, Severity: findings.Info, Items: optional, NamesItems: true,
+			Message: "the cluster does not serve " + findings.FirstFew(optional) + ", which only VitiStack needs",
+		})
+	}
+	return out
+}
+
+func (c Cluster) checkPermissions(ctx context.Context, needed []gate.Permission) []findings.Finding {
+	accounts, self, err := c.accounts(ctx)
+	if err != nil {
+		return []findings.Finding{{
+			Code: codePermissions, Severity: findings.Skipped, Message: err.Error(),
+			Remedy: "install the provider, or name its ServiceAccount with --service-account NAMESPACE/NAME",
+		}}
+	}
+	var out []findings.Finding
+	for _, account := range accounts {
+		subject := account
+		if self {
+			subject = types.NamespacedName{}
+		}
+		f := findings.Finding{Code: codePermissions}
+		switch missing, err := gate.MissingPermissions(ctx, c.Kube.AuthorizationV1(), subject, needed); {
+		case err != nil:
+			f.Severity, f.Message = findings.Skipped, err.Error()
+			f.Remedy = "run the command as a user who may create SubjectAccessReviews, or in the provider's pod"
+		case len(missing) == 0:
+			f.Severity, f.Message = findings.OK, fmt.Sprintf("ServiceAccount %s has the permissions that the provider waits for", account)
+		default:
+			f.Severity, f.Message = findings.Error, fmt.Sprintf("ServiceAccount %s lacks %s", account, findings.Count(len(missing), "permission"))
+			for _, p := range missing {
+				f.Items = append(f.Items, p.String())
+			}
+			f.Remedy = "with Crossplane, apply cluster/rbac and check that its RBAC manager is running; " +
+				"without Crossplane, reapply the manifests or the chart; this command lists the current permissions"
+			f.Paste = "kubectl auth can-i --list --as " + findings.ShellQuote(gate.UserName(account))
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// accountName is the name of the ServiceAccount in all of the project's manifests. revisionAccount
+// matches the names that Crossplane derives from a package revision.
+const accountName = "provider-kea"
+
+var revisionAccount = regexp.MustCompile(`^(.+-)?provider-kea-[0-9a-f]{12}$`)
+
+// accounts returns the provider's ServiceAccounts. self is true if the client is that account, which
+// may review only its own permissions.
+func (c Cluster) accounts(ctx context.Context) (accounts []types.NamespacedName, self bool, err error) {
+	// If this review fails, the client is treated as any other user.
+	if me, err := c.Kube.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authnv1.SelfSubjectReview{}, metav1.CreateOptions{}); err == nil {
+		rest, isAccount := strings.CutPrefix(me.Status.UserInfo.Username, "system:serviceaccount:")
+		namespace, name, _ := strings.Cut(rest, ":")
+		own := types.NamespacedName{Namespace: namespace, Name: name}
+		if isAccount && (own == c.Account || c.Account.Name == "" && (name == accountName || revisionAccount.MatchString(name))) {
+			return []types.NamespacedName{own}, true, nil
+		}
+	}
+	if c.Account.Name != "" {
+		return []types.NamespacedName{c.Account}, false, nil
+	}
+	list, err := c.Kube.CoreV1().ServiceAccounts(metav1.NamespaceAll).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, false, fmt.Errorf("cannot search for the provider's ServiceAccount: %w", err)
+	}
+	for _, matches := range []func(string) bool{func(name string) bool { return name == accountName }, revisionAccount.MatchString} {
+		for i := range list.Items {
+			if a := &list.Items[i]; matches(a.Name) {
+				accounts = append(accounts, types.NamespacedName{Namespace: a.Namespace, Name: a.Name})
+			}
+		}
+		if len(accounts) > 0 {
+			slices.SortFunc(accounts, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) })
+			return accounts, false, nil
+		}
+	}
+	return nil, false, errors.New("the cluster has no ServiceAccount named " + accountName)
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package doctor builds and prints the report of the doctor command. Package findings contains the
+// checks of the Kea servers, and cluster.go those of the cluster.
+package doctor
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+)
+
+// A Result is the overall outcome of the checks.
+type Result string
+
+// Results.
+const (
+	// Passed means that every check ran and found no error.
+	Passed Result = "passed"
+	// Failed means that every server was read and a check found an error.
+	Failed Result = "failed"
+	// Incomplete means that a server could not be read, or that a check could not run and no check
+	// found an error.
+	Incomplete Result = "incomplete"
+)
+
+// A Report contains the findings of all checks. Its JSON form is the output for scripts.
+type Report struct {
+	Result   Result             `json:"result"`
+	Summary  Summary            `json:"summary"`
+	Findings []findings.Finding `json:"findings"`
+	// Addresses contains the usage of each IPv4 subnet, the fullest first.
+	Addresses []SubnetUsage `json:"addresses"`
+}
+
+// Summary counts the findings by severity.
+type Summary struct {
+	Error   int `json:"error"`
+	Warning int `json:"warning"`
+	Info    int `json:"info"`
+	OK      int `json:"ok"`
+	Skipped int `json:"skipped"`
+}
+
+// Servers returns the input of the checks for a target and the set that its Read method returned.
+func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
+	spec := &t.Spec.ProviderConfigSpec
+	var out []*findings.Server
+	for _, server := range set.All() {
+		s := server.ForChecks()
+		s.Persist = t.Servers.Persist
+		c := t.Servers.Servers[slices.IndexFunc(t.Servers.Servers, func(c servers.ServerConfig) bool { return c.Name == s.Name })]
+		s.URL, s.HasLogin = c.Kea.URL, c.Kea.Username != "" && c.Kea.Password != ""
+		if !t.Stored && !strings.Contains(c.Kea.Username, ":") { // A password may follow a colon.
+			s.Username = c.Kea.Username
+		}
+		s.PlainPassword = slices.ContainsFunc(spec.Servers, func(o v1alpha1.Server) bool {
+			return o.Name == s.Name && t.Network.SendsPasswordInClear(spec, &o)
+		})
+		out = append(out, s)
+	}
+	return out
+}
+
+// NewReport checks the kea-dhcp4 servers with their address usage and the kea-dhcp6 servers, and
+// appends the findings about the cluster.
+func NewReport(dhcp4 []*findings.Server, usage Usage, dhcp6 []*findings.Server, cluster []findings.Finding) Report {
+	r := Report{Findings: slices.Concat(findings.Check(dhcp4), usage.check(dhcp4), findings.Check(dhcp6), cluster), Addresses: usage.subnets()}
+	counts := map[findings.Severity]int{}
+	for _, f := range r.Findings {
+		counts[f.Severity]++
+	}
+	r.Summary = Summary{counts[findings.Error], counts[findings.Warning], counts[findings.Info], counts[findings.OK], counts[findings.Skipped]}
+	switch {
+	case slices.ContainsFunc(slices.Concat(dhcp4, dhcp6), func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
+		r.Result = Incomplete
+	case r.Summary.Error > 0:
+		r.Result = Failed
+	case r.Summary.Skipped > 0:
+		r.Result = Incomplete
+	default:
+		r.Result = Passed
+	}
+	return r
+}
+
+// Print writes the report for people: a line for each finding, followed by its first items and its
+// remedy.
+func (r Report) Print(to io.Writer) error {
+	w := bufio.NewWriter(to)
+	line := func(format string, args ...any) {
+		// Flush returns the first error of any write.
+		_, _ = w.WriteString(kea.Printable(fmt.Sprintf(format, args...), kea.MaxMessage) + "\n")
+	}
+	const indent = "           "
+	section := ""
+	for _, f := range withUnreadMerged(r.Findings) {
+		if title := sectionOf(f); title != section {
+			if section != "" {
+				line("")
+			}
+			section = title
+			line("%s", title)
+		}
+		line("  %-8s %-21s %s", label(f.Severity), f.Code, f.Message)
+		if !f.NamesItems {
+			for _, item := range f.Items[:min(len(f.Items), findings.MaxNamed)] {
+				line(indent+"- %s", item)
+			}
+			if more := len(f.Items) - findings.MaxNamed; more > 0 {
+				line(indent+"- and %d more; -o json lists all", more)
+			}
+		}
+		if f.Remedy != "" {
+			line(indent+"Remedy: %s", f.Remedy)
+		}
+		if f.Paste != "" {
+			line(indent+"  %s", f.Paste)
+		}
+	}
+	for _, text := range usageTable(r.Addresses) {
+		line("%s", text)
+	}
+	line("")
+	s := r.Summary
+	line("Result: %s (%s, %s, %d info, %d ok, %d skipped)", r.Result,
+		findings.Count(s.Error, "error"), findings.Count(s.Warning, "warning"), s.Info, s.OK, s.Skipped)
+	if err := w.Flush(); err != nil {
+		return fmt.Errorf("cannot print the results: %w", err)
+	}
+	return nil
+}
+
+// withUnreadMerged replaces the checks that were skipped because of an unreadable server with their
+// number, so that the server's error stays on the screen.
+func withUnreadMerged(all []findings.Finding) (out []findings.Finding) {
+	type cause struct{ daemon, server, message string }
+	positions, counts := map[cause]int{}, map[cause]int{}
+	for _, f := range all {
+		if f.Severity == findings.Skipped && strings.HasSuffix(f.Message, findings.NotRead) {
+			c := cause{f.Daemon, f.Server, f.Message}
+			if counts[c]++; counts[c] > 1 {
+				out[positions[c]].Code = findings.Count(counts[c], "check")
+				continue
+			}
+			positions[c] = len(out)
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+func sectionOf(f findings.Finding) string {
+	family := ""
+	if f.Daemon == findings.Daemon(kea.DHCPv6) {
+		family = "DHCPv6 "
+	}
+	switch {
+	case f.Server != "" && family != "":
+		return family + "server " + f.Server
+	case f.Server != "":
+		return "Server " + f.Server
+	case slices.Contains(ClusterCodes, f.Code):
+		return "Cluster"
+	default:
+		return "All " + family + "servers"
+	}
+}
+
+// label makes problems stand out without color.
+func label(s findings.Severity) string {
+	if s == findings.Error || s == findings.Warning {
+		return strings.ToUpper(string(s))
+	}
+	return string(s)
+}

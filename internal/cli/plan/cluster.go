@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// A Cluster contains what a plan needs to know about the cluster.
+type Cluster struct {
+	// Stored contains the managed resources of all namespaces.
+	Stored map[manifest.Key]lifecycle.Resource
+
+	// config provides access, formerClusterUIDs and subnetTemplate.
+	config v1alpha1.ClusterProviderConfigSpec
+	// isConfigStored is false if the servers come from flags or variables.
+	isConfigStored bool
+	// labels contains the labels of each namespace, if config has spec.access.
+	labels map[string]map[string]string
+}
+
+// ReadCluster reads the cluster of a target. It works before the provider's CRDs are installed.
+func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
+	stored, err := ReadResources(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	c := &Cluster{Stored: stored, config: t.Spec, isConfigStored: t.Stored, labels: map[string]map[string]string{}}
+	if err := c.readAccess(ctx, t); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// ReadResources returns the managed resources of all namespaces in the cluster of a target.
+func ReadResources(ctx context.Context, t *connection.Target) (map[manifest.Key]lifecycle.Resource, error) {
+	stored := map[manifest.Key]lifecycle.Resource{}
+	store := func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r }
+	if err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
+		return nil, err
+	}
+	if err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
+		return nil, err
+	}
+	// A user without kea-dhcp6 servers needs no permission for their kind.
+	err := list(ctx, t.Kube, "KeaReservation6s", &v1alpha1.KeaReservation6List{}, store)
+	if err != nil && (t.DHCP6 != nil || !kerrors.IsForbidden(err)) {
+		return nil, err
+	}
+	return stored, nil
+}
+
+func (c *Cluster) readAccess(ctx context.Context, t *connection.Target) error {
+	if !t.Stored {
+		// The provider keeps the fields of this object that no KEA_* variable sets.
+		var pc v1alpha1.ClusterProviderConfig
+		err := t.Kube.Get(ctx, client.ObjectKey{Name: t.Ref.Name}, &pc)
+		if err != nil && !kerrors.IsNotFound(err) && !apimeta.IsNoMatchError(err) {
+			return fmt.Errorf("cannot get %s for its spec.access: %w", t.Ref, err)
+		}
+		if err == nil {
+			classes := c.config.SubnetTemplate.EvaluateAdditionalClasses
+			if c.config = pc.Spec; classes != nil {
+				c.config.SubnetTemplate.EvaluateAdditionalClasses = classes
+			}
+		}
+	}
+	if len(c.config.Access) == 0 {
+		return nil
+	}
+	return list(ctx, t.Kube, "namespaces", &corev1.NamespaceList{}, func(ns *corev1.Namespace) { c.labels[ns.Name] = ns.Labels })
+}
+
+// labelsOf returns the labels of a namespace, or those that it gets when it is created.
+func (c *Cluster) labelsOf(namespace string) map[string]string {
+	if labels, exists := c.labels[namespace]; exists {
+		return labels
+	}
+	return map[string]string{corev1.LabelMetadataName: namespace}
+}
+
+// pageSize is the number of objects in one response of the API server.
+const pageSize = 2000
+
+// list calls visit with every object of a kind. A kind whose CRD is missing has no objects.
+func list[T metav1.Object](ctx context.Context, kube client.Reader, kind string, empty client.ObjectList, visit func(T)) error {
+	for token := ""; ; {
+		page := empty.DeepCopyObject().(client.ObjectList)
+		err := kube.List(ctx, page, client.Limit(pageSize), client.Continue(token))
+		if apimeta.IsNoMatchError(err) {
+			return nil
+		}
+		if err == nil {
+			err = apimeta.EachListItem(page, func(o runtime.Object) error {
+				o.(T).SetManagedFields(nil)
+				visit(o.(T))
+				return nil
+			})
+		}
+		if err != nil {
+			return fmt.Errorf("cannot list %s: %w", kind, err)
+		}
+		if token = page.GetContinue(); token == "" {
+			return nil
+		}
+	}
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	subnetapply "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+)
+
+// unmarkedAdoption is the warning for an adopted object that gets no ownership marker.
+const unmarkedAdoption = "the resource adopts the object without a write, so deleting the resource deletes the object from Kea"
+
+// A reconciled is the result of one reconcile in the dry run.
+type reconciled struct {
+	// resource has the predicted status.
+	resource lifecycle.Resource
+	// observed means that the status shows an object in Kea.
+	observed bool
+	write    dryrun.Write
+	outcome  lifecycle.Outcome
+	err      error
+}
+
+// entry translates the result of a reconcile for the report.
+func (r reconciled) entry(ref Reference) Entry {
+	e := Entry{Reference: ref, Object: objectOf(r.resource)}
+	_, invalid := errors.AsType[*lifecycle.SpecError](r.err)
+	switch {
+	case errors.Is(r.err, lifecycle.ErrPaused):
+		e.Action, e.Reason = Skipped, string(xpv2.ReasonReconcilePaused)
+		e.Message = "the annotation crossplane.io/paused or an empty spec.managementPolicies pauses the resource"
+	case invalid:
+		e.Action, e.Reason, e.Message = Blocked, string(xpv2.ReasonReconcileError), printable(r.err.Error())
+	case r.err != nil && !isObstacle(r.err):
+		e.Action, e.Message = Unknown, printable(r.err.Error())
+	default:
+		r.addWrite(&e)
+		r.addReadiness(&e)
+		r.addWarnings(&e)
+	}
+	return e
+}
+
+// update adds the result of another reconcile. The writes of earlier reconciles remain part of the plan.
+func (e *Entry) update(next Entry) {
+	if len(e.Servers) > 0 {
+		if e.Action != Blocked && next.Action != Blocked && next.Action != Unknown {
+			next.Action, next.Warnings = e.Action, e.Warnings
+		}
+		next.Changes = append(e.Changes, next.Changes...)
+		next.Servers = slices.Compact(slices.Sorted(slices.Values(append(e.Servers, next.Servers...))))
+		if next.Action == Unchanged || next.Action == Waiting {
+			next.Action = Change
+		}
+	}
+	*e = next
+}
+
+// isObstacle reports whether a write failed for a reason that the Ready condition shows.
+func isObstacle(err error) bool {
+	_, reservation := errors.AsType[*apply.BlockedError](err)
+	_, subnet := errors.AsType[*subnetapply.BlockedError](err)
+	return reservation || subnet
+}
+
+func (r reconciled) addWrite(e *Entry) {
+	switch w := r.write; {
+	case len(w.Servers) == 0:
+		e.Action = Unchanged
+	case w.Adopts:
+		e.Action = Adopt
+	case w.Replaces:
+		e.Action = Change
+	default:
+		e.Action = Create
+	}
+	e.Servers, e.Changes = r.write.Servers, r.write.Fields
+	for i := range e.Changes {
+		f := &e.Changes[i]
+		f.Name, f.Old, f.New = printable(f.Name), printable(f.Old), printable(f.New)
+	}
+}
+
+// addReadiness adds why the resource would not be Ready, or the remark of a Ready resource.
+func (r reconciled) addReadiness(e *Entry) {
+	ready := r.resource.GetCondition(xpv2.TypeReady)
+	observes := lifecycle.ObserveOnly(r.resource) && ready.Reason != v1alpha1.ReasonNotAllowed
+	switch {
+	case ready.Status == corev1.ConditionTrue:
+		if ready.Message != "" {
+			e.Warnings = append(e.Warnings, ready.Message)
+		}
+	case ready.Reason == v1alpha1.ReasonIgnoredByKea, observes && r.observed && ready.Reason != v1alpha1.ReasonAwaitingLease && ready.Reason != v1alpha1.ReasonNoLeaseToPin:
+		e.Warnings = append(e.Warnings, string(ready.Reason)+": "+ready.Message)
+	case observes && r.observed: // A reservation without an address.
+	case observes && ready.Reason != v1alpha1.ReasonSubnetNotFound:
+		e.Action, e.Reason = Blocked, string(xpv2.ReasonUnavailable)
+		e.Message = "Kea does not have this object, and spec.managementPolicies does not allow Create"
+	case ready.Reason == v1alpha1.ReasonAwaitingLease:
+		e.Reason, e.Message = string(ready.Reason), ready.Message
+		if e.Action == Unchanged {
+			e.Action = Waiting
+		}
+	default:
+		e.Action, e.Reason, e.Message = Blocked, string(ready.Reason), ready.Message
+		if ready.Reason == xpv2.ReasonUnavailable && !lifecycle.Allows(r.resource, xpv2.ManagementActionAll) {
+			e.Message += fmt.Sprintf("; spec.managementPolicies is %v", r.resource.GetManagementPolicies())
+		}
+	}
+}
+
+func (r reconciled) addWarnings(e *Entry) {
+	if c := r.resource.GetCondition(v1alpha1.TypeWarning); c.Status == corev1.ConditionTrue {
+		e.Warnings = append(e.Warnings, c.Message)
+	}
+	for _, text := range r.outcome.Warnings {
+		if !slices.Contains(e.Warnings, printable(text)) { // The Warning condition also reports lost options.
+			e.Warnings = append(e.Warnings, printable(text))
+		}
+	}
+	if r.outcome.Adopted && e.Action == Unchanged {
+		e.Warnings = append(e.Warnings, unmarkedAdoption)
+	}
+	// A lease matters to the plan only if the write is about to compete with it.
+	lease := r.resource.GetCondition(v1alpha1.TypeLeaseConfirmed)
+	competing := []xpv2.ConditionReason{v1alpha1.ReasonAddressInUse, v1alpha1.ReasonAddressDeclined, v1alpha1.ReasonOtherLease, v1alpha1.ReasonTwoLeases}
+	isPart := func(warning string) bool { return strings.Contains(lease.Message, warning) }
+	if len(e.Servers) > 0 && slices.Contains(competing, lease.Reason) && !slices.ContainsFunc(e.Warnings, isPart) {
+		e.Warnings = append(e.Warnings, lease.Message)
+	}
+}
+
+// objectOf describes the object in Kea that a resource names.
+func objectOf(r lifecycle.Resource) string {
+	if s, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
+		return "subnet " + prefixOf(s).String()
+	}
+	p, device := convert.SpecOf(r), claimsOf(r).device.ExternalName()
+	if p.SubnetID != nil {
+		return fmt.Sprintf("%s in subnet-id %d", device, *p.SubnetID)
+	}
+	return printable(device + " in " + p.Subnet)
+}

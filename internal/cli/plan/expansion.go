@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// Composition contains the provider's flags for VitiStack's objects.
+type Composition struct {
+	StrictProvider, ManageSubnets bool
+	DefaultConfig                 connection.Ref
+}
+
+// An expansion applies the decisions of package expand to the stored resources, as the
+// NetworkNamespace and NetworkConfiguration controllers would.
+type expansion struct {
+	Options
+
+	stack *VitiStack
+	now   time.Time
+	items map[manifest.Key]*item
+	// remarks are the entries of VitiStack's objects that have a problem or a warning.
+	remarks []*Entry
+	// ignored counts the NetworkConfigurations that another provider serves.
+	ignored int
+}
+
+func newExpansion(o Options, stack *VitiStack) *expansion {
+	e := &expansion{Options: o, stack: stack, now: time.Now(), items: map[manifest.Key]*item{}}
+	for _, r := range o.Cluster.Stored {
+		e.put(r)
+	}
+	return e
+}
+
+// put adds or replaces a resource.
+func (e *expansion) put(r lifecycle.Resource) *item {
+	it := newItem(r, nil)
+	e.items[manifest.KeyOf(r)] = it
+	return it
+}
+
+// create adds a new resource with the defaults of the API server.
+func (e *expansion) create(r lifecycle.Resource) {
+	if r.GetManagementPolicies() == nil {
+		r.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionAll})
+	}
+	asCreated(r, e.now)
+	e.put(r)
+}
+
+// sortedItems returns the items by namespace and name.
+func (e *expansion) sortedItems() []*item {
+	return slices.SortedFunc(maps.Values(e.items), func(a, b *item) int {
+		return cmp.Or(cmp.Compare(a.entry.Namespace, b.entry.Namespace), cmp.Compare(a.entry.Name, b.entry.Name))
+	})
+}
+
+// remark adds an entry for one of VitiStack's objects, unless the message is empty. The message of
+// an unchanged object is a warning.
+func (e *expansion) remark(kind string, o client.Object, action Action, message string) {
+	if message == "" {
+		return
+	}
+	entry := &Entry{Action: action, Reference: Reference{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}, Message: printable(message)}
+	if action == Unchanged {
+		entry.Message, entry.Warnings = "", []string{entry.Message}
+	}
+	// The attachments of a machine can have the same problem.
+	for _, earlier := range slices.Backward(e.remarks) {
+		if earlier.Reference != entry.Reference {
+			break
+		}
+		if entry.Message != "" && earlier.Message == entry.Message {
+			return
+		}
+	}
+	e.remarks = append(e.remarks, entry)
+}
+
+func (e *expansion) expand(c Composition) error {
+	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
+	e.expandNetworks(expand.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets})
+
+	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}
+	from, from6 := newSource(e.Options, e.stack, kea.DHCPv4), newSource(e.Options, e.stack, kea.DHCPv6)
+	for _, nc := range e.stack.machines {
+		if meta.WasDeleted(nc) {
+			continue
+		}
+		situations, err := policy.SituationsOf(from, nc)
+		if err != nil {
+			return err
+		}
+		for _, s := range situations {
+			p := policy.Decide(s)
+			e.remarkOnMachine(s, p)
+			if err := cmp.Or(e.expandMachine(nc, p), e.expandIPv6(policy, from6, s, p)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// expandIPv6 plans the KeaReservation6s of an attachment, given the situation and plan of its IPv4
+// addresses. IPv6 never keeps a machine from being Ready, so no remark here counts as blocked.
+func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.Situation, ipv4Plan expand.Plan) error {
+	s, err := policy.IPv6SituationOf(from, ipv4)
+	if s == nil || err != nil {
+		return err
+	}
+	nc, p := s.Machine, policy.Decide(s)
+	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
+	if wrong := p.Assignment.Wrong; wrong != ipv4Plan.Assignment.Wrong && policy.ConfigFor(nc, s.Attachment()) == e.Config {
+		remark(Unchanged, wrong)
+	}
+	if at := p.Assignment.Target; at != nil && at.Config == e.Config {
+		switch s.IPv6.Subnet {
+		case expand.SubnetUnknown:
+			remark(Unknown, "no kea-dhcp6 server could be read, so the reservations in "+at.Subnet+" cannot be planned")
+		case expand.SubnetMissing:
+			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
+		case expand.SubnetFound, expand.NoDHCPv6:
+		}
+		for _, mac := range s.Attachment().MACs() {
+			if _, reported := ipv4Plan.Blocked[mac]; !reported {
+				remark(Unchanged, p.Blocked[mac].Message)
+			}
+		}
+	}
+	return e.expandMachine(nc, p)
+}
+
+func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
+	var subnets []*v1alpha1.KeaSubnet
+	for _, it := range e.sortedItems() {
+		if s, ok := it.resource.(*v1alpha1.KeaSubnet); ok {
+			subnets = append(subnets, s)
+		}
+	}
+	template := e.Cluster.config.SubnetTemplate
+	for _, nn := range e.stack.networks {
+		at, wrong := policy.TargetOf(nn)
+		if e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong); at == nil {
+			continue
+		}
+		// No older NetworkNamespace is still waiting to create a KeaSubnet, because they are sorted.
+		switch p := policy.Decide(nn, *at, nil, subnets); {
+		case p.Existing != nil && expand.Widens(nn, p.Existing, *at):
+			wider := expand.UpdatedSubnet(nn, p.Existing, *at, template)
+			wider.Generation++
+			subnets[slices.Index(subnets, p.Existing)] = wider
+			e.put(wider)
+		case p.Replacement != nil:
+			subnets = append(subnets, p.Replacement)
+			e.create(p.Replacement)
+		case p.Create != "":
+			s, err := expand.AdoptingSubnet(nn, p.Create, *at), error(nil)
+			if at.Config == e.Config && !e.hasSubnet(at.Prefix) {
+				s, err = expand.NewSubnet(nn, p.Create, *at, template)
+			}
+			if err != nil {
+				e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, err.Error())
+				continue
+			}
+			subnets = append(subnets, s)
+			e.create(s)
+		default:
+			e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, p.Overlap)
+		}
+	}
+}
+
+// hasSubnet reports whether any server has a prefix.
+func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
+	return slices.ContainsFunc(e.Servers.All(), func(s *servers.Server) bool {
+		_, found := e.Servers.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
+		return found
+	})
+}
+
+func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.Plan) error {
+	for _, a := range p.Apply {
+		family := p.Assignment.Target.Family
+		r := expand.NewChild(family)
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Manifest(nc, p.Assignment.Target).Object, r); err != nil {
+			return fmt.Errorf("cannot convert %s %s: %w", expand.KindOf(family), a.Name, err)
+		}
+		if a.IsNew {
+			r.SetLabels(nil) // The plan does not need them.
+			e.create(r)
+			continue
+		}
+		updated := e.Cluster.Stored[manifest.KeyOf(r)].DeepCopyObject().(expand.Child)
+		updated.SetOwnerReferences(r.GetOwnerReferences())
+		if subnet := subnetField(updated); *subnet != *subnetField(r) {
+			*subnet = *subnetField(r)
+			updated.SetGeneration(updated.GetGeneration() + 1)
+		}
+		e.put(updated)
+	}
+	for _, change := range p.Allocations {
+		updated := change.Changed()
+		updated.Generation++
+		e.put(updated)
+	}
+	for _, removal := range p.Remove {
+		r := removal.DeepCopyObject().(expand.Child)
+		r.SetDeletionTimestamp(&metav1.Time{Time: e.now})
+		entry := e.put(r).entry
+		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this "+entry.Kind
+		if removal.Indirect {
+			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
+		}
+	}
+	return nil
+}
+
+// subnetField returns spec.forProvider.subnet for modification.
+func subnetField(r expand.Child) *string {
+	if r, ok := r.(*v1alpha1.KeaReservation6); ok {
+		return &r.Spec.ForProvider.Subnet
+	}
+	return &r.(*v1alpha1.KeaReservation).Spec.ForProvider.Subnet
+}
+
+// remarkOnMachine reports why devices of an attachment get no KeaReservation.
+func (e *expansion) remarkOnMachine(s *expand.Situation, p expand.Plan) {
+	nc := s.Machine
+	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
+	a := p.Assignment
+	if !a.Ours {
+		if s.Index == 0 { // Otherwise the machine is counted already, or Kea serves another interface.
+			e.ignored++
+		}
+		remark(Unchanged, a.Unserved)
+		return
+	}
+	if a.Target != nil && a.Target.Config != e.Config {
+		return
+	}
+	remark(Blocked, a.Wrong)
+	remark(Waiting, a.Waiting)
+	remark(Unchanged, a.Guess)
+	remark(Unchanged, a.Ignored)
+	for _, d := range s.Attachment().Devices {
+		switch {
+		case d.IsOtherLink() && len(expand.MACsOf(nc)) > 0:
+			remark(Unchanged, "interface "+d.Name+": "+d.Err.Error())
+		case d.Err != nil:
+			remark(Blocked, "interface "+d.Name+": "+d.Err.Error())
+		case d.MAC.IsZero():
+			remark(Waiting, "interface "+d.Name+": waiting for macAddress to be set")
+		default:
+			remark(Blocked, p.Blocked[d.MAC].Message)
+		}
+	}
+}

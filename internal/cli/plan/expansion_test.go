@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// TestExpandSeveralNetworks plans a machine with two networks that Kea serves and a static network.
+func TestExpandSeveralNetworks(t *testing.T) {
+	macs := []string{expandtest.MAC1, expandtest.MAC2, "02:00:00:00:00:03"}
+	stack := &VitiStack{
+		machines: []*vitistack.NetworkConfiguration{expandtest.Machine("vm", macs, expandtest.InterfaceNames("vlan20", "vlan30", "vlan40"))},
+		networks: []*vitistack.NetworkNamespace{
+			new(expandtest.Network("static", "10.40.0.0/24", 0, expandtest.VLAN(40), expandtest.Allocation("static", ""))),
+			new(expandtest.Network("net20", "10.20.0.0/24", 1, expandtest.VLAN(20))),
+			new(expandtest.Network("net30", "10.30.0.0/24", 2, expandtest.VLAN(30))),
+		},
+	}
+	for strict, want := range map[bool][]string{
+		false: {"vm-020000000001 in 10.20.0.0/24", "vm-020000000002 in 10.30.0.0/24"},
+		true:  {"spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"},
+	} {
+		e := newExpansion(Options{Config: connection.DefaultRef, Cluster: &Cluster{}}, stack)
+		if err := e.expand(Composition{DefaultConfig: connection.DefaultRef, StrictProvider: strict}); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, it := range e.sortedItems() {
+			got = append(got, it.resource.GetName()+" in "+expand.AddressesOf(it.resource).Subnet)
+		}
+		for _, remark := range e.remarks {
+			got = append(got, remark.Message)
+		}
+		if diff := cmp.Diff(want, got); diff != "" || e.ignored != 0 {
+			t.Errorf("strict is %t: %d machines are ignored; -want, +got:\n%s", strict, e.ignored, diff)
+		}
+	}
+}

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+)
+
+// Options contain what every plan needs.
+type Options struct {
+	// Servers is the result of servers.ReadOnce. A plan modifies its mirror, so it serves one plan.
+	Servers *servers.Set
+	// Servers6 is the same for kea-dhcp6. It is nil if no such server was selected.
+	Servers6 *servers.Set
+	// Config is the provider configuration of the servers. Resources of others are skipped.
+	Config connection.Ref
+	// Cluster is nil if the plan is made without a cluster.
+	Cluster *Cluster
+	// ManagementPolicies is the value of --enable-management-policies.
+	ManagementPolicies bool
+}
+
+// sets returns the servers of each family that was read.
+func (o Options) sets() []*servers.Set {
+	if o.Servers6 == nil {
+		return []*servers.Set{o.Servers}
+	}
+	return []*servers.Set{o.Servers, o.Servers6}
+}
+
+// serversOf returns the servers of a family, or nil if there are none.
+func (o Options) serversOf(family kea.Family) *servers.Set {
+	if family == kea.DHCPv6 {
+		return o.Servers6
+	}
+	return o.Servers
+}
+
+// Files plans the resources in manifests, and modifies them.
+func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, error) {
+	ctx = dryrun.With(ctx)
+	var stored map[manifest.Key]lifecycle.Resource
+	if o.Cluster != nil {
+		stored = maps.Clone(o.Cluster.Stored)
+	}
+	now := time.Now()
+	items := make([]*item, len(in.Objects))
+	for i := range in.Objects {
+		r := in.Objects[i].Resource
+		if key := manifest.KeyOf(r); stored[key] != nil {
+			asApplied(r, stored[key])
+			delete(stored, key)
+		} else {
+			asCreated(r, now)
+		}
+		items[i] = newItem(r, &in.Objects[i].Source)
+	}
+	report := o.newReport()
+	if len(in.OtherKinds) > 0 {
+		report.note("Skipped objects of other kinds: %s.", countsText(in.OtherKinds))
+	}
+	others := slices.Collect(maps.Values(stored))
+	if o.Cluster == nil {
+		var note string
+		var err error
+		if others, note, err = o.inferCluster(ctx, items); err != nil {
+			return nil, err
+		}
+		if note != "" {
+			report.note("%s", note)
+		}
+	}
+	if len(items) > 0 && !slices.ContainsFunc(items, func(it *item) bool { return connection.RefOf(it.resource) == o.Config }) {
+		report.Complete = false
+		report.note("No resource uses %s. To plan resources of another provider configuration, add --provider-config %s.",
+			o.Config.Path(), printable(connection.RefOf(items[0].resource).Path()))
+	}
+	if err := o.run(ctx, items, others, report); err != nil {
+		return nil, err
+	}
+	report.summarize()
+	return report, nil
+}
+
+// Resources plans the resources in the cluster, and those that the provider would create for
+// VitiStack's objects. If namespace is not empty, the report covers only that namespace.
+func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, namespace string) (*Report, error) {
+	ctx = dryrun.With(ctx)
+	e := newExpansion(o, stack)
+	if err := e.expand(c); err != nil {
+		return nil, err
+	}
+	report := o.newReport()
+	if e.ignored > 0 {
+		report.note("Skipped %d NetworkConfigurations that Kea does not serve.", e.ignored)
+	}
+	if err := o.run(ctx, e.sortedItems(), nil, report); err != nil {
+		return nil, err
+	}
+	report.Entries = append(report.Entries, e.remarks...)
+	report.Entries = slices.DeleteFunc(report.Entries, func(e *Entry) bool { return namespace != "" && e.Namespace != namespace })
+	if namespace != "" && len(report.Entries) == 0 {
+		report.note("Namespace %q does not exist or has no resources to plan. Check --namespace.", namespace)
+	}
+	report.summarize()
+	return report, nil
+}
+
+// run plans the items and adds them to the report. others are resources that exist but are not planned.
+func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Resource, report *Report) error {
+	for _, it := range items {
+		switch ref := connection.RefOf(it.resource); {
+		case ref != o.Config:
+			it.entry.Action, it.entry.Message = Skipped, printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
+		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
+			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
+		case o.serversOf(convert.FamilyOf(it.resource)) == nil && it.entry.Action == "":
+			o.reportNoDHCP6(it.entry)
+		}
+	}
+	newPlanner(o, o.Servers, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
+	newPlanner(o, o.Servers, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf).run(ctx, items, others)
+	newPlanner(o, o.Servers6, keareservation.Kind[*v1alpha1.KeaReservation6], keareservation.TopicsOf).run(ctx, items, others)
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("cannot finish the plan: %w", err)
+	}
+	warnOfDuplicates(o.Config, items, others)
+	linkConflicts(items)
+	for _, it := range items {
+		o.warnOfRefusal(it)
+		report.Entries = append(report.Entries, it.entry)
+	}
+	return nil
+}
+
+// reportNoDHCP6 fills in the entry of a KeaReservation6 for which no servers were read.
+func (o Options) reportNoDHCP6(e *Entry) {
+	if o.Cluster != nil && o.Cluster.isConfigStored {
+		e.Action, e.Reason = Blocked, string(xpv2.ReasonReconcileError)
+		e.Message = printable(o.Config.Path() + " has no kea-dhcp6 servers: add them to its spec.dhcp6")
+		return
+	}
+	e.Action, e.Message = Unknown, "no kea-dhcp6 server is selected: add --kea-dhcp6-url URL, or set KEA_DHCP6_URL"
+}
+
+// summarize sorts the entries by kind, keeping their order within a kind, and counts them.
+func (r *Report) summarize() {
+	kinds := []string{
+		vitistack.NetworkNamespaceKind, v1alpha1.KeaSubnetKind, vitistack.NetworkConfigurationKind,
+		v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind,
+	}
+	slices.SortStableFunc(r.Entries, func(a, b *Entry) int { return cmp.Compare(slices.Index(kinds, a.Kind), slices.Index(kinds, b.Kind)) })
+	for _, e := range r.Entries {
+		r.Summary[e.Action]++
+	}
+	r.Complete = r.Complete && r.Summary[Unknown] == 0
+}
+
+// newReport returns a report without entries, which describes how much of Kea could be read.
+func (o Options) newReport() *Report {
+	r := &Report{Complete: true, Summary: map[Action]int{}, Notes: []string{}, Entries: []*Entry{}}
+	for _, f := range formats {
+		r.Summary[f.action] = 0
+	}
+	for _, set := range o.sets() {
+		r.addServers(set)
+	}
+	r.namesServers = map[string]bool{
+		v1alpha1.KeaSubnetKind:       len(o.Servers.All()) > 1,
+		v1alpha1.KeaReservationKind:  hasSeveralStores(o.Servers),
+		v1alpha1.KeaReservation6Kind: hasSeveralStores(o.Servers6),
+	}
+	return r
+}
+
+// hasSeveralStores reports whether the servers can receive different writes of a reservation.
+func hasSeveralStores(set *servers.Set) bool {
+	return set != nil && len(set.All()) > 1 && !set.IsShared()
+}
+
+// addServers adds the servers of one family.
+func (r *Report) addServers(set *servers.Set) {
+	statuses := set.Servers()
+	for i, s := range set.All() {
+		server := Server{Name: s.Name}
+		if family := set.Family(); family != kea.DHCPv4 {
+			server.Daemon = family.Daemon()
+		}
+		result := s.Result()
+		if n := result.Unparsable + len(result.UnreadableRows); n > 0 {
+			r.note("The plan ignores %d unreadable reservations or leases on server %s. Run provider doctor for details.", n, server)
+		}
+		if result.DatabaseUnknown {
+			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", server)
+		}
+		if err := statuses[i].Err; err != nil {
+			r.Complete, server.Error = false, printable(err.Error())
+		}
+		r.Servers = append(r.Servers, server)
+	}
+}
+
+func (r *Report) note(format string, args ...any) {
+	r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
+}
+
+// countsText returns for example "2 ConfigMap, 1 Secret".
+func countsText(counts map[string]int) string {
+	var texts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		texts = append(texts, fmt.Sprintf("%d %s", counts[name], name))
+	}
+	return printable(strings.Join(texts, ", "))
+}

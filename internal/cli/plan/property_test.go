@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/plan"
+	"github.com/vitistack/provider-kea/internal/cli/plan/plantest"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+var seeds = flag.Uint64("seeds", 20, "number of scenarios in TestProviderFollowsPlan")
+
+// TestProviderFollowsPlan plans random scenarios, lets the controllers' external clients write to
+// Kea, and compares Kea's content and the resources' status with the plan.
+func TestProviderFollowsPlan(t *testing.T) {
+	seen := map[string]bool{}
+	for seed := range *seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				for _, e := range followPlan(t, seed).Entries {
+					seen[strings.TrimSpace(e.Kind+" "+string(e.Action)+" "+e.Reason)] = true
+					if kind, _, isIdentifier := strings.Cut(e.Object, "="); isIdentifier {
+						seen[kind+" "+string(e.Action)] = true
+					}
+					for _, f := range e.Changes {
+						seen[f.Name+" "+f.New] = true
+					}
+				}
+			})
+		})
+	}
+	for _, want := range []string{
+		"KeaSubnet create", "KeaSubnet adopt", "KeaSubnet change", "KeaSubnet unchanged", "KeaSubnet blocked SubnetOverlaps", "KeaSubnet blocked OwnedByAnother",
+		"KeaReservation create", "KeaReservation adopt", "KeaReservation change", "KeaReservation unchanged", "KeaReservation waiting AwaitingLease",
+		"KeaReservation blocked AddressConflict", "KeaReservation blocked AddressDiffers", "KeaReservation blocked SubnetNotFound",
+		"KeaReservation blocked NoFreeAddress", "ip-address " + dryrun.Allocated, "client-id create", "duid adopt", "circuit-id change",
+	} {
+		if !seen[want] && flag.Lookup("test.run").Value.String() == "" {
+			t.Errorf("no scenario covers %q", want)
+		}
+	}
+}
+
+// followPlan runs one scenario. The seed also selects the storage, and a second server that lacks
+// half of the reservations.
+func followPlan(t *testing.T, seed uint64) *plan.Report {
+	scenario := plantest.New(plantest.Options{Seed: seed, Cluster: cluster, Namespace: "dhcp", Config: "default", Contested: seed%2 == 0})
+	var keas []*keatest.Server
+	var clients []*kea.Client
+	var before []plantest.Content
+	for i := range 1 + seed%3/2 {
+		o, store := keatest.Options{}, kea.TargetMemory
+		if seed%5 == 0 {
+			o.Database, store = keatest.NewDatabase(), kea.TargetDatabase
+		}
+		k := keatest.NewOffline(t, o)
+		c, err := kea.NewClient(k.ClientConfig())
+		if err != nil {
+			t.Fatal(err)
+		}
+		scenario.Hosts = scenario.Hosts[:len(scenario.Hosts)>>i]
+		scenario.Fill(t, c, store)
+		for _, l := range scenario.Leases {
+			k.AddLease(l)
+		}
+		keas, clients, before = append(keas, k), append(clients, c), append(before, plantest.Read(t, c))
+	}
+	report := planOf(t, string(scenario.Manifests(t)), &plan.Cluster{}, keas...)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	sets := connection.NewSets()
+	defer func() { cancel(); sets.Wait() }()
+	set, _, err := sets.Open(ctx, connection.DefaultRef, configOf(cluster, keas...), "1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Wait()
+	reconcileAll(t, sets, set, scenario.Resources, keasubnet.Kind, keasubnet.TopicsOf)
+	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf)
+
+	var errs []error
+	for i, c := range clients {
+		errs = append(errs, plantest.CheckContent(report, fmt.Sprint("kea", i+1), before[i], plantest.Read(t, c)))
+	}
+	for _, e := range report.Entries {
+		errs = append(errs, plantest.CheckStatus(e, scenario.Resources[e.Source.Document-1]))
+	}
+	if err := errors.Join(errs...); err != nil {
+		var text bytes.Buffer
+		_ = report.Print(&text)
+		t.Errorf("%v\n\nThe plan was:\n%s", err, &text)
+	}
+	return report
+}
+
+// resources is a lifecycle.Finder that, like the provider's cache, follows changes of the resources.
+type resources[T lifecycle.Resource] struct {
+	all    []T
+	topics func(T) []mirror.Topic
+}
+
+func (r *resources[T]) With(topic mirror.Topic) []T {
+	return slices.DeleteFunc(slices.Clone(r.all), func(mg T) bool { return !slices.Contains(r.topics(mg), topic) })
+}
+
+// reconcileAll reconciles the resources of a kind in order, often enough for any chain of moves.
+func reconcileAll[T lifecycle.Resource](t *testing.T, sets *connection.Sets, set *servers.Set, all []lifecycle.Resource,
+	kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
+) {
+	var own []T
+	for _, r := range all {
+		if mg, ok := r.(T); ok {
+			mg.SetGeneration(1)
+			mg.SetCreationTimestamp(metav1.Now())
+			own = append(own, mg)
+		}
+	}
+	kind := kindOf(sets, &resources[T]{all: slices.Clone(own), topics: topics})
+	// Races between resources are decided in the order that the plan assumes.
+	rank := map[bool]int{true: 0, false: 1}
+	slices.SortStableFunc(own, func(a, b T) int { return rank[lifecycle.Adopts(a)] - rank[lifecycle.Adopts(b)] })
+	for range 5 {
+		for _, mg := range own {
+			_, _ = kind.ReconcileOnce(t.Context(), mg, set, ownership.Grant{}, true) // The status shows the result.
+		}
+	}
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/cli/plan"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// clusterWith returns a cluster that stores one reservation with a Ready condition.
+func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster {
+	t.Helper()
+	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := in.Objects[0].Resource
+	r.SetGeneration(1)
+	r.SetCreationTimestamp(metav1.NewTime(time.Now().Add(-time.Hour)))
+	var status convert.ReservationStatus
+	status.SubnetID = new(int64(1))
+	convert.SetStatus(r, status)
+	r.SetConditions(ready.WithObservedGeneration(1))
+	return &plan.Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(r): r}}
+}
+
+func TestDuplicateOfUnmarkedObject(t *testing.T) {
+	const observe = "managementPolicies: [Observe]"
+	opaque := existing(1, "", "")
+	opaque.OptionData = []kea.OptionData{{Code: 43, CSVFormat: new(false)}}
+	first, second := host("a", 1, ""), host("b, namespace: other", 1, "")
+	for name, tc := range map[string]struct {
+		stored, planned string
+		warnings        int
+	}{
+		"Stored":         {first, second, 1},
+		"BothPlanned":    {first, second + first, 1},
+		"Itself":         {first, first, 0},
+		"NewObserver":    {first, host("b", 1, "", observe), 0},
+		"StoredObserver": {host("a", 1, "", observe), second, 0},
+		"OtherServers":   {host("a", 1, "", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}"), second, 0},
+	} {
+		report := planOf(t, tc.planned, clusterWith(t, tc.stored, xpv2.Available()), newKea(t, "10.0.0.0/24", opaque))
+		text := textOf(t, report)
+		if report.HasChanges() || strings.Count(text, "KeaReservation dhcp/a also manages") != tc.warnings {
+			t.Errorf("%s: want no changes and %d warnings, got:\n%s", name, tc.warnings, text)
+		}
+	}
+}
+
+func TestStoredRefusal(t *testing.T) {
+	stored := host("a", 1, "ipAddress: 10.0.0.1")
+	refused := xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRefused, Message: "bad data"}
+	for planned, warns := range map[string]bool{stored: true, host("a", 1, "ipAddress: 10.0.0.2"): false} {
+		text := textOf(t, planOf(t, planned, clusterWith(t, stored, refused), newKea(t, "10.0.0.0/24")))
+		if strings.Contains(text, "already been refused: bad data") != warns {
+			t.Errorf("want a warning: %t, got:\n%s", warns, text)
+		}
+	}
+}
+
+// TestAllocationAndStoredAddress allocates from a range whose only address a stored resource names.
+func TestAllocationAndStoredAddress(t *testing.T) {
+	stored, allocates := host("a", 1, "ipAddress: 10.0.0.1"), host("b", 2, allocate(1, 1))
+	for name, tc := range map[string]struct {
+		inKea   []kea.Reservation
+		planned string
+		want    plan.Action
+	}{
+		"LostByKea": {planned: allocates, want: plan.Blocked},
+		"MovesAway": {inKea: []kea.Reservation{existing(1, "", "c1:dhcp/a")}, planned: allocates + host("a", 1, "ipAddress: 10.0.0.9"), want: plan.Create},
+	} {
+		in := clusterWith(t, stored, xpv2.Available())
+		for _, r := range in.Stored {
+			r.(*v1alpha1.KeaReservation).Status.AtProvider.IPAddress = "10.0.0.1"
+		}
+		if report := planOf(t, tc.planned, in, newKea(t, "10.0.0.0/24", tc.inKea...)); report.Entries[0].Action != tc.want {
+			t.Errorf("%s: want the action %s for the allocation, got:\n%s", name, tc.want, textOf(t, report))
+		}
+	}
+}
+
+func TestEmptyNamespace(t *testing.T) {
+	set, err := servers.ReadOnce(t.Context(), configOf(cluster, newKea(t, "10.0.0.0/24")), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer set.Close()
+	o := plan.Options{Servers: set, Config: connection.DefaultRef, Cluster: &plan.Cluster{}}
+	report, err := plan.Resources(t.Context(), o, &plan.VitiStack{}, plan.Composition{}, "typo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := textOf(t, report); !strings.Contains(text, `Namespace "typo" does not exist`) {
+		t.Errorf("want a note about the namespace, got:\n%s", text)
+	}
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// addLeases finds the DHCPv6 leases of an attachment's interfaces. A lease belongs to the interface
+// whose DHCPv4 client-id contains the lease's DUID and IAID, or else to the interface whose hardware
+// address it shows. The DUID alone suffices only for a single interface, because all interfaces of a
+// machine usually send the same DUID.
+func (s *IPv6Situation) addLeases(from IPv6Source, at *Target, macs []kea.Identifier) {
+	ipv4Leases := func(device kea.Identifier) []kea.Lease {
+		if s.ipv4Target == nil {
+			return nil
+		}
+		return from.Leases(s.ipv4Target, device)
+	}
+	s.Leases, s.ambiguous = map[kea.Identifier][]kea.Lease{}, map[kea.Identifier]bool{}
+	s.reservedByDUID = map[kea.Identifier]bool{}
+	for _, mac := range macs {
+		own, all := ipv4Leases(mac), from.Leases(at, mac)
+		for _, l := range own {
+			if duid := l.Identifier(kea.TypeDUID); !duid.IsZero() {
+				all = append(all, from.Leases(at, duid)...)
+			}
+		}
+		leases := slices.DeleteFunc(all, func(l kea.Lease) bool {
+			return !slices.ContainsFunc(own, l.IsNamedBy) &&
+				(len(macs) > 1 && !l.BelongsTo(mac) || slices.ContainsFunc(ipv4Leases(l.Identifier(kea.TypeDUID)), l.IsNamedBy))
+		})
+		if len(leases) > 0 {
+			slices.SortStableFunc(leases, func(a, b kea.Lease) int { return b.CLTT.Compare(a.CLTT) })
+			s.Leases[mac], s.ambiguous[mac] = leases, len(leases) < len(all) || len(macs) > 1 && !leases[0].BelongsTo(mac)
+			s.reservedByDUID[mac] = from.IsUnowned(at, leases[0].Identifier(kea.TypeDUID)) && !from.IsUnowned(at, mac)
+		}
+	}
+}
+
+// leasedAs returns the identifier by which kea-dhcp6 would honor a reservation for the interface that
+// has a lease.
+func leasedAs(l kea.Lease, mac kea.Identifier) kea.Identifier {
+	if l.BelongsTo(mac) {
+		return mac
+	}
+	return l.Identifier(kea.TypeDUID)
+}
+
+// newIdentifier returns the identifier for a new reservation of an interface, or the zero value if the
+// leases reveal none that the interface can use. A reservation by MAC address would hide or replace an
+// existing reservation or KeaReservation6 of the lease's DUID, so that DUID takes precedence.
+func (s *Situation) newIdentifier(mac kea.Identifier) kea.Identifier {
+	leases := s.IPv6.Leases[mac]
+	if len(leases) == 0 || !s.DUIDHolder(mac).IsZero() {
+		return kea.Identifier{}
+	}
+	duid := leases[0].Identifier(kea.TypeDUID)
+	namesDUID := func(r Child) bool {
+		return HWAddressOf(r) == mac && IdentifierOf(r) == duid && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonOwnedByAnother
+	}
+	if s.IPv6.reservedByDUID[mac] || slices.ContainsFunc(slices.Concat(s.Owned, s.Orphans), namesDUID) {
+		return duid
+	}
+	return leasedAs(leases[0], mac)
+}
+
+// DUIDHolder returns the other interface that gets the reservation for an interface's DUID, or the zero
+// value. Kea stores one reservation per DUID and subnet. An interface that has an address takes
+// precedence, and then the first one in the spec.
+func (s *Situation) DUIDHolder(mac kea.Identifier) kea.Identifier {
+	leases := s.IPv6.Leases[mac]
+	if len(leases) == 0 || leases[0].BelongsTo(mac) {
+		return kea.Identifier{}
+	}
+	duid := leases[0].Identifier(kea.TypeDUID)
+	var holder kea.Identifier
+	for _, m := range s.Attachment().MACs() {
+		sends := len(s.IPv6.Leases[m]) > 0 && s.IPv6.Leases[m][0].BelongsTo(duid)
+		if slices.ContainsFunc(s.Owned, func(r Child) bool { return HWAddressOf(r) == m && ownsAddress(r) && (sends || IdentifierOf(r) == duid) }) {
+			holder = m
+			break
+		}
+		if sends && holder.IsZero() {
+			holder = m
+		}
+	}
+	if holder == mac {
+		return kea.Identifier{}
+	}
+	return holder
+}
+
+// LeaseOf returns the leased address of a KeaReservation6's interface, or "". If the reservation does
+// not apply to that lease, other is the lease's identifier. The KeaReservation6's status does not
+// suffice, because it shows the newest lease of its identifier, on any interface.
+func (s *Situation) LeaseOf(r Child) (address string, other kea.Identifier) {
+	mac, in := HWAddressOf(r), AddressesOf(r)
+	isReported := func(l kea.Lease) bool { return l.IPAddress.String() == in.Lease }
+	for _, l := range s.IPv6.Leases[mac] {
+		switch address := l.IPAddress.String(); {
+		case !IsInside(address, in.Subnet):
+		case l.BelongsTo(IdentifierOf(r)) || slices.Contains(in.Reserved, address):
+			if slices.ContainsFunc(s.IPv6.Leases[mac], isReported) {
+				return in.Lease, kea.Identifier{}
+			}
+			return address, kea.Identifier{}
+		case in.Lease == "" || !l.BelongsTo(mac): // The firmware's lease does not displace an active lease.
+			return address, leasedAs(l, mac)
+		}
+	}
+	for _, leases := range s.IPv6.Leases {
+		if slices.ContainsFunc(leases, isReported) {
+			return "", kea.Identifier{}
+		}
+	}
+	return in.Lease, kea.Identifier{}
+}

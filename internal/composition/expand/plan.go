@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A Plan lists the steps to take for one attachment of a NetworkConfiguration.
+type Plan struct {
+	Assignment Assignment
+
+	// Apply lists the KeaReservations to apply.
+	Apply []Application
+
+	// Allocations lists the existing KeaReservations whose allocate setting changes.
+	Allocations []AllocationChange
+
+	// Remove lists the KeaReservations to delete.
+	Remove []Removal
+
+	// Held lists the removals that wait for the user's confirmation. They are not in Remove.
+	Held []Removal
+
+	// Blocked contains the devices that another object prevents from getting a reservation.
+	Blocked map[kea.Identifier]Blocker
+
+	// Unsure means that a move is blocked by a reservation in Kea whose owner is not known yet. No
+	// watch event fires when the owner becomes known, so the reconcile must be retried.
+	Unsure bool
+}
+
+// An Application is a KeaReservation to apply.
+type Application struct {
+	MAC  kea.Identifier
+	Name string
+	// Identifier is the identifier of the reservation: MAC, or a DUID in DHCPv6.
+	Identifier kea.Identifier
+	// IsNew means that the KeaReservation does not exist yet.
+	IsNew bool
+	// Allocate means that the new KeaReservation asks for a free address.
+	Allocate bool
+	// Addresses are the addresses of a new KeaReservation6 that could not find them itself.
+	Addresses []string
+}
+
+// A Removal is a KeaReservation to delete.
+type Removal struct {
+	Child
+
+	// Indirect means that the removal is a side effect of a change that the provider observed, not a
+	// direct request by a user. The guard limits only these removals.
+	Indirect bool
+}
+
+// A Blocker is the reason why a device cannot have a KeaReservation.
+type Blocker struct {
+	// Duplicate means that another NetworkConfiguration has the device. Otherwise an unrelated
+	// KeaReservation has the name that is needed.
+	Duplicate bool
+	Message   string
+}
+
+// Decide returns the plan for a situation. It is pure.
+func (p Policy) Decide(s *Situation) Plan {
+	a := s.Attachment()
+	out := Plan{
+		Assignment: p.AssignmentOf(s.Family(), s.Machine, a),
+		Blocked:    map[kea.Identifier]Blocker{},
+	}
+	if !out.Assignment.Ours {
+		for _, r := range s.Owned {
+			out.drop(r, !ServedByOther(s.Machine))
+		}
+		return out
+	}
+
+	macs := a.MACs()
+	if out.Assignment.Target != nil {
+		for _, mac := range macs {
+			out.decideFor(mac, s)
+		}
+	}
+	if s.IPv6 != nil {
+		out.dropWithoutSuccessor(s)
+	}
+	// While the target is unknown, devices that are still listed keep their reservations, because
+	// the network will most likely return unchanged.
+	out.prune(s, macs)
+	return out
+}
+
+func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
+	at := out.Assignment.Target
+	c := copiesOf(s, mac, at)
+	if text, yield := OtherUser(s, mac, at, c.Current); text != "" {
+		out.Blocked[mac] = Blocker{Duplicate: true, Message: text}
+		if yield && Controls(s.Machine, c.Current) {
+			out.drop(c.Current, false)
+		}
+		return
+	}
+	for _, r := range c.Duplicates {
+		out.drop(r, false)
+	}
+	switch {
+	case c.Current == nil:
+		out.create(mac, s)
+	case !upToDate(c.Current, s.Machine, at):
+		out.Apply = append(out.Apply, Application{MAC: mac, Name: c.Current.GetName(), Identifier: IdentifierOf(c.Current)})
+	default:
+		// The watch event of an applied KeaReservation causes another reconcile, which gets here.
+		out.followAllocation(c.Current, s.mayAllocate(mac, at))
+	}
+	out.leave(mac, s, c)
+}
+
+// create plans a new KeaReservation for a device that has none in its target. If a predecessor is
+// being deleted, it waits for the new KeaReservation and hands over its address.
+func (out *Plan) create(mac kea.Identifier, s *Situation) {
+	at := out.Assignment.Target
+	if !s.mayCreate(mac, at) {
+		return
+	}
+	name := NewName(s, mac)
+	if observed := s.Named[name]; observed != nil {
+		out.Blocked[mac] = Blocker{Message: fmt.Sprintf(
+			"%s %s is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name", KindOf(at.Family), observed.GetName())}
+		return
+	}
+	out.Apply = append(out.Apply, Application{
+		MAC: mac, Name: name, Identifier: s.identifierFor(mac, at), IsNew: true, Allocate: s.mayAllocate(mac, at), Addresses: s.initialAddresses(mac, at),
+	})
+}
+
+// leave plans the removal of a device's KeaReservations in other targets. One that has an address
+// is kept until the KeaReservation in the new target is ready.
+func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
+	at, owner := out.Assignment.Target, ""
+	if c.Current != nil && len(c.Old) > 0 && c.Current.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonOwnedByAnother {
+		owner = s.MarkedBy[mac]
+		out.Unsure = out.Unsure || owner == ""
+	}
+	for _, r := range c.Old {
+		if s.IPv6 != nil && s.movesNow(r) && awaitsAddressesOf(c.Current, r) {
+			out.drop(r, false)
+			continue
+		}
+		// The old and the new KeaReservation can refer to the same reservation in Kea: two provider
+		// configurations may point to one server, or a subnet may have a new prefix under the same
+		// subnet-id. The new KeaReservation then takes over only after the old one is deleted, so
+		// waiting for it would never end.
+		isGone := r.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonSubnetNotFound
+		isSame := owner == r.GetNamespace()+"/"+r.GetName() && (fits(r, at) || isGone)
+		if isSame || !MayHaveAddress(r) || c.Current != nil && IsReady(c.Current) {
+			out.drop(r, !chosenByUser(s.Machine, r, at))
+		}
+	}
+}
+
+// prune removes the KeaReservations of devices that are not in macs.
+func (out *Plan) prune(s *Situation, macs []kea.Identifier) {
+	for _, r := range s.Owned {
+		if mac := HWAddressOf(r); !slices.Contains(macs, mac) {
+			out.drop(r, lostByReading(s.Machine, mac))
+		}
+	}
+}
+
+// drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
+// no address, because nothing is lost with it.
+func (out *Plan) drop(r Child, read bool) {
+	read = read && Holds(r)
+	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
+		out.Remove = append(out.Remove, Removal{r, read})
+	}
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// ConditionRemovalsHeld is the type of the condition on a NetworkConfiguration whose KeaReservations
+// are kept from being removed. The condition also preserves the hold across restarts of the provider.
+const ConditionRemovalsHeld = "RemovalsHeld"
+
+// chosenByUser reports whether the user moved a NetworkConfiguration out of a KeaReservation's
+// network by changing spec.networkNamespaceName. All other moves are side effects of changes to
+// other objects.
+func chosenByUser(nc *vitistack.NetworkConfiguration, r Child, at *Target) bool {
+	return NetworkNameOf(nc) != "" && r.GetLabels()[LabelNetworkNamespace] != LabelValue(at.Network)
+}
+
+// isFromNetwork reports whether a KeaReservation was created for a target's NetworkNamespace and
+// provider configuration, possibly under another prefix.
+func isFromNetwork(r Child, at *Target) bool {
+	return r.GetLabels()[LabelNetworkNamespace] == LabelValue(at.Network) && connection.RefOf(r) == at.Config
+}
+
+// lostByReading reports whether a hardware address disappeared from a NetworkConfiguration without
+// an edit of its spec. This happens when the field is dropped from the CRD, which leaves the
+// generation unchanged.
+func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
+	if held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld); held != nil && held.ObservedGeneration == nc.Generation {
+		return true
+	}
+	ready := apimeta.FindStatusCondition(nc.Status.Conditions, vitistack.ConditionReady)
+	return LastReported(nc)[mac] != nil && ready != nil && ready.ObservedGeneration == nc.Generation
+}
+
+// Recreates reports whether a device needs a new KeaReservation in the target of gone.
+func (p Policy) Recreates(s *Situation, mac kea.Identifier, gone Child) bool {
+	a := s.Attachment()
+	if !a.has(mac) {
+		return false
+	}
+	c := p.AssignmentOf(s.Family(), s.Machine, a)
+	if !c.Ours || c.Target == nil {
+		// If the target is unknown, wait: the network will most likely return unchanged. A network
+		// that is ready without an IPv6 prefix is a single-stack network.
+		return c.Ours && (s.IPv6 == nil || s.IPv6.ipv4Target == nil || c.Wrong != "")
+	}
+	if s.IPv6 != nil && (s.IPv6.Subnet == NoDHCPv6 || s.identifierFor(mac, c.Target) != IdentifierOf(gone)) {
+		return false
+	}
+	other, _ := OtherUser(s, mac, c.Target, nil)
+	return InTarget(gone, c.Target) && other == "" && copiesOf(s, mac, c.Target).Current == nil
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// A NetworkNamespace requests a KeaSubnet by setting AnnotationSubnet to SubnetManaged.
+const (
+	AnnotationSubnet = v1alpha1.Group + "/subnet"
+	SubnetManaged    = "managed"
+)
+
+// A SubnetPolicy has the provider's settings for all NetworkNamespaces.
+type SubnetPolicy struct {
+	network.Policy
+
+	// All creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
+	All bool
+}
+
+// TargetOf returns the target of a NetworkNamespace that needs a KeaSubnet. It returns nil if none
+// is needed or the target is not known yet. wrong describes a mistake that the user has to correct.
+func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wrong string) {
+	value, annotated := nn.Annotations[AnnotationSubnet]
+	switch {
+	case annotated && !strings.EqualFold(strings.TrimSpace(value), SubnetManaged):
+		return nil, fmt.Sprintf("annotation %s is %q: set it to %s, or remove it", AnnotationSubnet, value, SubnetManaged)
+	case !annotated && !p.All, meta.WasDeleted(nn):
+		return nil, ""
+	}
+	if ours, _ := network.ServedByKea(nn, ""); !ours {
+		if annotated {
+			wrong = fmt.Sprintf("annotation %s has no effect, because the spec of this NetworkNamespace does not select Kea", AnnotationSubnet)
+		}
+		return nil, wrong
+	}
+	found, waiting, wrong := p.Policy.TargetOf(nn)
+	if waiting != "" || wrong != "" {
+		return nil, wrong
+	}
+	return &found, ""
+}
+
+// findSubnet returns the network's KeaSubnet, which may need widening, or nil. It returns a KeaSubnet
+// that is being deleted only if the network has no other KeaSubnet. others are overlapping KeaSubnets,
+// which block creation because Kea would serve the network's devices from them.
+//
+// findSubnet considers only KeaSubnets of the same provider configuration. It ignores a KeaSubnet that
+// spec.access denies, unless the NetworkNamespace controls it, because any tenant can create such a
+// KeaSubnet.
+func findSubnet(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
+	for _, s := range all {
+		prefix := PrefixOf(s.Spec.ForProvider.Subnet)
+		switch {
+		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, isDenied(s) && !controlsSubnet(nn, s):
+		case prefix != at.Prefix:
+			others = append(others, s)
+		case !meta.WasDeleted(s):
+			return s, nil // Several NetworkNamespaces may share a network.
+		case observed == nil || mayReplace(nn, s) && (!mayReplace(nn, observed) || lifecycle.Older(observed, s)):
+			observed = s // The newest KeaSubnet has the latest edits.
+		}
+	}
+	if len(others) == 1 && controlsSubnet(nn, others[0]) && !meta.WasDeleted(others[0]) && at.Prefix.Bits() < PrefixOf(others[0].Spec.ForProvider.Subnet).Bits() {
+		return others[0], nil
+	}
+	if observed != nil {
+		return observed, nil
+	}
+	return nil, others
+}
+
+// mayReplace reports whether a NetworkNamespace replaces a KeaSubnet that is being deleted. Only a
+// generated KeaSubnet is replaced, and only in its own namespace, where the successor inherits the subnet.
+func mayReplace(nn *vitistack.NetworkNamespace, s *v1alpha1.KeaSubnet) bool {
+	_, generated := s.Labels[LabelNetworkNamespace]
+	if c := metav1.GetControllerOfNoCopy(s); c != nil {
+		generated = c.Kind == vitistack.NetworkNamespaceKind
+	}
+	return generated && meta.WasDeleted(s) && s.Namespace == nn.Namespace
+}
+
+// PrefixOf parses a prefix and clears its host bits. For invalid text it returns the zero Prefix,
+// which overlaps with nothing.
+func PrefixOf(text string) netip.Prefix {
+	p, err := netip.ParsePrefix(strings.TrimSpace(text))
+	if err != nil {
+		return netip.Prefix{}
+	}
+	return p.Masked()
+}
+
+// isDenied reports whether spec.access denies the KeaSubnet's namespace this subnet.
+func isDenied(s *v1alpha1.KeaSubnet) bool {
+	return s.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
+}
+
+// controlsSubnet reports whether a NetworkNamespace controls a KeaSubnet, or adopts it because it was
+// generated for a NetworkNamespace of this name and has lost its owner reference. A reference from
+// another namespace is forged.
+func controlsSubnet(nn *vitistack.NetworkNamespace, s *v1alpha1.KeaSubnet) bool {
+	orphaned := metav1.GetControllerOfNoCopy(s) == nil && s.Labels[LabelNetworkNamespace] == LabelValue(nn.Name)
+	return (metav1.IsControlledBy(s, nn) || orphaned) && s.Namespace == nn.Namespace
+}
+
+// A SubnetPlan says what to do for a network. At most one field is set. If none is set, an older
+// NetworkNamespace creates the KeaSubnet.
+type SubnetPlan struct {
+	// Existing is the network's KeaSubnet. See UpdatedSubnet.
+	Existing *v1alpha1.KeaSubnet
+	// Create is the name of the KeaSubnet to create. See NewSubnet and AdoptingSubnet.
+	Create string
+	// Replacement is the KeaSubnet to create in place of a generated KeaSubnet that is being deleted.
+	Replacement *v1alpha1.KeaSubnet
+	// Overlap explains why another KeaSubnet prevents the creation.
+	Overlap string
+}
+
+// Decide returns the plan for a NetworkNamespace that needs a KeaSubnet in a target. networks and
+// all are the NetworkNamespaces and KeaSubnets of all namespaces.
+func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Target, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) SubnetPlan {
+	observed, others := findSubnet(nn, at, all)
+	switch {
+	case observed != nil && mayReplace(nn, observed):
+		return SubnetPlan{Replacement: replacementOf(observed, nn, subnetName(nn, at, all, observed.UID), at)}
+	case observed != nil:
+		return SubnetPlan{Existing: observed}
+	case len(others) > 0:
+		o := others[0]
+		return SubnetPlan{Overlap: fmt.Sprintf("cannot create a KeaSubnet for %s: KeaSubnet %s/%s has the overlapping prefix %s; "+
+			"delete that KeaSubnet if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)}
+	case !p.isFirst(nn, at, networks, all):
+		return SubnetPlan{}
+	}
+	return SubnetPlan{Create: subnetName(nn, at, all, "")}
+}
+
+// isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this
+// target. Only the oldest creates the KeaSubnet.
+func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Target, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) bool {
+	for _, other := range networks {
+		if !lifecycle.Older(other, nn) {
+			continue
+		}
+		if its, _ := p.TargetOf(other); its == nil || *its != at {
+			continue
+		}
+		// An older NetworkNamespace that already has a KeaSubnet was denied the subnet; see findSubnet.
+		if has, _ := findSubnet(other, at, all); has == nil {
+			return false
+		}
+	}
+	return true
+}
+
+// subnetName returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
+// If another KeaSubnet has that name, subnetName appends a hash of the target and of the KeaSubnet that
+// is replaced, if any. The hash is deterministic, so a stale cache cannot cause a second KeaSubnet.
+func subnetName(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet, replaced types.UID) string {
+	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
+		return nn.Name
+	}
+	sum := sha256.Sum256([]byte(nn.Name + " " + at.Config.Key() + " " + at.Prefix.String() + string(replaced)))
+	short := nn.Name[:min(len(nn.Name), validation.DNS1123SubdomainMaxLength-1-moreLength)]
+	return strings.TrimRight(short, "-.") + "-" + hex.EncodeToString(sum[:])[:moreLength]
+}

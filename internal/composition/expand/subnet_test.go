@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package expand
+
+import (
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+func target(prefix string) network.Target {
+	return network.Target{Config: connection.DefaultRef, Prefix: netip.MustParsePrefix(prefix)}
+}
+
+// networkNamed returns a NetworkNamespace of a prefix; annotated, if value is not "".
+func networkNamed(name, prefix, value string, change ...func(*vitistack.NetworkNamespace)) *vitistack.NetworkNamespace {
+	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID(name)}}
+	nn.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
+	nn.Status.IPv4Prefix = prefix
+	if value != "" {
+		nn.Annotations = map[string]string{AnnotationSubnet: value}
+	}
+	for _, c := range change {
+		c(nn)
+	}
+	return nn
+}
+
+func TestTargetOf(t *testing.T) {
+	allocation := func(kind, provider string) func(*vitistack.NetworkNamespace) {
+		return func(nn *vitistack.NetworkNamespace) {
+			nn.Spec.IPAllocation = &vitistack.IPAllocation{Type: kind, Provider: provider}
+		}
+	}
+	const noEffect = "annotation kea.crossplane.io/subnet has no effect, because the spec of this NetworkNamespace does not select Kea"
+	ours := target("10.0.0.0/24")
+	cases := map[string]struct {
+		reason string
+		nn     *vitistack.NetworkNamespace
+		all    bool
+		want   *network.Target
+		wrong  string
+	}{
+		"Annotated":       {reason: "It asks for a KeaSubnet.", nn: networkNamed("net", "10.0.0.0/24", "managed"), want: &ours},
+		"AnnotatedByHand": {reason: "Nothing else can be meant.", nn: networkNamed("net", " 10.0.0.9/24", " Managed\n"), want: &ours},
+		"NotAnnotated":    {reason: "Its subnet is someone else's.", nn: networkNamed("net", "10.0.0.0/24", "")},
+		"Flag":            {reason: "Every network has one then.", nn: networkNamed("net", "10.0.0.0/24", ""), all: true, want: &ours},
+		"Mistyped": {
+			reason: "It may mean yes or no.", nn: networkNamed("net", "10.0.0.0/24", "true"), all: true,
+			wrong: `annotation kea.crossplane.io/subnet is "true": set it to managed, or remove it`,
+		},
+		"Static":          {reason: "The annotation cannot be meant so.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("static", "")), wrong: noEffect},
+		"OtherServer":     {reason: "Nor where another server has the network.", nn: networkNamed("net", "10.0.0.0/24", "managed", allocation("dhcp", "other")), wrong: noEffect},
+		"FlagStatic":      {reason: "The flag is about the networks that Kea serves.", nn: networkNamed("net", "10.0.0.0/24", "", allocation("static", "")), all: true},
+		"FlagOtherServer": {reason: "The same.", nn: networkNamed("net", "10.0.0.0/24", "", allocation("dhcp", "other")), all: true},
+		"NoPrefix":        {reason: "It comes later.", nn: networkNamed("net", "", "managed")},
+		"InvalidPrefix": {
+			reason: "It does not get better by itself.", nn: networkNamed("net", "fd00::/64", "managed"),
+			wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": it must be an IPv4 prefix, for example 10.123.0.0/24`,
+		},
+		"Deleted": {reason: "Its KeaSubnet would go at once.", nn: networkNamed("net", "10.0.0.0/24", "managed", func(nn *vitistack.NetworkNamespace) {
+			nn.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+		})},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got, wrong := SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}, All: tc.all}.TargetOf(tc.nn)
+			if diff := cmp.Diff(tc.want, got, cmpopts.EquateComparable(netip.Prefix{})); diff != "" || wrong != tc.wrong {
+				t.Errorf("%s\nwrong: %s\n-want, +got:\n%s", tc.reason, wrong, diff)
+			}
+		})
+	}
+}
+
+// subnetOf returns a KeaSubnet that a NetworkNamespace controls; no one if that is nil.
+func subnetOf(nn *vitistack.NetworkNamespace, name, prefix string) *v1alpha1.KeaSubnet {
+	s := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}}
+	s.Spec.ForProvider.Subnet = prefix
+	if nn != nil {
+		s.OwnerReferences = []metav1.OwnerReference{networkRef(nn)}
+	}
+	return s
+}
+
+func TestFind(t *testing.T) {
+	net, other := networkNamed("net", "", ""), networkNamed("other", "", "")
+	elsewhere := subnetOf(net, "forged", "10.0.0.0/25")
+	elsewhere.Namespace = "elsewhere"
+	going := subnetOf(net, "going", "10.0.0.0/25")
+	going.DeletionTimestamp = &metav1.Time{Time: time.Unix(0, 0)}
+	otherKea := subnetOf(net, "a", "10.0.0.0/24")
+	otherKea.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
+	denied := func(s *v1alpha1.KeaSubnet) *v1alpha1.KeaSubnet {
+		s.SetConditions(xpv2.Unavailable().WithMessage("denied"))
+		s.Status.Conditions[0].Reason = v1alpha1.ReasonNotAllowed
+		return s
+	}
+	cases := map[string]struct {
+		reason string
+		all    []*v1alpha1.KeaSubnet
+		want   string
+		others []string
+	}{
+		"None":      {reason: "Other networks do not matter.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "former", "10.0.1.0/24")}},
+		"OtherKea":  {reason: "Nor do those of other servers.", all: []*v1alpha1.KeaSubnet{otherKea}},
+		"Has":       {reason: "It has one.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/24")}, want: "a"},
+		"Shares":    {reason: "Another NetworkNamespace, or a user, has made one for the network.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/24")}, want: "a"},
+		"Wider":     {reason: "The network has become wider, and the KeaSubnet can.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.128/25")}, want: "a"},
+		"Narrower":  {reason: "The API refuses that: devices may have addresses in the rest.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/23")}, others: []string{"a"}},
+		"Two":       {reason: "Kea would refuse to widen one over the other.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.128/25")}, others: []string{"a", "b"}},
+		"Others":    {reason: "That of another is not widened.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/25")}, others: []string{"a"}},
+		"NoOwner":   {reason: "Nor that of a user.", all: []*v1alpha1.KeaSubnet{subnetOf(nil, "a", "10.0.0.0/25")}, others: []string{"a"}},
+		"Forged":    {reason: "An owner is in the same namespace.", all: []*v1alpha1.KeaSubnet{elsewhere}, others: []string{"forged"}},
+		"Going":     {reason: "One that is being deleted is not changed any more.", all: []*v1alpha1.KeaSubnet{going}, others: []string{"going"}},
+		"Denied":    {reason: "Who may not have the subnet keeps no one from it.", all: []*v1alpha1.KeaSubnet{denied(subnetOf(other, "a", "10.0.0.0/24")), denied(subnetOf(nil, "b", "10.0.0.0/8"))}},
+		"DeniedOwn": {reason: "A second one would be denied, too.", all: []*v1alpha1.KeaSubnet{denied(subnetOf(net, "a", "10.0.0.0/24"))}, want: "a"},
+		"Several":   {reason: "What else there is Kea decides.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.0/24")}, want: "b"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			observed, others := findSubnet(net, target("10.0.0.0/24"), tc.all)
+			got, names := "", []string(nil)
+			if observed != nil {
+				got = observed.Name
+			}
+			for _, o := range others {
+				names = append(names, o.Name)
+			}
+			if diff := cmp.Diff(tc.others, names); got != tc.want || diff != "" {
+				t.Errorf("%s\nwant %q, got %q; others: -want, +got:\n%s", tc.reason, tc.want, got, diff)
+			}
+		})
+	}
+}
+
+func TestReplacement(t *testing.T) {
+	const prefix = "10.0.0.0/24"
+	net := networkNamed("net", prefix, SubnetManaged)
+	former := networkNamed("net", prefix, SubnetManaged, func(nn *vitistack.NetworkNamespace) { nn.UID = "former" })
+	deleted := func(s *v1alpha1.KeaSubnet, change ...func(*v1alpha1.KeaSubnet)) *v1alpha1.KeaSubnet {
+		s.UID, s.DeletionTimestamp = types.UID(s.Name), &metav1.Time{Time: time.Unix(0, 0)}
+		s.Spec.ForProvider.Comment, s.Spec.ManagementPolicies = new("edit of "+s.Name), xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+		for _, c := range change {
+			c(s)
+		}
+		return s
+	}
+	labeled := func(s *v1alpha1.KeaSubnet) { s.Labels = map[string]string{LabelNetworkNamespace: "net"} }
+	newer := func(s *v1alpha1.KeaSubnet) { s.CreationTimestamp = metav1.Unix(60, 0) }
+	elsewhere := func(s *v1alpha1.KeaSubnet) { s.Namespace = "elsewhere" }
+	cases := map[string]struct {
+		reason string
+		// all starts with the KeaSubnet that is replaced, if one is.
+		all      []*v1alpha1.KeaSubnet
+		replaced bool
+	}{
+		"Deleted":          {reason: "The network still needs its subnet.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix))}, replaced: true},
+		"NetworkRecreated": {reason: "The owner reference has the UID of the deleted NetworkNamespace.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(former, "net", prefix))}, replaced: true},
+		"WithoutOwner":     {reason: "The label identifies a generated KeaSubnet.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix), labeled)}, replaced: true},
+		"DeletedTwice": {
+			reason: "The newest generated KeaSubnet has the latest edits.", replaced: true,
+			all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
+		},
+		"HasSuccessor":   {reason: "One successor is enough.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
+		"Written":        {reason: "A user's KeaSubnet is not replaced.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix))}},
+		"OtherNamespace": {reason: "Another tenant's spec is not copied.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix), elsewhere)}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := SubnetPolicy{}.Decide(net, target(prefix), nil, tc.all).Replacement
+			if (got != nil) != tc.replaced {
+				t.Fatalf("%s\nthe replacement is %+v", tc.reason, got)
+			}
+			if got == nil {
+				return
+			}
+			if diff := cmp.Diff(tc.all[0].Spec, got.Spec); diff != "" {
+				t.Errorf("%s\nspec: -want, +got:\n%s", tc.reason, diff)
+			}
+			if taken := slices.ContainsFunc(tc.all, func(s *v1alpha1.KeaSubnet) bool { return s.Name == got.Name }); taken || !metav1.IsControlledBy(got, net) {
+				t.Errorf("%s\nthe replacement needs a free name and the NetworkNamespace as its controller: %+v", tc.reason, got.ObjectMeta)
+			}
+		})
+	}
+}
+
+func TestOwnerRestored(t *testing.T) {
+	const prefix = "10.0.0.0/24"
+	net := networkNamed("net", prefix, SubnetManaged)
+	labeled := func(s *v1alpha1.KeaSubnet, network string) *v1alpha1.KeaSubnet {
+		s.Labels = map[string]string{LabelNetworkNamespace: network}
+		return s
+	}
+	complete := labeled(subnetOf(net, "net", prefix), "net")
+	cases := map[string]struct {
+		reason         string
+		observed, want *v1alpha1.KeaSubnet
+	}{
+		"Complete":        {reason: "Nothing is written.", observed: complete},
+		"WithoutOwner":    {reason: "A backup has dropped the owner reference.", observed: labeled(subnetOf(nil, "net", prefix), "net"), want: complete},
+		"WithoutLabel":    {reason: "A KeaSubnet from an earlier release gets the label.", observed: subnetOf(net, "net", prefix), want: complete},
+		"Written":         {reason: "A user's KeaSubnet must not be deleted with the network.", observed: subnetOf(nil, "net", prefix)},
+		"OtherNetwork":    {reason: "The label names another NetworkNamespace.", observed: labeled(subnetOf(nil, "net", prefix), "other")},
+		"OtherController": {reason: "An object has only one controller.", observed: labeled(subnetOf(networkNamed("other", prefix, ""), "net", prefix), "net")},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), v1alpha1.SubnetTemplate{})); diff != "" {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}

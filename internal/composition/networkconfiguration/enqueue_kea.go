@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// watchKea makes a controller react to changes in Kea that no KeaReservation6 reports: a subnet
+// that appears, and a lease that reveals a machine's DUID.
+func (s *starter) watchKea(c controller.Controller, networks toolscache.Store, r *reconciler) error {
+	err := c.Watch(source.Func(func(ctx context.Context, q queue) error {
+		handle := func(ref connection.Ref, changes mirror.Changes) {
+			requests := requestSet{}
+			r.addRevealed(requests, ref, changes)
+			r.addUnreserved(requests, networks, ref, changes)
+			requests.enqueue(q)
+		}
+		s.onKeaChange.Store(&handle)
+		context.AfterFunc(ctx, func() { s.onKeaChange.CompareAndSwap(&handle, nil) })
+		return nil
+	}))
+	if err != nil {
+		return fmt.Errorf("cannot watch Kea: %w", err)
+	}
+	return nil
+}
+
+// addRevealed adds the machines that have a lease, in either family, with a DUID that has changed.
+func (r *reconciler) addRevealed(requests requestSet, ref connection.Ref, changes mirror.Changes) {
+	for _, kind := range r.children {
+		set := kind.servers(ref)
+		if set == nil {
+			continue
+		}
+		for topic := range changes.Topics {
+			if duid, ok := topic.DUID(); ok {
+				for _, mac := range set.Mirror.HWAddressesOf(duid) {
+					requests.add(r.machines.withMAC(mac)...)
+				}
+			}
+		}
+	}
+}
+
+// addUnreserved adds the machines that lack an IPv6 reservation, if the servers or the subnet of a
+// dual-stack network in their namespace have changed.
+func (r *reconciler) addUnreserved(requests requestSet, networks toolscache.Store, ref connection.Ref, changes mirror.Changes) {
+	all := changes.Everything || changes.Servers
+	if _, subnets := changes.Topics[mirror.AnySubnet]; !all && !subnets {
+		return
+	}
+	namespaces := map[string]bool{}
+	for _, o := range networks.List() {
+		if nn, ok := o.(*vitistack.NetworkNamespace); ok {
+			at, _, _ := network.Policy{Config: r.policy.Config}.TargetIn(kea.DHCPv6, nn)
+			if _, changed := changes.Topics[mirror.PrefixTopic(at.Prefix)]; at.Config == ref && (all || changed) {
+				namespaces[nn.Namespace] = true
+			}
+		}
+	}
+	for namespace := range namespaces {
+		for _, nc := range r.machines.in(namespace) {
+			// The condition does not cover an interface whose own network has no DHCPv6 yet.
+			if !apimeta.IsStatusConditionTrue(nc.Status.Conditions, vitistack.ConditionIPv6Reserved) ||
+				slices.ContainsFunc(nc.Status.NetworkInterfaces, func(in vitistack.NetworkConfigurationInterface) bool { return len(in.IPv6Addresses) == 0 }) {
+				requests.add(nc)
+			}
+		}
+	}
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+)
+
+func TestChanged(t *testing.T) {
+	here := At("10.0.0.0/24")
+	child := func(o ...ReservationOption) client.Object { return Reservation(Machine("vm", nil), here, MAC1, o...) }
+	vm := func(o ...MachineOption) client.Object { return Machine("vm", []string{MAC1}, o...) }
+	network := func(prefix string, o ...NetworkOption) client.Object {
+		out := Network("net", prefix, 0, o...)
+		return &out
+	}
+	ofChildren, ofMachines, ofNetworks := changed(sameKeaReservation), changed(sameNetworkConfiguration), changed(sameNetworkNamespace)
+
+	cases := map[string]struct {
+		reason        string
+		of            predicate.Predicate
+		before, after client.Object
+		want          bool
+	}{
+		"OwnStatus":    {"What we write ourselves is no news", ofMachines, vm(), vm(WithStatus(Reported(Confirmed))), false},
+		"Spec":         {"A new spec is", ofMachines, vm(), vm(func(nc *vitistack.NetworkConfiguration) { nc.Generation = 2 }), true},
+		"Deletion":     {"A deletion is", ofMachines, vm(), vm(Deleted), true},
+		"Finalizer":    {"A finalizer is: it may be kea-operator's", ofMachines, vm(), vm(finalizedByKeaOperator), true},
+		"Prefix":       {"A network's prefix is", ofNetworks, network(""), network("10.0.0.0/24"), true},
+		"Config":       {"A network's provider configuration is", ofNetworks, network(""), network("", Annotated("ProviderConfig/a")), true},
+		"Phase":        {"That a network is provisioned is", ofNetworks, network("", Provisioning("Pending")), network("", Provisioning("Ready")), true},
+		"VLAN":         {"The VLAN selects the network of a machine", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.VlanID = 7 }), true},
+		"UnusedStatus": {"The provider does not read the message of a network", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.Message = "ok" }), false},
+		"Renewal": {
+			"A lease that is renewed is not", ofChildren, child(Holding, Leased("10.0.0.5")),
+			child(Holding, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour) }), false,
+		},
+		"Lease":   {"A lease of another address is", ofChildren, child(Holding, Leased("10.0.0.7")), child(Holding, Leased("10.0.0.5")), true},
+		"Address": {"A reserved address is", ofChildren, child(), child(Holding), true},
+		"Message": {"What keeps it from being ready is", ofChildren, child(Unready("A", "a")), child(Unready("A", "b")), true},
+		"Unsynced": {"That it cannot be synced is", ofChildren, child(Holding),
+			child(Holding, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }), true},
+		"Orphaned": {"A lost owner is", ofChildren, child(), child(Orphaned), true},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if got := tc.of.Update(event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}); got != tc.want {
+				t.Errorf("\n%s\nUpdate(...): want %t, got %t", tc.reason, tc.want, got)
+			}
+		})
+	}
+}
+
+// TestInitialList checks that the objects that exist at the start enqueue each NetworkConfiguration
+// with low priority, and that only later objects cause lookups.
+func TestInitialList(t *testing.T) {
+	child := Reservation(Machine("vm", nil), At("10.0.0.0/24"), MAC1)
+	for _, initial := range []bool{true, false} {
+		if got := changed(sameKeaReservation).Create(event.CreateEvent{Object: child, IsInInitialList: initial}); got == initial {
+			t.Errorf("a KeaReservation with IsInInitialList=%t is accepted: %t", initial, got)
+		}
+	}
+	e := event.CreateEvent{Object: Machine("vm", []string{MAC1}), IsInInitialList: true}
+	if !repeated.Create(e) {
+		t.Fatal("a NetworkConfiguration of the initial list is dropped")
+	}
+	q := priorityqueue.New[reconcile.Request](t.Name())
+	defer q.ShutDown()
+	new(enqueuer).onNetworkConfiguration().Create(t.Context(), e, q) // A lookup would panic without a store.
+	if got, priority, _ := q.GetWithPriority(); got.Name != "vm" || priority != handler.LowPriority {
+		t.Errorf("enqueued %s with priority %d, want vm with priority %d", got.Name, priority, handler.LowPriority)
+	}
+}
+
+// TestRepeated checks that resync events have a lower priority than real changes.
+func TestRepeated(t *testing.T) {
+	version := func(v string) MachineOption {
+		return func(nc *vitistack.NetworkConfiguration) { nc.ResourceVersion = v }
+	}
+	w := &enqueuer{}
+	for after, want := range map[string]int{"1": handler.LowPriority, "2": 0} {
+		e := event.UpdateEvent{ObjectOld: Machine("vm", nil, version("1")), ObjectNew: Machine("vm", nil, version(after))}
+		if got := repeated.Update(e); got != (after == "1") {
+			t.Errorf("version 1, then %s: repeated is %t", after, got)
+		}
+		q := priorityqueue.New[reconcile.Request](t.Name())
+		w.onNetworkConfiguration().Update(t.Context(), e, q)
+		if _, got, _ := q.GetWithPriority(); got != want {
+			t.Errorf("version 1, then %s: want priority %d, got %d", after, want, got)
+		}
+		q.ShutDown()
+	}
+}
+
+// TestReservedGoesFirst checks that a machine whose reservation has been created does not wait
+// behind new machines, and that later changes of the reservation do.
+func TestReservedGoesFirst(t *testing.T) {
+	child := func(version string, o ...ReservationOption) client.Object {
+		out := Reservation(Machine("vm", nil), At("10.0.0.0/24"), MAC1, o...)
+		out.ResourceVersion = version
+		return out
+	}
+	cases := map[string]struct {
+		before, after client.Object
+		want          string
+	}{
+		"Reserved": {child("1"), child("2", Holding), "vm"},
+		"Waiting":  {child("1"), child("2", Unready("A", "a")), "new"},
+		"Changed":  {child("1", Holding), child("2", Holding, Leased("10.0.0.7")), "new"},
+	}
+	w := &enqueuer{machines: machines{toolscache.NewIndexer(toolscache.MetaNamespaceKeyFunc, byMAC.Indexers())}}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			q := priorityqueue.New[reconcile.Request](t.Name())
+			defer q.ShutDown()
+			w.onNetworkConfiguration().Create(t.Context(), event.CreateEvent{Object: Machine("new", nil)}, q)
+			w.onKeaReservation().Update(t.Context(), event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}, q)
+			if n := q.Len(); n != 2 { // Len also waits for the queue to take in both requests.
+				t.Fatalf("the queue contains %d requests, want 2", n)
+			}
+			if got, _ := q.Get(); got.Name != tc.want {
+				t.Errorf("the first request is for %s, want %s", got.Name, tc.want)
+			}
+		})
+	}
+}

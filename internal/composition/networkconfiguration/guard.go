@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+// annotationConfirmRemovals releases held removals when it is set to "true" on a NetworkNamespace
+// or a provider configuration.
+const annotationConfirmRemovals = v1alpha1.AnnotationKeyConfirmRemovals
+
+// reasonTooMany is the reason of the RemovalsHeld condition.
+const reasonTooMany = "TooManyRemovals"
+
+const (
+	// minRemovals is the number of removals that is always allowed. Without it, the percentage
+	// would round down to zero on a small site.
+	minRemovals = 5
+	// removalWindow is the period over which removals are counted.
+	removalWindow = time.Minute
+)
+
+// confirmsRemovals reports whether the user has confirmed removals on an object.
+func confirmsRemovals(o metav1.Object) bool {
+	yes, _ := strconv.ParseBool(strings.TrimSpace(o.GetAnnotations()[annotationConfirmRemovals])) // Also accepts "True".
+	return yes
+}
+
+// configConfirms reports whether the user has confirmed removals on a provider configuration.
+func configConfirms(ctx context.Context, cache client.Reader, ref connection.Ref) bool {
+	pc := cachedConfig(ctx, cache, ref)
+	return pc != nil && confirmsRemovals(pc)
+}
+
+// A budget counts one provider configuration's removals within removalWindow. Only removals that a
+// user did not request directly are counted (see Removal.Indirect).
+type budget struct {
+	ends    time.Time
+	limit   int
+	removed map[types.UID]bool
+}
+
+// limitOf returns how many of all KeaReservations may be removed. 100 percent disables the limit,
+// so it also covers KeaReservations that are created during the window.
+func limitOf(all, percent int) int {
+	if percent >= 100 {
+		return math.MaxInt
+	}
+	return max(minRemovals, all*percent/100)
+}
+
+// admit reports whether a KeaReservation may be removed now.
+func (b *budget) admit(r types.UID, now time.Time) bool {
+	if !b.removed[r] && len(b.removed) >= b.limit { // A stale cache can repeat a removal.
+		b.close(now)
+		return false
+	}
+	b.removed[r] = true
+	return true
+}
+
+// close rejects all removals until removalWindow has passed without another attempt. Further
+// removals most likely have the same cause, and would otherwise continue with a new budget every
+// minute.
+func (b *budget) close(now time.Time) { b.ends, b.limit = now.Add(removalWindow), 0 }
+
+// A guard limits mass removals of one kind, with one budget per provider configuration. It is safe
+// for concurrent use.
+type guard struct {
+	percent int
+
+	mu      sync.Mutex // guards budgets
+	budgets map[connection.Ref]*budget
+}
+
+func newGuard(percent int) *guard {
+	return &guard{percent: percent, budgets: map[connection.Ref]*budget{}}
+}
+
+// split divides a NetworkConfiguration's removals into admitted and held. before is true if its
+// status already reports held removals, which stay held until the user confirms them. count returns
+// the number of KeaReservations that use a provider configuration.
+func (g *guard) split(all []expand.Removal, before bool, now time.Time, confirmed func(connection.Ref) bool, count func(connection.Ref) int) (admitted, held []expand.Removal) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, r := range all {
+		ref := connection.RefOf(r.Child)
+		if !r.Indirect || confirmed(ref) {
+			admitted = append(admitted, r)
+			continue
+		}
+		b := g.budgets[ref]
+		if b == nil || !now.Before(b.ends) {
+			b = &budget{ends: now.Add(removalWindow), limit: limitOf(count(ref), g.percent), removed: map[types.UID]bool{}}
+			g.budgets[ref] = b
+		}
+		if before {
+			b.close(now)
+		}
+		if b.admit(r.GetUID(), now) {
+			admitted = append(admitted, r)
+		} else {
+			held = append(held, r)
+		}
+	}
+	return admitted, held
+}
+
+// removalsHeld reports whether a NetworkConfiguration's status says that removals
+// are held.
+func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
+	return meta.IsStatusConditionTrue(nc.Status.Conditions, expand.ConditionRemovalsHeld)
+}
+
+// heldText returns the message about held removals, or "" if there are none. The message omits
+// their number, because every change to it would cost a status write.
+func (g *guard) heldText(s *expand.Situation, p expand.Plan) string {
+	if len(p.Held) == 0 {
+		return ""
+	}
+	ref := connection.RefOf(p.Held[0].Child)
+	where := ref.Kind + " " + ref.Name
+	if nn := s.Attachment().Network; nn != nil {
+		where = "NetworkNamespace " + nn.Name
+	}
+	return fmt.Sprintf("%[1]ss are due for removal because %[2]s. They are kept because %s %s would lose more than %d%% of its %[1]ss (and more than %[6]d) within a minute. "+
+		"Revert the change, or confirm the removals by annotating %s with %s: \"true\"",
+		expand.KindOf(s.Family()), causeOf(s, p), ref.Kind, ref.Name, g.percent, minRemovals, where, annotationConfirmRemovals)
+}
+
+// causeOf describes the change that caused the held removals.
+func causeOf(s *expand.Situation, p expand.Plan) string {
+	switch {
+	case !p.Assignment.Ours:
+		return "the NetworkNamespace no longer uses Kea"
+	case s.IPv6 != nil && p.Assignment.Target == nil && slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Held[0].Child)):
+		return "the NetworkNamespace has no status.ipv6Prefix"
+	case p.Assignment.Target == nil || !slices.Contains(expand.MACsOf(s.Machine), expand.HWAddressOf(p.Held[0].Child)):
+		return "hardware addresses disappeared from the NetworkConfiguration without an edit"
+	}
+	return "the NetworkConfiguration moved to " + p.Assignment.Target.String()
+}

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/apimachinery/pkg/api/equality"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// conflictRetry is the delay before a retry after a write conflict. It gives the cache time to
+// receive the other client's write.
+const conflictRetry = 250 * time.Millisecond
+
+// unsureRetry is the delay before a retry when Plan.Unsure is set.
+const unsureRetry = time.Minute
+
+// A reconciler updates a NetworkConfiguration's KeaReservations and status. It is safe for
+// concurrent use on different NetworkConfigurations.
+type reconciler struct {
+	// vitistack reads NetworkConfigurations and NetworkNamespaces, kube reads
+	// KeaReservations, both from caches; kube also writes.
+	vitistack client.Reader
+	kube      client.Client
+	// machines and children provide indexed lookups in the same caches. children has no entry for
+	// DHCPv6 while the KeaReservation6 kind is unavailable.
+	machines machines
+	children map[kea.Family]*childKind
+
+	// written records the controller's last write to each NetworkConfiguration, which may not have
+	// reached the cache yet.
+	written *cached.Writes
+
+	policy expand.Policy
+	shard  connection.Shard
+	// markedBy calls compose.MarkedBy, or a fake in tests.
+	markedBy func(at *expand.Target, device kea.Identifier) string
+	events   *network.Recorder
+	log      logging.Logger
+	skipped  skipLog
+
+	// allocation is true if the NetworkConfiguration CRD has the allocation fields (see
+	// vitistack.HasAllocationFields).
+	allocation bool
+
+	now func() time.Time
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	res, err := r.reconcile(ctx, req)
+	if errors.Is(ctx.Err(), context.Canceled) {
+		// The controller is stopping because a CRD was deleted or the provider is shutting down, so
+		// an interrupted request is not an error.
+		return reconcile.Result{}, nil
+	}
+	return res, err
+}
+
+func (r *reconciler) reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	nc := &vitistack.NetworkConfiguration{}
+	switch err := r.written.Get(ctx, r.vitistack, req.NamespacedName, nc, client.UnsafeDisableDeepCopy); {
+	case kerrors.IsNotFound(err):
+		r.forget(req.NamespacedName)
+		return reconcile.Result{}, nil
+	case kerrors.IsConflict(err):
+		// The cache is still stale after blocking this worker for a second, so retry with backoff.
+		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // RequeueAfter has no backoff.
+	case err != nil:
+		return reconcile.Result{}, fmt.Errorf("cannot get NetworkConfiguration: %w", err)
+	}
+
+	// Read the networks once, so that the shard check and the plan see the same state.
+	networks := newNetworksOf(r.vitistack)
+	has, err := r.serves(ctx, nc, networks)
+	switch {
+	case err != nil:
+		return reconcile.Result{}, err
+	case !has:
+		// Another shard has taken over. It learns of held removals from the status.
+		r.forget(req.NamespacedName)
+		return reconcile.Result{}, nil
+	}
+	// Do not act on an incomplete situation, in which a reservation could appear to have no owner.
+	situations, err := r.situationsOf(ctx, nc, networks)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	plans := make([]*familyPlan, len(situations))
+	for i, s := range situations {
+		plans[i] = r.plan(ctx, s)
+	}
+	after, err := r.execute(ctx, plans)
+	if slices.ContainsFunc(plans, func(p *familyPlan) bool { return p.Unsure }) && after == 0 && err == nil {
+		after = unsureRetry
+	}
+	if kerrors.IsConflict(err) {
+		r.log.Debug("Write conflicted with another client, retrying", "namespace", req.Namespace, "name", req.Name, "error", err)
+		return reconcile.Result{RequeueAfter: conflictRetry}, nil
+	}
+	return reconcile.Result{RequeueAfter: after}, err
+}
+
+// forget drops the state kept for a NetworkConfiguration that was deleted or left the shard.
+func (r *reconciler) forget(nc types.NamespacedName) {
+	r.events.Forget(nc)
+	r.written.Forget(nc)
+}
+
+// A familyPlan is the plan for one attachment in one address family, and its outcome.
+type familyPlan struct {
+	expand.Plan
+
+	situation *expand.Situation
+	// otherShard is set if this process does not read the kea-dhcp6 servers of the target.
+	otherShard bool
+	// held is the message about held removals, or "".
+	held string
+	// failed and err are the results of applyPlan.
+	failed failures
+	err    error
+}
+
+// plan returns the plan for a situation after the guard has checked its removals.
+func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan {
+	out := &familyPlan{Plan: r.policy.Decide(s), situation: s}
+	if meta.WasDeleted(s.Machine) {
+		return out
+	}
+	if at := out.Assignment.Target; at != nil && s.IPv6 != nil && s.IPv6.Subnet == expand.SubnetUnknown {
+		serves, err := r.shard.Serves(ctx, r.kube, at.Config)
+		out.otherShard = err == nil && !serves
+	}
+	confirmed := func(ref connection.Ref) bool {
+		if nn := s.Attachment().Network; nn != nil && confirmsRemovals(nn) {
+			return true
+		}
+		return configConfirms(ctx, r.kube, ref)
+	}
+	kind := r.children[s.Family()]
+	out.Remove, out.Held = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
+	out.held = kind.guard.heldText(s, out.Plan)
+	return out
+}
+
+// execute carries out the plans and writes the status. If it postpones a status write, it returns
+// the delay.
+func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Duration, error) {
+	nc := plans[0].situation.Machine
+	if meta.WasDeleted(nc) {
+		// The garbage collector deletes the KeaReservations after their owner, and their own
+		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
+		// now serves the machine, because no other component would remove them.
+		return 0, r.removeFinalizers(ctx, nc)
+	}
+
+	var held string
+	var err error
+	var events []event.Event
+	var ipv4, ipv6 []*familyPlan
+	for _, p := range plans {
+		p.failed, p.err = r.applyPlan(ctx, nc, p.Plan)
+		held, err = cmp.Or(held, p.held), errors.Join(err, p.err)
+		// Conflicts are retried shortly and need no event.
+		events = append(events, eventsOf(p.situation, p.Plan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
+		if p.situation.IPv6 == nil {
+			ipv4 = append(ipv4, p)
+		} else if p.Assignment.Ours {
+			ipv6 = append(ipv6, p)
+		}
+	}
+	r.events.Record(nc, events)
+	if !ipv4[0].Assignment.Ours { // If Kea serves any attachment, it serves the first.
+		r.skipped.record(r.log, ipv4[0].situation)
+		return 0, errors.Join(err, r.reportHeld(ctx, nc, held))
+	}
+
+	if after := untilWorthReporting(ipv4, r.now()); after > 0 && err == nil && held == "" {
+		return after, nil
+	}
+	status := statusOf(ipv4, held, r.now())
+	if !r.allocation {
+		status.NetworkInterfaces = vitistack.WithoutAllocation(status.NetworkInterfaces)
+	}
+	var after time.Duration
+	if len(ipv6) > 0 {
+		after = addIPv6(&status, ipv6, r.now())
+	} else {
+		apimeta.RemoveStatusCondition(&status.Conditions, vitistack.ConditionIPv6Reserved)
+	}
+	// Write the status even after an error, because the status reports that error.
+	if err := errors.Join(err, r.writeStatus(ctx, nc, status)); err != nil {
+		return 0, err
+	}
+	return after, nil
+}
+
+// reportHeld updates the RemovalsHeld condition of a NetworkConfiguration that the provider does not
+// serve. It changes nothing else in the NetworkConfiguration.
+func (r *reconciler) reportHeld(ctx context.Context, nc *vitistack.NetworkConfiguration, held string) error {
+	// After a write with an unknown outcome, the condition may exist although the cache lacks it.
+	if held == "" && !removalsHeld(nc) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
+		return nil
+	}
+	return r.writeStatus(ctx, nc, withRemovalsHeld(*nc.Status.DeepCopy(), nc.Generation, held, r.now()))
+}
+
+// removeFinalizers removes any finalizers that kea-operator left on a NetworkConfiguration.
+func (r *reconciler) removeFinalizers(ctx context.Context, nc *vitistack.NetworkConfiguration) error {
+	without := nc.DeepCopy()
+	for _, f := range vitistack.KeaOperatorFinalizers() {
+		controllerutil.RemoveFinalizer(without, f)
+	}
+	if len(without.Finalizers) == len(nc.Finalizers) {
+		return nil
+	}
+	// A merge patch replaces the whole list, so the optimistic lock protects concurrent changes.
+	patch := client.MergeFromWithOptions(nc, client.MergeFromWithOptimisticLock{})
+	err := r.kube.Patch(ctx, without, patch)
+	r.written.Add(without, err)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("cannot remove kea-operator's finalizers: %w", lifecycle.WriteError(err))
+	}
+	r.log.Debug("Removed kea-operator's finalizers", "namespace", nc.Namespace, "name", nc.Name)
+	return nil
+}
+
+// writeStatus writes the status if it has changed. It uses a merge patch, which preserves fields
+// that these Go types lack. Server-side apply would too, but the CRD declares conditions as an
+// atomic list, so the provider would take over other controllers' conditions.
+func (r *reconciler) writeStatus(ctx context.Context, nc *vitistack.NetworkConfiguration, status vitistack.NetworkConfigurationStatus) error {
+	if equality.Semantic.DeepEqual(nc.Status, status) && !r.written.IsUnknown(client.ObjectKeyFromObject(nc)) {
+		return nil
+	}
+	with := nc.DeepCopy()
+	with.Status = *status.DeepCopy() // Patch overwrites with, and status shares slices with cached objects.
+	patch := client.MergeFromWithOptions(nc, client.MergeFromWithOptimisticLock{})
+	err := r.kube.Status().Patch(ctx, with, patch)
+	r.written.Add(with, err)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("cannot write status: %w", lifecycle.WriteError(err))
+	}
+	return nil
+}
+
+// failures maps each device to the error from applying its KeaReservation.
+type failures = map[kea.Identifier]error

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+const (
+	// restoreTime is how long a KeaReservation that was restored from a backup waits for its
+	// NetworkConfiguration to be restored.
+	restoreTime = 10 * time.Minute
+
+	// cacheLimit is the timeout for remakes. A cache read blocks until the cache has synced, which
+	// does not happen while a conversion webhook is down.
+	cacheLimit = time.Second
+)
+
+// remakes reports whether the controller is about to recreate a KeaReservation that is being
+// deleted, for the same device and target. This applies when a user deleted it, or when the garbage
+// collector did because a restored owner reference has an outdated UID. It does not apply to
+// removals that the controller planned. When in doubt, remakes returns true, which postpones the
+// deletion. It reads only caches.
+func (r *reconciler) remakes(ctx context.Context, gone expand.Child) bool {
+	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
+	defer cancel()
+	mac := expand.HWAddressOf(gone)
+	if mac.IsZero() {
+		return false // The controller did not create this KeaReservation.
+	}
+	for _, nc := range r.machines.withMAC(mac) {
+		if !expand.Controls(nc, gone) && !expand.IsNamesake(nc, gone) && !expand.OrphanOf(nc, gone) {
+			continue
+		}
+		situations, err := r.situationsOf(ctx, nc, newNetworksOf(r.vitistack))
+		recreates := func(s *expand.Situation) bool {
+			return s.Family() == convert.FamilyOf(gone) && r.policy.Recreates(s, mac, gone)
+		}
+		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, recreates))
+	}
+	return r.awaitsOwner(ctx, gone)
+}
+
+// awaitsOwner reports whether a KeaReservation was recently restored from a backup and its
+// NetworkConfiguration was not yet. Backups are restored one kind at a time.
+//
+// A restored KeaReservation has an address from the moment of its creation, so its generation is at
+// most 2 (deletion adds one). This controller creates a KeaReservation with an address only if it
+// also sets the expected-address or the initial-addresses annotation.
+func (r *reconciler) awaitsOwner(ctx context.Context, gone expand.Child) bool {
+	name, ok := expand.ControllerOf(gone)
+	createdWithAddress := gone.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" || gone.GetAnnotations()[expand.AnnotationInitialAddresses] != ""
+	if !ok || len(expand.AddressesOf(gone).Pinned) == 0 || gone.GetGeneration() > 2 || createdWithAddress && !lifecycle.IsRestored(gone) || r.now().Sub(gone.GetCreationTimestamp().Time) > restoreTime {
+		return false
+	}
+	err := r.vitistack.Get(ctx, client.ObjectKey{Namespace: gone.GetNamespace(), Name: name}, &vitistack.NetworkConfiguration{}, client.UnsafeDisableDeepCopy)
+	return kerrors.IsNotFound(err)
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// controllerName identifies the controller in logs, metrics and events.
+const controllerName = "networkconfiguration"
+
+// Options configures the controller.
+type Options struct {
+	// Logger receives the controller's log messages. Nil disables logging.
+	Logger logging.Logger
+
+	// DefaultProviderConfig is used for NetworkNamespaces that name no provider configuration. Its
+	// namespace must be empty. The zero value means connection.DefaultRef.
+	DefaultProviderConfig connection.Ref
+
+	// StrictProvider rejects NetworkConfigurations without spec.provider and NetworkNamespaces
+	// without spec.ipAllocation. Otherwise both default to Kea.
+	StrictProvider bool
+
+	// Sets provides the Kea servers of each provider configuration and their known reservations.
+	Sets *connection.Sets
+
+	// Reservations lists KeaReservations from the cache.
+	Reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
+
+	// ExpectedAddress returns the address that a new KeaReservation will most likely get, or the
+	// zero Addr if that is unknown. It must read only caches.
+	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation) netip.Addr
+
+	// KeepIf registers two functions that report whether a KeaReservation that is being deleted will
+	// be recreated, and whether a NetworkConfiguration still lists its device. The controller calls
+	// KeepIf when it starts, and again with nil when it stops.
+	KeepIf func(remade, listed func(*v1alpha1.KeaReservation) bool)
+
+	// IPv6 provides the KeaReservation6s.
+	IPv6 IPv6Options
+
+	// Shard limits the controller to NetworkConfigurations whose provider configuration is in the
+	// shard.
+	Shard connection.Shard
+
+	// MaxRemovalPercent is the percentage of a provider configuration's KeaReservations that may be
+	// removed within a minute as a side effect of other changes. Up to 5 removals are always
+	// allowed. Further removals are held until the user confirms them.
+	MaxRemovalPercent int
+
+	// MaxConcurrentReconciles is the number of workers. Zero means the manager's default.
+	MaxConcurrentReconciles int
+
+	// SyncInterval is how often all NetworkConfigurations are reconciled, in case an event was
+	// missed. Zero disables the resync.
+	SyncInterval time.Duration
+
+	// RateLimiter limits the controller's queue. Nil means controller-runtime's default.
+	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
+
+	// markedBy replaces the lookup in Sets for tests that run without Kea.
+	markedBy func(at *expand.Target, device kea.Identifier) string
+}
+
+// Setup registers the controller with the gate, which runs it while VitiStack's CRDs and the
+// permissions to use them exist. Neither is required at the time of the call. Call Setup before the
+// manager starts.
+func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
+	if err := vitistack.AddToScheme(mgr.GetScheme()); err != nil {
+		return fmt.Errorf("cannot add VitiStack's kinds to the scheme: %w", err)
+	}
+	if o.Logger == nil {
+		o.Logger = logging.NewNopLogger()
+	}
+	if o.DefaultProviderConfig == (connection.Ref{}) {
+		o.DefaultProviderConfig = connection.DefaultRef
+	}
+	if o.markedBy == nil {
+		o.markedBy = func(at *expand.Target, device kea.Identifier) string {
+			sets := o.Sets
+			if at.Family == kea.DHCPv6 {
+				sets = o.IPv6.Sets
+			}
+			set, _ := sets.Running(at.Config)
+			return expand.MarkedBy(set, at, device)
+		}
+	}
+	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerName)
+	if err != nil {
+		return err
+	}
+	s := &starter{
+		mgr:     mgr,
+		options: o,
+		gate:    g,
+		guards:  map[kea.Family]*guard{kea.DHCPv4: newGuard(o.MaxRemovalPercent), kea.DHCPv6: newGuard(o.MaxRemovalPercent)},
+		log:     o.Logger.WithValues("controller", controllerName),
+		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, recorder, o.Logger),
+	}
+	// With Crossplane's activation policies, the KeaReservation CRD may also be installed later.
+	ours := gate.KeaReservations
+	ours.Created = true
+	// Also wait for everything that the KeaReservation controller needs. New KeaReservations carry
+	// a finalizer that only that controller removes.
+	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
+	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}, Run: s.run})
+	// The controller can run without toRelease and toDelete, but then leaves finalizers and
+	// KeaReservations behind. Report all missing permissions together, even while the
+	// KeaReservation CRD is missing.
+	g.AlsoReport(gate.Need{CRDs: vitistackCRDs(), Permissions: slices.Concat(toServe, toRelease)})
+	g.AlsoReport(gate.Need{Permissions: toDelete})
+	s.setupIPv6()
+	return nil
+}
+
+// vitistackCRDs are VitiStack's CRDs that the controller needs.
+func vitistackCRDs() []gate.CRD {
+	return []gate.CRD{
+		network.CRD(vitistack.NetworkConfigurationResource, vitistack.GroupVersion.Version),
+		network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...),
+	}
+}
+
+// The permissions that the controller needs. Permission to create and patch KeaReservations is not
+// listed because it is granted together with the permission to watch them.
+var (
+	toServe = slices.Concat(
+		gate.MayWatch(vitistack.NetworkConfigurationResource),
+		[]gate.Permission{gate.May("patch", vitistack.NetworkConfigurationResource).Sub("status")},
+		gate.MayWatch(vitistack.NetworkNamespaceResource),
+		gate.MayWatch(v1alpha1.KeaReservationGroupResource),
+	)
+	// toRelease is needed to remove kea-operator's finalizers.
+	toRelease = []gate.Permission{gate.May("patch", vitistack.NetworkConfigurationResource)}
+	// toDelete is needed to delete KeaReservations.
+	toDelete = []gate.Permission{gate.May("delete", v1alpha1.KeaReservationGroupResource)}
+)
+
+// A starter runs the controller whenever its CRDs and permissions exist.
+type starter struct {
+	mgr     ctrl.Manager
+	options Options
+	log     logging.Logger
+	events  *network.Recorder
+	gate    *gate.Gate
+	// guards has a guard per family, so that IPv6 removals do not use up the budget of IPv4.
+	guards map[kea.Family]*guard
+
+	// ipv6Changed receives a value when the KeaReservation6 kind may have become available or
+	// unavailable.
+	ipv6Changed chan struct{}
+	// ipv6ByMAC is the store of KeaReservation6s once it has the index ipv6ByMAC. Only run uses it.
+	ipv6ByMAC toolscache.Indexer
+	// onKeaChange is the running controller's handler for changes in Kea, or nil.
+	onKeaChange atomic.Pointer[func(connection.Ref, mirror.Changes)]
+}

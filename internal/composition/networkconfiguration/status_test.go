@@ -1,0 +1,406 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networkconfiguration
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func routed(in *vitistack.NetworkConfigurationInterface) {
+	in.IPv4Gateway, in.DNS = "10.0.0.1", []string{"10.0.0.2"}
+}
+
+func inSubnet(prefix string) InterfaceOption {
+	return func(in *vitistack.NetworkConfigurationInterface) { in.IPv4Subnet = prefix }
+}
+
+func TestStatusOfOneDevice(t *testing.T) {
+	type want struct {
+		phase   string
+		message string
+		status  vitistack.NetworkConfigurationInterface
+	}
+	networks := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}
+	here := At("10.0.0.0/24")
+	gives := func(r *v1alpha1.KeaReservation) {
+		r.Status.AtProvider.Gateway, r.Status.AtProvider.DNSServers = "10.0.0.1", []string{"10.0.0.2"}
+	}
+	unsynced := func(r *v1alpha1.KeaReservation) {
+		r.SetConditions(xpv2.Creating(), xpv2.ReconcileError(errors.New("dial tcp: connection refused")))
+	}
+	stale := WithStatus(Reported(Addressed("10.0.0.5"), Confirmed, routed))
+
+	cases := map[string]struct {
+		reason   string
+		nc       []MachineOption
+		networks []vitistack.NetworkNamespace
+		child    []ReservationOption
+		none     bool
+		failed   error
+		want     want
+	}{
+		"Reserved": {
+			reason: "What Kea has reserved is reported, with what the subnet gives",
+			child:  []ReservationOption{Holding, gives},
+			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
+		},
+		"UserWroteGateway": {
+			reason: "What the user wrote stands where Kea says nothing",
+			nc: []MachineOption{func(nc *vitistack.NetworkConfiguration) {
+				nc.Spec.NetworkInterfaces[0].IPv4Gateway, nc.Spec.NetworkInterfaces[0].DNS = "10.0.0.1", []string{"10.0.0.2"}
+			}},
+			child: []ReservationOption{Holding},
+			want:  want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
+		},
+		"AwaitingLease": {
+			reason: "Waiting for a lease is no error, and a stale address is taken back",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonAwaitingLease, "no lease")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for a DHCP lease", Reported()},
+		},
+		"Conflict": {
+			reason: "The message of the reservation is repeated",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported()},
+		},
+		"ConflictInUse": {
+			reason: "An address that the machine has does not get lost",
+			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5"), gives},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported(Addressed("10.0.0.5"), routed)},
+		},
+		"ConflictLater": {
+			reason: "The machine still has the address that another host has reserved",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5"), gives},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported(Addressed("10.0.0.5"), routed)},
+		},
+		"OwnedByAnother": {
+			reason: "The reservation may be that of the KeaReservation which this one replaces",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/old"), gives},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": it is marked as KeaReservation ns/old", Reported(Addressed("10.0.0.5"), routed)},
+		},
+		"OtherLease": {
+			reason: "The address is the one that the machine has, until it gets the reserved one",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, Leased("10.0.0.7"), gives},
+			want: want{
+				"Ready", "reserved in Kea: 1 of 1; eth0: the leased address 10.0.0.7 differs from the reserved address 10.0.0.5: see the KeaReservation's LeaseConfirmed condition",
+				Reported(Addressed("10.0.0.7"), routed),
+			},
+		},
+		"SubnetGone": {
+			reason: "Kea's subnets may be back in a moment, and the machine has its address meanwhile",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.0.0.0/24")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": Kea has no subnet 10.0.0.0/24", Reported(Addressed("10.0.0.5"), routed)},
+		},
+		"IgnoredByKea": {
+			reason: "The device most likely has the address; that DHCP keeps it is not so",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(Addressed("10.0.0.5"), routed)},
+		},
+		"IgnoredByKeaFromTheStart": {
+			reason: "An address that was never honoured is not reported",
+			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(routed)},
+		},
+		"OpaqueOption": {
+			reason: "Kea has this address, whatever else differs",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")},
+			want: want{
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + ": option 43 would be erased",
+				Reported(Addressed("10.0.0.5"), Confirmed, routed),
+			},
+		},
+		"Refused": {
+			reason: "Kea has the address that it had before, not the wanted one",
+			nc:     []MachineOption{WithStatus(Reported(Addressed("10.0.0.4"), Confirmed, routed))},
+			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonRefused, "Kea refused it")},
+			want: want{
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + ": Kea refused it",
+				Reported(Addressed("10.0.0.5"), Confirmed, routed),
+			},
+		},
+		"RefusedAndGone": {
+			reason: "Kea has no reservation",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Unready(v1alpha1.ReasonRefused, "Kea refused it")},
+			want:   want{"Reconciling", "eth0: " + MAC1 + ": Kea refused it", Reported()},
+		},
+		"RefusedUnsynced": {
+			reason: "What Kea had before it could not be reached is not certain",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
+			want: want{
+				"Reconciling", "eth0: " + MAC1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
+				Reported(Addressed("10.0.0.5"), routed),
+			},
+		},
+		"ReadyUnsynced": {
+			reason: "An outage by itself changes nothing",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, gives, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
+			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
+		},
+		"Unsynced": {
+			reason: "What was known stays while Kea cannot be reached, but is not said to be reserved",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{unsynced},
+			want: want{
+				"Reconciling", "eth0: " + MAC1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
+				Reported(Addressed("10.0.0.5"), routed),
+			},
+		},
+		"NotLookedAt": {
+			reason: "What kea-operator reported stays until the new reservation has a state",
+			nc:     []MachineOption{stale},
+			want: want{
+				"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created",
+				Reported(Addressed("10.0.0.5"), routed),
+			},
+		},
+		"OtherSubnet": {
+			reason: "The machine may still be in its former network",
+			nc:     []MachineOption{WithStatus(Reported(Addressed("10.9.0.5"), Confirmed, routed, inSubnet("10.9.0.0/24")))},
+			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(Addressed("10.9.0.5"), routed, inSubnet("10.9.0.0/24"))},
+		},
+		"OtherSubnetLeft": {
+			reason: "It is not if Kea knows that it has no lease",
+			nc:     []MachineOption{WithStatus(Reported(Addressed("10.9.0.5"), Confirmed, routed, inSubnet("10.9.0.0/24")))},
+			child:  []ReservationOption{Waiting},
+			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for a DHCP lease", Reported()},
+		},
+		"Recreated": {
+			reason: "A KeaReservation that a user has deleted is made again, and the machine knows nothing of it",
+			nc:     []MachineOption{stale},
+			child:  []ReservationOption{Holding, gives, Terminating},
+			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
+		},
+		"Wider": {
+			reason:   "The address stays when its network becomes wider",
+			nc:       []MachineOption{stale},
+			networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)},
+			child:    []ReservationOption{Holding, gives},
+			want:     want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed, inSubnet("10.0.0.0/23"))},
+		},
+		"WiderUnsynced": {
+			reason:   "Also while Kea cannot be reached",
+			nc:       []MachineOption{stale},
+			networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)},
+			child:    []ReservationOption{unsynced},
+			want: want{
+				"Reconciling", "eth0: " + MAC1 + ": KeaReservation vm-020000000001 is not synced: see its Synced condition",
+				Reported(Addressed("10.0.0.5"), routed, inSubnet("10.0.0.0/23")),
+			},
+		},
+		"CannotApply": {
+			reason: "What could not be done is reported",
+			none:   true,
+			failed: errors.New("cannot apply KeaReservation vm-020000000001: forbidden"),
+			want:   want{"Reconciling", "eth0: cannot apply KeaReservation vm-020000000001: forbidden", Reported()},
+		},
+		"NetworkGone": {
+			reason:   "What Kea has reserved is reported even while the network is not known",
+			nc:       []MachineOption{stale},
+			networks: []vitistack.NetworkNamespace{},
+			child:    []ReservationOption{Holding, gives},
+			want: want{
+				"Reconciling", "reserved in Kea: 1 of 1; waiting for a NetworkNamespace in namespace ns",
+				Reported(Addressed("10.0.0.5"), Confirmed, routed),
+			},
+		},
+		"Moving": {
+			reason:   "The address in the old subnet is reported until there is one in the new subnet",
+			nc:       []MachineOption{stale},
+			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
+			child:    []ReservationOption{Holding, gives},
+			want: want{
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + " is waiting for its reservation to be created",
+				Reported(Addressed("10.0.0.5"), Confirmed, routed),
+			},
+		},
+		"MovingWithHostBits": {
+			reason:   "The old prefix is reported as it was",
+			nc:       []MachineOption{WithStatus(Reported(Addressed("10.0.0.5"), inSubnet("10.0.0.7/24")))},
+			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
+			child:    []ReservationOption{Holding},
+			want: want{
+				"Reconciling", "reserved in Kea: 1 of 1; eth0: " + MAC1 + " is waiting for its reservation to be created",
+				Reported(Addressed("10.0.0.5"), Confirmed, inSubnet("10.0.0.7/24")),
+			},
+		},
+		"MovingWithoutAddress": {
+			reason:   "A reservation that never had an address has none to report",
+			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
+			child:    []ReservationOption{Waiting},
+			want:     want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(inSubnet("10.1.0.0/24"))},
+		},
+		"MovingInUse": {
+			reason:   "So is one that the machine has without a reservation",
+			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
+			child:    []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5")},
+			want:     want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(Addressed("10.0.0.5"))},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if tc.networks == nil {
+				tc.networks = networks
+			}
+			vm := Machine("vm", []string{MAC1}, tc.nc...)
+			s := &expand.Situation{Machine: vm, Networks: tc.networks}
+			if !tc.none {
+				child := Reservation(vm, here, MAC1, tc.child...)
+				s.Named, s.Owned = Named(child), []expand.Child{child}
+			}
+			got := statusOf(planned(s, tc.failed), "", Epoch)
+			if diff := cmp.Diff(tc.want, want{got.Phase, got.Message, got.NetworkInterfaces[0]}, cmp.AllowUnexported(want{})); diff != "" {
+				t.Errorf("\n%s\nstatusOf(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+func TestStatusOf(t *testing.T) {
+	networks := []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}
+	later := Epoch.Add(time.Hour)
+	ready := func(status metav1.ConditionStatus, reason, message string, since time.Time) metav1.Condition {
+		return metav1.Condition{
+			Type: "Ready", Status: status, Reason: reason, Message: message,
+			ObservedGeneration: 3, LastTransitionTime: metav1.NewTime(since),
+		}
+	}
+	generation := func(nc *vitistack.NetworkConfiguration) { nc.Generation = 3 }
+	foreign := metav1.Condition{Type: "Attached", Status: "True", Reason: "Other"}
+
+	type want struct {
+		phase, status, message string
+		created                time.Time
+		conditions             []metav1.Condition
+		interfaces             int
+	}
+	cases := map[string]struct {
+		reason string
+		nc     *vitistack.NetworkConfiguration
+		want   want
+	}{
+		"NothingToDo": {
+			reason: "A machine without interfaces has everything it needs",
+			nc:     Machine("vm", nil, generation),
+			want: want{
+				phase: "Ready", status: "Success", message: "no network interfaces, nothing to reserve", created: later,
+				conditions: []metav1.Condition{ready("True", "Configured", "no network interfaces, nothing to reserve", later)},
+			},
+		},
+		"NoMAC": {
+			reason: "A hardware address may come later",
+			nc:     Machine("vm", []string{""}, generation),
+			want: want{
+				phase: "Reconciling", status: "InProgress", message: "eth0: waiting for macAddress to be set", created: later, interfaces: 1,
+				conditions: []metav1.Condition{ready("False", "Reconciling", "eth0: waiting for macAddress to be set", later)},
+			},
+		},
+		"Unchanged": {
+			reason: "Times stay while nothing changes, and others' conditions always",
+			nc: Machine("vm", nil, generation, func(nc *vitistack.NetworkConfiguration) {
+				nc.Status.Created = metav1.NewTime(Epoch)
+				nc.Status.Conditions = []metav1.Condition{foreign, ready("True", "Configured", "no network interfaces, nothing to reserve", Epoch)}
+			}),
+			want: want{
+				phase: "Ready", status: "Success", message: "no network interfaces, nothing to reserve", created: Epoch,
+				conditions: []metav1.Condition{foreign, ready("True", "Configured", "no network interfaces, nothing to reserve", Epoch)},
+			},
+		},
+		"InvalidMAC": {
+			reason: "An invalid address is the user's to correct; every interface has its place in the list",
+			nc:     Machine("vm", []string{"nonsense", ""}, generation),
+			want: want{
+				phase: "Error", status: "Failed", created: later, interfaces: 2,
+				message: `eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`,
+				conditions: []metav1.Condition{ready("False", "Error",
+					`eth0: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78; eth1: waiting for macAddress to be set`, later)},
+			},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			s := &expand.Situation{Machine: tc.nc, Networks: networks}
+			st := statusOf(planned(s, nil), "", later)
+			got := want{
+				phase: st.Phase, status: st.Status, message: st.Message, created: st.Created.UTC(),
+				conditions: st.Conditions, interfaces: len(st.NetworkInterfaces),
+			}
+			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
+				t.Errorf("\n%s\nstatusOf(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// TestStatusOfDuplicates checks that a blocked machine never reports the address of the other
+// machine with its hardware address, and keeps an address of its own.
+func TestStatusOfDuplicates(t *testing.T) {
+	here := At("10.0.0.0/24")
+	other := Machine("other", []string{MAC1}, Created("ns", -5))
+	otherHolds := []expand.OtherChild{{Child: Reservation(other, here, MAC1, Holding), Owner: other}}
+	refused := []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/other"), Leased("10.0.0.5")}
+	for name, tc := range map[string]struct {
+		reason string
+		shows  []vitistack.NetworkConfigurationInterface
+		others []expand.OtherChild
+		child  []ReservationOption
+		want   []string
+	}{
+		"Blocked":       {"It has none.", nil, otherHolds, nil, nil},
+		"BlockedShown":  {"It has one.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, otherHolds, nil, []string{"10.0.0.6"}},
+		"Yielding":      {"The lease that its KeaReservation knows of is the other machine's.", nil, otherHolds, refused, nil},
+		"SameKea":       {"So it is where the other one's provider configuration is another name of the same Kea.", nil, nil, refused, nil},
+		"SameKeaShown":  {"It has one.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, nil, refused, []string{"10.0.0.6"}},
+		"SameKeaHolder": {"The other machine has its reservation.", nil, nil, []ReservationOption{Holding, Leased("10.0.0.5")}, []string{"10.0.0.5"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			vm := Machine("vm", []string{MAC1}, WithStatus(tc.shows...))
+			s := &expand.Situation{Machine: vm, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Others: tc.others, Rivals: []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: At("10.0.0.0/24")}}}}
+			if tc.others == nil {
+				s.Rivals[0].Assignment.Target.Config = ClusterConfig("alias")
+			}
+			if tc.child != nil {
+				s.Owned = []expand.Child{Reservation(vm, here, MAC1, tc.child...)}
+			}
+			got := statusOf(planned(s, nil), "", Epoch).NetworkInterfaces[0].IPv4Addresses
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\nipv4Addresses: -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+func TestMessageOf(t *testing.T) {
+	many := []string{"1", "2", "3", "4", "5", "6", "7", "8", "9", "10"}
+	want := "reserved in Kea: 2 of 12; 1; 2; 3; 4; 5; 6; 7; 8; and 2 more"
+	if diff := cmp.Diff(want, messageOf(many, 2, 12)); diff != "" {
+		t.Errorf("A message has room for so much\nmessageOf(...): -want, +got:\n%s", diff)
+	}
+}
+
+// planned returns the plan of a machine with one attachment. failed is the error for MAC1, or nil.
+func planned(s *expand.Situation, failed error) []*familyPlan {
+	p := expand.Policy{Config: ClusterConfig("default")}.Decide(s)
+	return []*familyPlan{{Plan: p, situation: s, failed: failures{kea.HWAddress(MAC1): failed}, err: failed}}
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package networknamespace creates a KeaSubnet for each VitiStack NetworkNamespace that requests
+// one, widens the KeaSubnet when the network grows, and replaces it if it is deleted while the network
+// exists. It never deletes a KeaSubnet or changes its other settings, which belong to the user after
+// creation.
+//
+//	NetworkNamespace ─┐
+//	KeaSubnet ────────┼─▶ queue ──▶ reconciler ──▶ package expand decides ──▶ create or widen
+//	servers were read ┘  (unread.go)
+//
+// The process that serves a NetworkNamespace's provider configuration reconciles that
+// NetworkNamespace. setup.go registers the controller with the gate, which runs it while the
+// NetworkNamespace and KeaSubnet CRDs are installed.
+//
+// unread.mu guards the NetworkNamespaces that wait for servers. All other state belongs to a single
+// reconcile. Objects from a cache are copied before they are changed.
+package networknamespace

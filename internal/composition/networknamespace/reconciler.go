@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networknamespace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/wait"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// Reasons of events about a NetworkNamespace.
+const (
+	// reasonMisconfigured means that the NetworkNamespace or the subnet template is invalid.
+	// Correct the NetworkNamespace's annotations or prefix, or spec.subnetTemplate of the
+	// ClusterProviderConfig.
+	reasonMisconfigured event.Reason = "Misconfigured"
+	// reasonOverlap means that the network gets no KeaSubnet because an existing KeaSubnet overlaps
+	// with it. Delete that KeaSubnet if it is no longer needed, or correct the network's prefix.
+	reasonOverlap event.Reason = "SubnetOverlaps"
+	// reasonCannotAct means that the API server rejected the creation or update of the KeaSubnet.
+	// Check the provider's permissions and the namespace's quotas and admission policies.
+	reasonCannotAct event.Reason = "CannotChangeKeaSubnet"
+)
+
+// fieldOwner owns the fields that this controller sets in KeaSubnets.
+const fieldOwner = "provider-kea-networknamespace"
+
+// A reconciler creates the KeaSubnet of each network. It reconciles one NetworkNamespace at a time,
+// because several NetworkNamespaces may share a network.
+type reconciler struct {
+	// vitistack reads NetworkNamespaces from a cache, and networks is that cache's store.
+	vitistack client.Reader
+	networks  toolscache.Store
+	// kube reads from the manager's cache, and writes.
+	kube    client.Client
+	subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
+
+	policy expand.SubnetPolicy
+	unread *unread
+	events *network.Recorder
+	log    logging.Logger
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	nn := &vitistack.NetworkNamespace{}
+	if err := r.vitistack.Get(ctx, req.NamespacedName, nn); err != nil {
+		if kerrors.IsNotFound(err) {
+			r.events.Forget(req.NamespacedName)
+			return reconcile.Result{}, nil
+		}
+		return reconcile.Result{}, fmt.Errorf("cannot get NetworkNamespace: %w", err)
+	}
+	warnings, err := r.reconcile(ctx, nn)
+	switch err = lifecycle.WriteError(err); {
+	case errors.Is(ctx.Err(), context.Canceled), kerrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
+		return reconcile.Result{}, nil
+	case kerrors.IsConflict(err), kerrors.IsAlreadyExists(err):
+		return reconcile.Result{Requeue: true}, nil //nolint:staticcheck // The cache has it in a moment.
+	case err != nil:
+		warnings = append(warnings, event.Warning(reasonCannotAct, err))
+	}
+	r.events.Record(nn, warnings)
+	return reconcile.Result{}, err
+}
+
+// reconcile creates or widens the KeaSubnet of a network. It returns warning events for problems
+// that prevent this.
+func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespace) ([]event.Event, error) {
+	at, wrong := r.policy.TargetOf(nn)
+	if wrong != "" {
+		return warning(reasonMisconfigured, wrong), nil
+	}
+	if at == nil {
+		return nil, nil
+	}
+	set := r.unread.serversOf(at.Config, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
+	if set == nil {
+		return nil, nil
+	}
+	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
+	// although its name is taken.
+	all := r.subnets.All()
+	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
+	case p.Existing != nil:
+		return nil, r.update(ctx, nn, p.Existing, *at)
+	case p.Overlap != "":
+		return warning(reasonOverlap, p.Overlap), nil
+	case p.Replacement != nil:
+		return nil, r.create(ctx, p.Replacement)
+	case p.Create != "":
+		return r.generate(ctx, nn, p.Create, *at, set)
+	}
+	return nil, nil
+}
+
+// allNetworks returns the NetworkNamespaces in the cache.
+func (r *reconciler) allNetworks() (out []*vitistack.NetworkNamespace) {
+	for _, o := range r.networks.List() {
+		if nn, ok := o.(*vitistack.NetworkNamespace); ok {
+			out = append(out, nn)
+		}
+	}
+	return out
+}
+
+func warning(reason event.Reason, message string) []event.Event {
+	return []event.Event{event.Warning(reason, errors.New(message))}
+}
+
+// generate creates the first KeaSubnet of a network.
+func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
+	s := expand.AdoptingSubnet(nn, name, at)
+	if !isThere(ctx, set, at.Prefix) {
+		t, err := r.templateOf(ctx, at.Config)
+		if err != nil {
+			return nil, err
+		}
+		if s, err = expand.NewSubnet(nn, name, at, t); err != nil {
+			return warning(reasonMisconfigured, err.Error()), nil
+		}
+	}
+	return nil, r.create(ctx, s)
+}
+
+func (r *reconciler) create(ctx context.Context, s *v1alpha1.KeaSubnet) error {
+	if err := r.kube.Create(ctx, s, client.FieldOwner(fieldOwner)); err != nil {
+		return fmt.Errorf("cannot create KeaSubnet %s: %w", s.Name, err)
+	}
+	r.log.Debug("Created KeaSubnet", "namespace", s.Namespace, "name", s.Name, "subnet", s.Spec.ForProvider.Subnet)
+	r.awaitCached(ctx, s)
+	return nil
+}
+
+// awaitCached waits until the cache contains a new KeaSubnet, so that the next reconcile finds it.
+// This usually takes milliseconds. A timeout is not an error, because a KeaSubnet that is deleted
+// immediately may never appear.
+func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
+	const poll, limit = 2 * time.Millisecond, 10 * time.Second
+	_ = wait.PollUntilContextTimeout(ctx, poll, limit, true, func(ctx context.Context) (bool, error) {
+		return r.kube.Get(ctx, client.ObjectKeyFromObject(s), &v1alpha1.KeaSubnet{}, client.UnsafeDisableDeepCopy) == nil, nil
+	})
+}
+
+// isThere reports whether any server has a subnet. It queries reachable servers directly, because
+// the mirror may not show a recent creation or deletion yet. Missing a new subnet would overwrite
+// its pools.
+func isThere(ctx context.Context, set *servers.Set, prefix netip.Prefix) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		if s.CheckAnswers() == nil {
+			if listed, err := s.Client().Subnets(ctx); err == nil {
+				return slices.ContainsFunc(listed, func(has kea.Subnet) bool { return has.Prefix == prefix })
+			}
+		}
+		_, known := set.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
+		return known
+	})
+}
+
+// templateOf returns the template of a provider configuration. A ProviderConfig has none.
+func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alpha1.SubnetTemplate, error) {
+	pc := &v1alpha1.ClusterProviderConfig{}
+	if ref.Kind != v1alpha1.ClusterProviderConfigKind {
+		return v1alpha1.SubnetTemplate{}, nil
+	}
+	if err := r.kube.Get(ctx, client.ObjectKey{Name: ref.Name}, pc); err != nil {
+		return v1alpha1.SubnetTemplate{}, fmt.Errorf("cannot get the template for KeaSubnets: %w", err)
+	}
+	return pc.Spec.SubnetTemplate, nil
+}
+
+// update widens a KeaSubnet with its network and restores its owner reference, if the NetworkNamespace
+// controls it.
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) error {
+	var template v1alpha1.SubnetTemplate
+	if expand.Widens(nn, observed, at) {
+		var err error
+		if template, err = r.templateOf(ctx, at.Config); err != nil {
+			return err
+		}
+	}
+	with := expand.UpdatedSubnet(nn, observed, at, template)
+	if with == nil {
+		return nil
+	}
+	// A merge patch replaces whole lists. The optimistic lock protects concurrent changes to them.
+	patch := client.MergeFromWithOptions(observed, client.MergeFromWithOptimisticLock{})
+	if err := r.kube.Patch(ctx, with, patch, client.FieldOwner(fieldOwner)); err != nil {
+		return fmt.Errorf("cannot change KeaSubnet %s: %w", observed.Name, err)
+	}
+	r.log.Debug("Changed KeaSubnet", "namespace", observed.Namespace, "name", observed.Name, "subnet", with.Spec.ForProvider.Subnet)
+	return nil
+}

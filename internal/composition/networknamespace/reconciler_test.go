@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networknamespace
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/google/go-cmp/cmp"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/kube/cached"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// lagging is a client whose cache gets a KeaSubnet as late as it can: when it is asked for by its name.
+type lagging struct {
+	client.Client
+
+	cache toolscache.Store
+	// answer is returned for a KeaSubnet that was created, and created has their names.
+	answer  error
+	created []string
+}
+
+// Get implements client.Reader.
+func (l *lagging) Get(ctx context.Context, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+	err := l.Client.Get(ctx, key, o)
+	if s, ok := o.(*v1alpha1.KeaSubnet); ok && err == nil {
+		return l.cache.Add(s.DeepCopy())
+	}
+	return err
+}
+
+// Create implements client.Writer.
+func (l *lagging) Create(ctx context.Context, o client.Object, _ ...client.CreateOption) error {
+	if err := l.Client.Create(ctx, o); err != nil {
+		return err
+	}
+	l.created = append(l.created, o.GetName())
+	return l.answer
+}
+
+// TestCacheBehind: the network b has just got its KeaSubnet when the next reconcile begins. That creates no second one.
+func TestCacheBehind(t *testing.T) {
+	b := networkNamed("b", "10.1.0.0/24", expand.SubnetManaged)
+	cases := map[string]struct {
+		reason string
+		next   *vitistack.NetworkNamespace
+		answer error
+	}{
+		"Again":      {reason: "Its own KeaSubnet is no reason for another name.", next: b},
+		"AnswerLost": {reason: "Nor is one of which the provider has not heard.", next: b, answer: errors.New("connection reset")},
+		"Wider":      {reason: "The new KeaSubnet is widened.", next: networkNamed("b", "10.1.0.0/23", expand.SubnetManaged)},
+		"Older":      {reason: "An older NetworkNamespace that gets the same prefix shares it.", next: networkNamed("a", "10.1.0.0/24", expand.SubnetManaged)},
+		"Overlaps":   {reason: "A network around it gets none.", next: networkNamed("c", "10.1.0.0/16", expand.SubnetManaged)},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r, kube := newLagging(t)
+				kube.answer = tc.answer
+				for _, nn := range []*vitistack.NetworkNamespace{b, tc.next} {
+					if err := r.networks.Add(nn); err != nil {
+						t.Fatal(err)
+					}
+					if _, err := r.reconcile(t.Context(), nn); !errors.Is(err, tc.answer) && !kerrors.IsAlreadyExists(err) {
+						t.Fatalf("reconcile(%s): %v", nn.Name, err)
+					}
+				}
+				if diff := cmp.Diff([]string{"b"}, kube.created); diff != "" {
+					t.Errorf("%s\n-want, +got KeaSubnets:\n%s", tc.reason, diff)
+				}
+			})
+		})
+	}
+}
+
+// newLagging returns a reconciler whose Kea has been read, and its client. It needs a synctest bubble.
+func newLagging(t *testing.T) (*reconciler, *lagging) {
+	t.Helper()
+	sets, informers := connection.NewSets(), testenv.Informers()
+	_, _, errOpen := sets.Open(t.Context(), connection.DefaultRef, servers.Config{
+		Storage: servers.StorageAuto, Interval: time.Minute, Cluster: "c1",
+		Servers: []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},
+	}, "1")
+	t.Cleanup(func() { sets.Close(connection.DefaultRef); sets.Wait() })
+	subnets := lifecycle.NewLister(informers, &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil })
+	cache, errCache := cached.AddIndexers(t.Context(), informers, &v1alpha1.KeaSubnet{})
+	if err := errors.Join(errOpen, errCache, subnets.Fill(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	synctest.Wait()
+	config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: connection.DefaultRef.Name}}
+	kube := &lagging{Client: fake.NewClientBuilder().WithScheme(newScheme(t, false)).WithObjects(config).Build(), cache: cache}
+	return &reconciler{
+		networks: toolscache.NewStore(toolscache.MetaNamespaceKeyFunc), kube: kube, subnets: subnets,
+		policy: expand.SubnetPolicy{Policy: network.Policy{Config: connection.DefaultRef}}, unread: newUnread(sets), log: logging.NewNopLogger(),
+	}, kube
+}

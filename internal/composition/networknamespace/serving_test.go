@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networknamespace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/rest"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestServing runs the controller against a real API server. Each scenario has a namespace and a ClusterProviderConfig of its
+// name, and a Kea with the subnet 10.0.0.0/24.
+func TestServing(t *testing.T) {
+	crds := filepath.Join(testenv.Root(), "package", "crds")
+	plane := testenv.StartControlPlane(t,
+		filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata", "networknamespaces-v0.8.70.yaml"),
+		filepath.Join(crds, "kea.crossplane.io_keasubnets.yaml"), filepath.Join(crds, "kea.crossplane.io_clusterproviderconfigs.yaml"),
+	)
+	plane.Config.QPS = -1
+	kube, err := client.New(plane.Config, client.Options{Scheme: newScheme(t, true)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sets := connection.NewSets()
+	startManager(t, plane.Config, sets)
+	t.Run("Scenarios", func(t *testing.T) {
+		for name, scenario := range map[string]func(*fixture){
+			"made": made, "adopted": adopted, "wider": wider, "moved": moved, "shared": shared, "overlap": overlap, "later": later, "refused": refused, "denied": denied,
+		} {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				fx := &fixture{T: t, kube: kube, sets: sets, name: name}
+				fx.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+				scenario(fx)
+			})
+		}
+	})
+}
+
+func newScheme(t *testing.T, networks bool) *runtime.Scheme {
+	t.Helper()
+	s := runtime.NewScheme()
+	if err := errors.Join(corev1.AddToScheme(s), v1alpha1.AddToScheme(s)); err != nil {
+		t.Fatal(err)
+	}
+	if networks {
+		vitistack.AddNetworkNamespaces(s, "v1alpha1")
+	}
+	return s
+}
+
+// startManager runs a provider with nothing but this controller, until the test ends.
+func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
+	t.Helper()
+	mgr, err := ctrl.NewManager(cfg, ctrl.Options{Scheme: newScheme(t, false), Metrics: metricsserver.Options{BindAddress: "0"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g, err := gate.New(mgr, gate.Options{AskEvery: 200 * time.Millisecond})
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = Setup(mgr, g, Options{
+		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets,
+		Subnets: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil }),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- mgr.Start(ctx) }()
+	t.Cleanup(func() {
+		cancel()
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+		sets.Wait()
+	})
+}
+
+// A fixture is what a scenario has to itself.
+type fixture struct {
+	*testing.T
+
+	kube client.Client
+	sets *connection.Sets
+	name string // of its namespace and its ClusterProviderConfig
+}
+
+func (fx *fixture) create(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Create(fx.Context(), o); err != nil {
+		fx.Fatalf("cannot create %T: %v", o, err)
+	}
+}
+
+// open starts reading the fixture's servers, as the controller of provider configurations does.
+func (fx *fixture) open(change ...func(*v1alpha1.ClusterProviderConfigSpec)) *keatest.Server {
+	fx.Helper()
+	k := keatest.New(fx, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(5, "10.0.0.0/24")}})
+	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: fx.name}}
+	pc.Spec.Servers = []v1alpha1.Server{{Name: "kea1", URL: k.URL}}
+	pc.Spec.Timeout, pc.Spec.SnapshotInterval = metav1.Duration{Duration: time.Minute}, metav1.Duration{Duration: time.Hour}
+	for _, c := range change {
+		c(&pc.Spec)
+	}
+	fx.create(pc)
+	ref := connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: fx.name}
+	_, _, err := fx.sets.Open(context.Background(), ref, servers.Config{
+		Storage: servers.StorageAuto, Interval: time.Hour, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
+	}, "1")
+	if err != nil {
+		fx.Fatal(err)
+	}
+	fx.Cleanup(func() { fx.sets.Close(ref) })
+	return k
+}
+
+// network creates a NetworkNamespace that asks for a KeaSubnet.
+func (fx *fixture) network(name, prefix string) *vitistack.NetworkNamespace {
+	fx.Helper()
+	// Our type lacks the fields that an object must have.
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"datacenterIdentifier": "no-west-az1", "supervisorIdentifier": "test"}}}
+	u.SetGroupVersionKind(vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind))
+	u.SetNamespace(fx.name)
+	u.SetName(name)
+	u.SetAnnotations(map[string]string{expand.AnnotationSubnet: expand.SubnetManaged, "kea.crossplane.io/provider-config": "ClusterProviderConfig/" + fx.name})
+	fx.create(u)
+	nn := &vitistack.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: name}}
+	fx.prefix(nn, prefix)
+	return nn
+}
+
+func (fx *fixture) prefix(nn *vitistack.NetworkNamespace, prefix string) {
+	fx.Helper()
+	err := fx.kube.Status().Patch(fx.Context(), nn, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"ipv4Prefix":"`+prefix+`"}}`)))
+	if err != nil {
+		fx.Fatal(err)
+	}
+}
+
+func (fx *fixture) delete(o client.Object) {
+	fx.Helper()
+	if err := fx.kube.Delete(fx.Context(), o); err != nil {
+		fx.Fatal(err)
+	}
+}
+
+// subnets waits until the namespace has KeaSubnets with certain prefixes, and returns them in this order.
+func (fx *fixture) subnets(want ...string) []v1alpha1.KeaSubnet {
+	fx.Helper()
+	l := &v1alpha1.KeaSubnetList{}
+	testenv.Eventually(fx, fmt.Sprintf("KeaSubnets with %q", want), func(ctx context.Context) error {
+		if err := fx.kube.List(ctx, l, client.InNamespace(fx.name)); err != nil {
+			return err
+		}
+		slices.SortStableFunc(l.Items, func(a, b v1alpha1.KeaSubnet) int {
+			return strings.Compare(a.Spec.ForProvider.Subnet, b.Spec.ForProvider.Subnet)
+		})
+		var got []string
+		for _, o := range l.Items {
+			got = append(got, o.Spec.ForProvider.Subnet)
+		}
+		if !slices.Equal(got, want) {
+			return fmt.Errorf("there are %q", got)
+		}
+		return nil
+	})
+	return l.Items
+}
+
+// event waits for an event about a NetworkNamespace.
+func (fx *fixture) event(nn *vitistack.NetworkNamespace, reason, text string) {
+	fx.Helper()
+	testenv.Eventually(fx, "the event "+reason, func(ctx context.Context) error {
+		l := &corev1.EventList{}
+		if err := fx.kube.List(ctx, l, client.InNamespace(fx.name)); err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(l.Items, func(e corev1.Event) bool {
+			return e.InvolvedObject.Name == nn.Name && e.Reason == reason && strings.Contains(e.Message, text)
+		}) {
+			return fmt.Errorf("there are %v", l.Items)
+		}
+		return nil
+	})
+}
+
+func (fx *fixture) same(what string, want, got any) {
+	fx.Helper()
+	if diff := cmp.Diff(want, got); diff != "" {
+		fx.Errorf("%s: -want, +got:\n%s", what, diff)
+	}
+}
+
+// made: a network that Kea does not have gets a KeaSubnet, by the template, which goes with it.
+func made(fx *fixture) {
+	fx.open(func(spec *v1alpha1.ClusterProviderConfigSpec) {
+		spec.SubnetTemplate.OptionData = []v1alpha1.OptionData{{Name: "domain-name-servers", Data: "10.0.0.2"}}
+	})
+	nn := fx.network("net", "10.1.0.0/24")
+	got := fx.subnets("10.1.0.0/24")[0]
+	want := byDefault("10.1.0.0/24", "10.1.0.4", "10.1.0.254", "10.1.0.1")
+	want.OptionData = append(want.OptionData, v1alpha1.OptionData{Name: "domain-name-servers", Data: "10.0.0.2"})
+	fx.same("name", "net", got.Name)
+	fx.same("spec", want, got.Spec.ForProvider)
+	fx.same("provider configuration", &xpv2.ProviderConfigReference{Kind: "ClusterProviderConfig", Name: fx.name}, got.Spec.ProviderConfigReference)
+	fx.same("policies", xpv2.ManagementPolicies{"*"}, got.Spec.ManagementPolicies)
+	fx.same("blocks the deletion of its owner", new(false), got.OwnerReferences[0].BlockOwnerDeletion)
+	fx.delete(nn)
+	fx.subnets()
+}
+
+// adopted: a network that Kea has gets a KeaSubnet that changes nothing, and leaves it there. So does one that Kea has got since
+// it was read.
+func adopted(fx *fixture) {
+	k := fx.open()
+	fx.network("known", "10.0.0.0/24")
+	fx.subnets("10.0.0.0/24")
+	k.SetSubnets(keatest.Subnet(5, "10.0.0.0/24"), keatest.Subnet(6, "10.1.0.0/24"))
+	fx.network("new", "10.1.0.0/24")
+	for _, got := range fx.subnets("10.0.0.0/24", "10.1.0.0/24") {
+		fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: got.Spec.ForProvider.Subnet}, got.Spec.ForProvider)
+		fx.same("policies", xpv2.ManagementPolicies{"Observe", "Create", "Update", "LateInitialize"}, got.Spec.ManagementPolicies)
+	}
+}
+
+// wider: the KeaSubnet grows with its network.
+func wider(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/24")
+	before := fx.subnets("10.1.0.0/24")[0]
+	fx.prefix(nn, "10.1.0.0/23")
+	got := fx.subnets("10.1.0.0/23")[0]
+	fx.same("UID", before.UID, got.UID)
+	fx.same("spec", byDefault("10.1.0.0/23", "10.1.0.4", "10.1.1.254", "10.1.0.1"), got.Spec.ForProvider)
+}
+
+// moved: the machines of the old network keep it, and the new one gets a KeaSubnet, too. Back again, nothing is to be done.
+func moved(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/24")
+	before := fx.subnets("10.1.0.0/24")[0]
+	fx.prefix(nn, "10.2.0.0/24")
+	both := fx.subnets("10.1.0.0/24", "10.2.0.0/24")
+	fx.same("UID", before.UID, both[0].UID)
+	fx.prefix(nn, "10.1.0.0/24")
+	fx.prefix(nn, "10.3.0.0/24")
+	fx.subnets("10.1.0.0/24", "10.2.0.0/24", "10.3.0.0/24")
+}
+
+// shared: of two NetworkNamespaces for one network the older one has the KeaSubnet, and the other one after it.
+func shared(fx *fixture) {
+	first, second := fx.network("first", ""), fx.network("second", "")
+	fx.prefix(first, "10.1.0.0/24")
+	fx.prefix(second, "10.1.0.0/24")
+	fx.open()
+	fx.same("owner", "first", fx.subnets("10.1.0.0/24")[0].OwnerReferences[0].Name)
+	fx.delete(first)
+	testenv.Eventually(fx, "the KeaSubnet of the second one", func(ctx context.Context) error {
+		return fx.kube.Get(ctx, client.ObjectKeyFromObject(second), &v1alpha1.KeaSubnet{})
+	})
+	fx.subnets("10.1.0.0/24")
+}
+
+// overlap: a network inside another one gets its KeaSubnet when the other one's is gone.
+func overlap(fx *fixture) {
+	fx.open()
+	large := fx.network("large", "10.1.0.0/16")
+	fx.subnets("10.1.0.0/16")
+	small := fx.network("small", "10.1.0.0/24")
+	fx.event(small, "SubnetOverlaps", "KeaSubnet overlap/large has the overlapping prefix 10.1.0.0/16")
+	fx.delete(large)
+	fx.subnets("10.1.0.0/24")
+}
+
+// later: a network waits until it is known what Kea has.
+func later(fx *fixture) {
+	fx.network("net", "10.0.0.0/24")
+	fx.open()
+	fx.same("spec", v1alpha1.KeaSubnetParameters{Subnet: "10.0.0.0/24"}, fx.subnets("10.0.0.0/24")[0].Spec.ForProvider)
+}
+
+// refused: a network without room for the pool gets an event, and a KeaSubnet when it has room.
+func refused(fx *fixture) {
+	fx.open()
+	nn := fx.network("net", "10.1.0.0/30")
+	fx.event(nn, "Misconfigured", "10.1.0.0/30 is too small for spec.subnetTemplate.pool")
+	fx.prefix(nn, "10.1.0.0/29")
+	fx.subnets("10.1.0.0/29")
+}
+
+// denied: of two NetworkNamespaces for one network the first one may not have the subnet, so that the second one gets it, too.
+func denied(fx *fixture) {
+	first, second := fx.network("first", ""), fx.network("second", "")
+	fx.prefix(first, "10.1.0.0/24")
+	fx.prefix(second, "10.1.0.0/24")
+	fx.open()
+	fx.subnets("10.1.0.0/24")
+	err := fx.kube.Status().Patch(fx.Context(), &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.name, Name: first.Name}}, client.RawPatch("application/merge-patch+json",
+		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"False","reason":"NotAllowed","lastTransitionTime":"2026-01-01T00:00:00Z"}]}}`)))
+	if err != nil {
+		fx.Fatal(err)
+	}
+	fx.same("owner", second.Name, fx.subnets("10.1.0.0/24", "10.1.0.0/24")[1].Name)
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package networknamespace
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+// unread tracks the NetworkNamespaces that wait for the first snapshot of their servers. Its
+// methods are safe for concurrent use and do not block.
+type unread struct {
+	sets *connection.Sets
+
+	mu sync.Mutex // guards the fields below
+	// queue belongs to the running controller.
+	queue   queue
+	waiting map[connection.Ref]map[reconcile.Request]bool
+}
+
+func newUnread(sets *connection.Sets) *unread {
+	u := &unread{sets: sets, waiting: map[connection.Ref]map[reconcile.Request]bool{}}
+	sets.Listen(u.changed)
+	return u
+}
+
+// serversOf returns the servers of a provider configuration once all of them have been probed and
+// at least one has been read. Until then it is unknown whether Kea already has a subnet whose
+// settings must be kept. In that case serversOf returns nil, and the NetworkNamespace is enqueued
+// when the servers change. The same applies if another process serves the configuration, because it
+// may move to this process.
+func (u *unread) serversOf(ref connection.Ref, nn reconcile.Request) *servers.Set {
+	if set := u.read(ref); set != nil {
+		return set
+	}
+	u.mu.Lock()
+	if u.waiting[ref] == nil {
+		u.waiting[ref] = map[reconcile.Request]bool{}
+	}
+	u.waiting[ref][nn] = true
+	u.mu.Unlock()
+	return u.read(ref) // The last server may have been read just now.
+}
+
+func (u *unread) read(ref connection.Ref) *servers.Set {
+	set, running := u.sets.Running(ref)
+	if !running || !set.Probed() || !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !set.Mirror.LastSnapshot(s.Name).IsZero() }) {
+		return nil
+	}
+	return set
+}
+
+// changed is a listener of connection.Sets.
+func (u *unread) changed(ref connection.Ref, c mirror.Changes) {
+	if !c.Everything && !c.Servers {
+		return
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for nn := range u.waiting[ref] {
+		u.queue.Add(nn)
+	}
+	delete(u.waiting, ref)
+}
+
+// start is a source of controller-runtime.
+func (u *unread) start(_ context.Context, q queue) error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.queue = q
+	return nil
+}

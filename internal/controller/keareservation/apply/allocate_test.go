@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+)
+
+// An allocator reconciles one allocating resource as the controller does, and injects one fault into
+// the commands of the reconciles.
+type allocator struct {
+	*fixture
+
+	desired decide.Desired
+	place   kea.Target
+	// rival gives the first added address to another device. It is nil if there is no race.
+	rival func(a *allocator, address netip.Addr)
+	// fault applies to the commands from the number first to the number last, counted from 1.
+	fault       keatest.FaultKind
+	first, last int
+
+	sent []string
+	// added is the first address that Kea has accepted.
+	added netip.Addr
+}
+
+type reconcileKey struct{}
+
+// RoundTrip passes a request to Kea. The commands of heartbeats and snapshots get no fault.
+func (a *allocator) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Context().Value(reconcileKey{}) == nil {
+		return a.kea.RoundTrip(r)
+	}
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	command, _ := commandOf(body)
+	if a.sent = append(a.sent, command); a.first <= len(a.sent) && len(a.sent) <= a.last {
+		a.kea.Fail(keatest.Fault{Command: command, Kind: a.fault, Times: 1})
+	}
+	response, err := a.kea.RoundTrip(r)
+	if own := a.ownAddress(); own.IsValid() && !a.added.IsValid() {
+		if a.added = own; a.rival != nil {
+			a.rival(a, own)
+		}
+	}
+	return response, err
+}
+
+// ownAddress returns the address that Kea has reserved for the device, or the zero Addr.
+func (a *allocator) ownAddress() netip.Addr {
+	for _, r := range a.kea.Reservations(a.place) {
+		if r.Identifier == a.desired.Device {
+			return r.IPAddress
+		}
+	}
+	return netip.Addr{}
+}
+
+// reconcile reports whether the address is reserved.
+func (a *allocator) reconcile() bool {
+	ctx := context.WithValue(a.ctx, reconcileKey{}, true)
+	if apply.Refresh(ctx, a.set, a.desired, true) != nil {
+		return false
+	}
+	o := a.publish()
+	if len(o.Steps) == 0 {
+		return o.State == decide.Reserved
+	}
+	a.desired.MayWithdraw = true
+	if result, _ := apply.Reserve(ctx, a.set, a.desired); !result.Unconfirmed {
+		a.publish()
+	}
+	return false
+}
+
+// publish observes the reservation and checks the address that the status would show.
+func (a *allocator) publish() apply.Observation {
+	o, err := apply.Observe(a.set, a.desired)
+	if err != nil || o.Observed == nil {
+		return o
+	}
+	address := o.Observed.IPAddress
+	if before := a.desired.Published; before.IsValid() && before != address || (address == a.added) != (a.rival == nil) {
+		a.t.Errorf("%s is published after %v, and the first add was for %s; the commands were %v", address, before, a.added, a.sent)
+	}
+	a.desired.Published, a.desired.LastObserved = address, o.Observed
+	return o
+}
+
+// run allocates an address, and returns the commands that this took.
+func (a allocator) run(t *testing.T) (sent []string) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		a.fixture = newFixture(t)
+		a.desired = decide.Desired{
+			Resource: "ns/vm01", Subnet: kea.SubnetRef{Prefix: a.options.Subnets[0].Prefix}, Device: kea.HWAddress("02:00:00:00:00:01"),
+			Allocation: &decide.Allocation{},
+		}
+		a.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr("10.64.0.10"), Last: netip.MustParseAddr("10.64.0.11")}}
+		if a.place == kea.TargetDatabase {
+			a.options.Database = keatest.NewDatabase()
+		}
+		a.startKeas()
+		a.config.Servers[0].Kea.Transport = &a
+		a.start()
+		defer a.stop()
+		for attempt := 0; !a.reconcile(); attempt++ {
+			if attempt == 10 {
+				o, err := apply.Observe(a.set, a.desired)
+				t.Fatalf("the state stays %s %q (error: %v); the commands were %v", o.State, o.Message, err, a.sent)
+			}
+			a.tick(10 * time.Second)
+		}
+		if got := a.ownAddress(); !got.IsValid() || got != a.desired.Published {
+			t.Errorf("Kea has %v, but %v is published", got, a.desired.Published)
+		}
+		sent = a.sent
+	})
+	return sent
+}
+
+// Whichever command fails, an address that another device has too is never published, an
+// uncontested address is kept, and the device gets an address in the end.
+func TestAllocationFaults(t *testing.T) {
+	rival := kea.HWAddress("02:00:00:00:00:02")
+	reserves := func(a *allocator, address netip.Addr) {
+		a.kea.PutReservation(a.place, kea.Reservation{SubnetID: 1, Identifier: rival, IPAddress: address})
+	}
+	leases := func(a *allocator, address netip.Addr) {
+		a.kea.AddLease(kea.Lease{SubnetID: 1, HWAddress: rival, IPAddress: address, CLTT: time.Now(), ValidLifetime: time.Hour})
+	}
+	for name, a := range map[string]allocator{
+		"Alone":        {place: kea.TargetDatabase},
+		"OtherWriter":  {place: kea.TargetDatabase, rival: reserves},
+		"OtherRequest": {place: kea.TargetMemory, rival: leases},
+	} {
+		commands := a.run(t)
+		for i, command := range commands {
+			for _, a.fault = range []keatest.FaultKind{keatest.Refuse, keatest.LoseAnswer, keatest.Reject} {
+				// A fault of two commands also makes the read-back of a write fail.
+				for _, length := range []int{1, 2} {
+					if a.first, a.last = i+1, i+length; length == 1 || strings.HasSuffix(command, "-add") || strings.HasSuffix(command, "-del") {
+						t.Run(fmt.Sprintf("%s/%d-%s/%s-%d", name, a.first, command, a.fault, length), func(t *testing.T) { a.run(t) })
+					}
+				}
+			}
+		}
+	}
+}
+
+// Without the leases or the pools, no address is known to be free.
+func TestAllocationWithoutHook(t *testing.T) {
+	for _, hook := range []string{keatest.HookLeaseCmds, keatest.HookSubnetCmds} {
+		synctest.Test(t, func(t *testing.T) {
+			fx := newFixture(t)
+			fx.options.MissingHooks, fx.options.Forbidden = []string{hook}, []string{"config-get"}
+			fx.start()
+			defer fx.stop()
+			_, err := apply.Reserve(fx.ctx, fx.set, decide.Desired{
+				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{},
+			})
+			if blocked, ok := errors.AsType[*apply.BlockedError](err); !ok || blocked.State != decide.HookMissing || !strings.Contains(blocked.Message, hook) {
+				t.Errorf("Reserve(...) = %v, want HookMissing for %s", err, hook)
+			}
+		})
+	}
+}
+
+// A reservation in the subnet overrides a global reservation, so it must have the same address.
+func TestAllocationKeepsGlobalAddress(t *testing.T) {
+	const pool, global = "10.64.0.10", "10.64.0.77"
+	for name, c := range map[string]struct {
+		global, want    string
+		ignored, leased bool
+	}{
+		"InSubnet":        {global: global, want: global},
+		"InOtherSubnet":   {global: "10.99.0.77", want: pool},
+		"IgnoredByKea":    {global: global, ignored: true, want: pool},
+		"LeasedToAnother": {global: global, leased: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx, device := newFixture(t), kea.HWAddress("02:00:00:00:00:01")
+				fx.options.Global.ReservationsGlobal = new(!c.ignored)
+				fx.options.Subnets[0].Pools = []kea.Pool{{First: netip.MustParseAddr(pool), Last: netip.MustParseAddr(pool)}}
+				fx.startKeas()
+				fx.kea.PutReservation(kea.TargetMemory, kea.Reservation{Identifier: device, IPAddress: netip.MustParseAddr(c.global)})
+				fx.start()
+				defer fx.stop()
+				if c.leased {
+					fx.kea.AddLease(kea.Lease{
+						SubnetID: 1, HWAddress: kea.HWAddress("02:00:00:00:00:02"), IPAddress: netip.MustParseAddr(global), CLTT: time.Now(), ValidLifetime: time.Hour,
+					})
+				}
+				desired := decide.Desired{Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: device, Allocation: &decide.Allocation{}}
+				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
+					t.Fatal(err)
+				}
+				_, err := apply.Reserve(fx.ctx, fx.set, desired)
+				var got string
+				for _, r := range fx.kea.Reservations(kea.TargetMemory) {
+					if r.SubnetID == 1 {
+						got = r.IPAddress.String()
+					}
+				}
+				blocked := err != nil && strings.Contains(err.Error(), "its address "+global+" is in use by another device")
+				if got != c.want || blocked != c.leased {
+					t.Errorf("Reserve(...) = %v and reserved %q, want %q", err, got, c.want)
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// TestCopies is about the reservations that a server may hold for a resource that goes.
+func TestCopies(t *testing.T) {
+	set, err := servers.New(servers.Config{Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://kea1:8000"}}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	device, prefix := kea.HWAddress("00:00:00:00:00:01"), netip.MustParsePrefix("10.1.0.0/24")
+	host := func(subnetID uint32, name, owner string) kea.Host {
+		r := kea.Reservation{SubnetID: subnetID, Identifier: device, Hostname: name}
+		if owner != "" {
+			r.UserContext = map[string]any{"crossplane": map[string]any{"cluster": "c1", "resource": owner}}
+		}
+		return kea.HostOf(&r)
+	}
+	snapshot := set.Mirror.BeginSnapshot("kea1", time.Now())
+	snapshot.SetSubnets([]kea.Subnet{{ID: 1, Prefix: prefix}})
+	snapshot.AddHosts(kea.TargetMemory, []kea.Host{host(1, "copy", ""), host(7, "unmarked elsewhere", "")})
+	snapshot.AddHosts(kea.TargetDatabase, []kea.Host{host(1, "another's", "ns/b"), host(8, "in a subnet that is gone", "ns/a"), host(9, "another's elsewhere", "ns/b")})
+	set.Mirror.Commit(snapshot, mirror.Settings{Primary: kea.TargetDatabase, Database: true, SubnetsKnown: true}, time.Now())
+
+	for name, tc := range map[string]struct {
+		reason string
+		subnet netip.Prefix
+		want   []string
+	}{
+		"InSubnet": {
+			reason: "Those in the subnet, whose they ever are, and those with the mark anywhere.", subnet: prefix,
+			want: []string{"database@kea1 another's", "database@kea1 in a subnet that is gone", "memory@kea1 copy"},
+		},
+		"NoSubnet": {
+			reason: "Those with the mark, where the subnet is gone.", subnet: netip.MustParsePrefix("10.2.0.0/24"),
+			want: []string{"database@kea1 in a subnet that is gone"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := server{set.All()[0], newExecutor(set, decide.Desired{Subnet: kea.SubnetRef{Prefix: tc.subnet}, Device: device, Resource: "ns/a"})}
+			var got []string
+			for _, c := range s.copies() {
+				got = append(got, c.Store.String()+" "+c.Host.Hostname)
+			}
+			slices.Sort(got)
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\ncopies(): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+)
+
+// simulate is reserve for a dry run. It assumes that Kea accepts every step unchanged.
+func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
+	v, err := e.viewsOfAnswering()
+	if err != nil {
+		return nil, err
+	}
+	e.setOffer(v)
+	p := e.decide(v)
+	if len(p.Steps) == 0 {
+		return nil, blocked(p)
+	}
+	for _, s := range v.servers {
+		steps := slices.DeleteFunc(slices.Clone(p.Steps), func(step decide.Step) bool { return step.Server != s.Name })
+		if len(steps) > 0 {
+			w.Add(s.Name, e.changedFields(steps))
+		}
+	}
+	for _, step := range p.Steps {
+		result := &step.Want
+		if step.Action == decide.Remove {
+			result = nil
+		}
+		w.Replaces = w.Replaces || step.Action != decide.Add
+		w.Changes.Merge(e.mirror.PutHost(step.Store, keyOf(step.Want), result, e.desired.Cause()))
+	}
+	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
+	return p.Warnings, nil
+}
+
+// changedFields describes the combined effect of one server's steps.
+func (e *executor) changedFields(steps []decide.Step) (fields []dryrun.Field) {
+	var before, after *kea.Reservation
+	for _, step := range steps {
+		if step.Action != decide.Remove {
+			before, after = step.Old, &step.Want
+			continue
+		}
+		if before == nil {
+			before = &step.Want // The reservation moves to another store or subnet ID.
+		}
+		removed := string(step.Store.Place) + ", subnet-id " + strconv.FormatUint(uint64(step.Want.SubnetID), 10)
+		fields = append(fields, dryrun.Field{Name: "obsolete copy", Old: removed})
+	}
+	if after == nil {
+		return fields
+	}
+	for _, d := range decide.FieldDifferences(before, *after, e.desired) {
+		if offered := e.desired.Offer.Address; offered.IsValid() && d.Field == "ip-address" && after.IPAddress == offered {
+			d.Want = dryrun.Allocated
+		}
+		fields = append(fields, dryrun.Field{Name: d.Field, Old: d.Observed, New: d.Want})
+	}
+	if before == nil {
+		return fields
+	}
+	return dryrun.WithMarker(fields, before.UserContext, after.UserContext)
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+)
+
+// TestEnded: a caller that still has servers which are closed, as its provider configuration is
+// another process's by now, changes nothing in Kea.
+func TestEnded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture(t)
+		fx.start()
+		fx.step("want a 02:00:00:00:00:01 10.64.0.10")
+		fx.tick(time.Second)
+		desired := fx.resources["a"].desired
+		ended := fx.set
+		fx.stop()
+		fx.kea.ResetCommands()
+		if err := apply.Release(t.Context(), ended, desired, false); err == nil {
+			t.Error("Release: want an error")
+		}
+		desired.Texts["hostname"] = new("other")
+		if _, err := apply.Reserve(t.Context(), ended, desired); err == nil {
+			t.Error("Reserve: want an error")
+		}
+		if got := fx.kea.Commands(); len(got) > 0 {
+			t.Errorf("Kea was sent %v, want nothing", got)
+		}
+	})
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"net/netip"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+)
+
+// toDHCPv6 translates the steps and the results of a script.
+var toDHCPv6 = strings.NewReplacer(
+	"10.64.0.0/16", "2001:db8:64::/64", "10.65.0.0/16", "2001:db8:65::/64",
+	"10.64.0.", "2001:db8:64::", "10.65.0.", "2001:db8:65::", "10.66.0.", "2001:db8:66::",
+	"option=6:10.0.0.2", "option=23:2001:db8::2", "option 6=10.0.0.2", "option 23=2001:db8::2", "boot=x", "class=x",
+)
+
+// translate returns the lines of a script in the setup's family.
+func (s setup) translate(lines ...string) []string {
+	if !s.dhcpv6 {
+		return lines
+	}
+	var out []string
+	for _, line := range lines {
+		out = append(out, toDHCPv6.Replace(line))
+	}
+	return out
+}
+
+// useDHCPv6 makes the fixture start kea-dhcp6 servers.
+func (fx *fixture) useDHCPv6() {
+	fx.family, fx.options.DHCPv6 = kea.DHCPv6, true
+	fx.options.Subnets = []keatest.SubnetConfig{keatest.SubnetWithPool(1, fx.prefix().String())}
+}
+
+// prefix returns the prefix of subnet 1.
+func (fx *fixture) prefix() netip.Prefix {
+	return netip.MustParsePrefix(setup{dhcpv6: fx.family == kea.DHCPv6}.translate("10.64.0.0/16")[0])
+}
+
+// inDHCPv6 returns the counterpart of a foreign reservation, or false if kea-dhcp6 does not support
+// its identifier.
+func inDHCPv6(h kea.Reservation) (kea.Reservation, bool) {
+	if h.IPAddress.IsValid() {
+		h.IPAddress = netip.MustParseAddr(toDHCPv6.Replace(h.IPAddress.String()))
+	}
+	if len(h.OptionData) > 0 {
+		h.OptionData = []kea.OptionData{{Code: 94, Space: "dhcp6", Data: "0102", CSVFormat: new(false)}}
+	}
+	return h, h.Identifier.Type != kea.TypeClientID && h.Identifier.Type != kea.TypeCircuitID
+}
+
+// publish records an observation as the controller records it in the status. Only the DHCPv6 setups
+// use this, because kea-dhcp6 can keep a refused host that the resource must withdraw.
+func (r *resource) publish(o apply.Observation) {
+	if r.desired.Family == kea.DHCPv6 && o.Observed != nil && !decide.InfoOf(o.State).Foreign {
+		r.status = new(o.Observed.Clone())
+		r.status.UserContext = nil
+	}
+	r.readStatus()
+}
+
+// readStatus sets the fields of the desired reservation that come from the status and annotations.
+func (r *resource) readStatus() {
+	r.desired.MayWithdraw = r.desired.Family == kea.DHCPv6 && r.begun
+	if r.desired.LastObserved = r.status; r.status != nil {
+		r.desired.SetPublished(r.status.Addresses())
+	}
+}
+
+func onOneDHCPv6Server(s setup) bool { return s.dhcpv6 && s.servers() == 1 }
+
+const conflict51 = "vm01 AddressConflict 10.64.0.50: 10.64.0.51 is reserved for " + mac3 + ": choose another address in spec.forProvider.ipAddresses, or remove that reservation"
+
+// dhcpv6Scripts cover the behavior that only kea-dhcp6 has.
+var dhcpv6Scripts = []script{
+	{
+		name: "RefusedAdd", what: "DHCPv6 only: another client reserves the second address just before the add.", on: onOneDHCPv6Server,
+		act:   []string{"meanwhile reservation-add kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51"},
+		hosts: []string{mac3 + " 10.64.0.51"}, resources: []string{conflict51},
+	},
+	{
+		name: "RefusedUpdate", what: "DHCPv6 only: another client reserves a new address just before the update of a host with a delegated prefix.", on: onOneDHCPv6Server,
+		file:   []string{mac + " 10.64.0.50 10.64.0.60 prefix=2001:db8:9000::/56"},
+		before: []string{"want vm01 " + mac + " 10.64.0.50 10.64.0.60 adopt", "kea save"},
+		act:    []string{"meanwhile reservation-update kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
+		hosts:  []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{conflict51},
+	},
+	{
+		name: "DeleteWithPrefix", what: "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.", on: func(s setup) bool { return s.dhcpv6 },
+		file:   []string{mac + " 10.64.0.50 hostname=router site=oslo prefix=2001:db8:9000::/56"},
+		before: []string{"want vm01 " + mac + " 10.64.0.50 adopt"},
+		act:    []string{"delete vm01"},
+		hosts:  []string{mac + " 2001:db8:9000::/56 router site oslo"},
+	},
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// Resources tells MaintainHeld about the resources that exist.
+type Resources struct {
+	HasHeir decide.HasHeir
+	// Name reports whether any resource names a device, whose leases must then stay.
+	Name func(kea.Identifier) bool
+}
+
+// MaintainHeld releases the held reservations whose time has passed, and restores the others on the
+// servers that have lost them. It skips unavailable servers, and sends no command if nothing is due.
+func MaintainHeld(ctx context.Context, set *servers.Set, existing Resources) error {
+	var errs []error
+	for _, h := range set.Mirror.Held() {
+		i := slices.IndexFunc(set.All(), func(s *servers.Server) bool { return s.Name == h.Server })
+		if i < 0 || set.All()[i].CheckAnswers() != nil {
+			continue
+		}
+		var err error
+		switch due := !time.Now().Before(h.Until) && !existing.HasHeir(h.Resource, h.SubnetID, h.Identifier); {
+		case due && h.Lost:
+			set.Mirror.ForgetHeld(h)
+		case due && set.Mirror.Holds(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}): // It may have been released with another copy.
+			err = releaseHeld(ctx, set, h, existing.Name(h.Identifier))
+		case h.Lost:
+			err = server{set.All()[i], executorOf(set, h)}.restoreHeld(ctx, h)
+		}
+		if _, waits := errors.AsType[*WaitingError](err); err != nil && !waits && !servers.IsUnavailable(err) && len(errs) == 0 {
+			errs = append(errs, wrap("cannot maintain the held reservation of "+h.Resource, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// executorOf returns an executor that stands in for the deleted resource of a held reservation.
+func executorOf(set *servers.Set, h mirror.Held) *executor {
+	e := newExecutor(set, decide.Desired{Family: set.Family(), Subnet: kea.SubnetRef{ID: h.SubnetID}, Device: h.Identifier, Resource: h.Resource})
+	e.held = &h
+	return e
+}
+
+// releaseHeld deletes a held reservation from all servers, unless a resource has inherited it meanwhile.
+func releaseHeld(ctx context.Context, set *servers.Set, h mirror.Held, keepsLease bool) error {
+	e := executorOf(set, h)
+	e.desired.Deleted, e.desired.KeepsLease = h.Since, keepsLease
+	return e.release(ctx, false)
+}
+
+// restoreHeld adds a held reservation that a server has lost, as soon as the server has its subnet. It
+// gives the reservation up if another client has taken its address.
+func (s server) restoreHeld(ctx context.Context, h mirror.Held) error {
+	want := h.Reservation()
+	want.OptionData = option.WithoutLost(want.OptionData, nil)
+	sub, served := s.mirror.Resolve(s.Name, s.desired.Subnet)
+	if !served || h.IPAddress.IsValid() && sub.Prefix.IsValid() && !sub.Prefix.Contains(h.IPAddress) {
+		return nil
+	}
+	if s.addressTaken(ctx, want) {
+		s.mirror.ForgetHeld(h)
+		return nil
+	}
+	err := s.add(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Add, Want: want, Restore: true})
+	s.logChange(servers.OperationRestore)
+	if s.mirror.Holds(h.Store, keyOf(want)) {
+		return nil // An heir may have been faster.
+	}
+	return err
+}
+
+// holdAgain replaces an unmarked reservation from Kea's configuration file with its held version. The
+// file's version stays if another client has taken the address, or if Kea refuses the update.
+func (s server) holdAgain(ctx context.Context, h mirror.Held) error {
+	want := h.Reservation()
+	want.OptionData = option.WithoutLost(want.OptionData, nil)
+	got, err := s.FetchHost(ctx, h.Store, keyOf(want))
+	if _, marked := ownership.OwnerOf(got); err != nil || got == nil || marked {
+		return err
+	}
+	if !slices.Equal(got.Addresses(), want.Addresses()) && s.addressTaken(ctx, want) {
+		return nil
+	}
+	err = s.update(ctx, decide.Step{Server: s.Name, Store: h.Store, Action: decide.Update, Want: want, Old: got, Restore: true})
+	s.logChange(servers.OperationRestore)
+	return err
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// plan reads the hosts that the plan depends on, and returns the plan for the reachable servers.
+// With trusting, it skips reads for conflicts that Kea detects itself.
+func (e *executor) plan(ctx context.Context, trusting bool) (decide.Plan, error) {
+	v, err := e.viewsOfAnswering()
+	if err != nil {
+		return decide.Plan{}, err
+	}
+	if !decide.Allowed(v.stores, e.desired) {
+		return e.decide(v), nil
+	}
+	hosts, holders := true, true
+	if trusting {
+		hosts, holders = e.hostsToRead(v)
+	}
+	if hosts {
+		if err := e.readHosts(ctx, v); err != nil {
+			return decide.Plan{}, err
+		}
+	}
+	if holders {
+		if err := e.readHolders(ctx); err != nil {
+			return decide.Plan{}, err
+		}
+	}
+	if v, err = e.viewsOfAnswering(); err != nil {
+		return decide.Plan{}, err
+	}
+	p := e.decide(v)
+	e.enqueueForPlan(p, v)
+	return p, nil
+}
+
+// hostsToRead reports whether the device's hosts and the holders of its address must be read before
+// planning. Kea refuses to add a duplicate host to a store, and by default a duplicate address too
+// (contract tests AddConflict and NotUnique). That suffices for an add to a single server with a
+// single store. In all other cases the reads are needed: with several servers, nothing may be
+// written if one of them would refuse; Kea does not check other stores or global reservations; and
+// an update or adoption needs the current host. kea-dhcp6 serves a host even after it has refused
+// the host's address, so its holders are always read.
+func (e *executor) hostsToRead(v views) (hosts, holders bool) {
+	if len(v.servers) != 1 || len(v.stores) != 1 || v.stores[0].Store.Place != kea.TargetMemory {
+		return true, true
+	}
+	view, s := v.stores[0], v.servers[0]
+	if view.Host != nil || s.Capabilities().HostCache || e.mirror.Unconfirmed(s.Name, e.key(view)) || (view.Policy != nil && view.Policy.ReservationsGlobal) {
+		return true, true
+	}
+	p := e.decide(v)
+	if p.State != decide.Pending || len(p.Steps) != 1 || p.Steps[0].Action != decide.Add {
+		return true, true
+	}
+	return false, !s.AddressesUnique() || e.desired.Family == kea.DHCPv6
+}
+
+// readHosts reads the device's host in every store.
+func (e *executor) readHosts(ctx context.Context, v views) error {
+	return e.onEach(v, func(s server, v decide.View) error {
+		if err := s.CheckUnknownDatabase(ctx, v.Store); err != nil {
+			return err
+		}
+		if v.Former != nil {
+			// The former reservation is copied and then removed.
+			if err := s.readHostEverywhere(ctx, keyOf(*v.Former)); err != nil {
+				return err
+			}
+		}
+		return s.readOwn(ctx, e.key(v))
+	})
+}
+
+// readHostEverywhere reads a host from every store of the server into the mirror. An unreadable
+// host does not stop the other reads, and is an error only in the primary store.
+func (s server) readHostEverywhere(ctx context.Context, k mirror.Key) error {
+	var unreadable error
+	for i, at := range s.mirror.Stores(s.Name) {
+		err := s.readHost(ctx, at, k)
+		switch {
+		case kea.IsUnreadable(err) && i == 0: // The primary one.
+			unreadable = err
+		case err != nil && !kea.IsUnreadable(err):
+			return err
+		}
+	}
+	return unreadable
+}
+
+// readHost reads a host from one store into the mirror.
+func (s server) readHost(ctx context.Context, at kea.Store, k mirror.Key) error {
+	r, err := s.FetchHost(ctx, at, k)
+	if err != nil {
+		return err
+	}
+	s.Notify(s.mirror.PutHost(at, k, r, ""))
+	return nil
+}
+
+// readHolders reads the hosts that have the addresses to be written. Kea checks for a duplicate
+// address only in the store that it writes to, and not at all if ip-reservations-unique is false
+// (contract tests AddConflict and NotUnique).
+func (e *executor) readHolders(ctx context.Context) error {
+	v := e.views((*servers.Server).CheckAnswers)
+	addresses := decide.Addresses(v.stores, e.desired)
+	return e.onEach(v, func(s server, v decide.View) error {
+		return s.readHoldersIn(ctx, v, addressesToCheck(v, addresses, e.desired.LastObserved))
+	})
+}
+
+// readHoldersIn reads the hosts that have one of the addresses in the subnet of a view.
+func (s server) readHoldersIn(ctx context.Context, v decide.View, addresses []netip.Addr) error {
+	for _, a := range addresses {
+		for _, id := range subnetsOfHolders(v) {
+			if _, err := s.readHoldersOf(ctx, id, a, s.desired.Device); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// readHoldersOf reads the holders of an address in every store of the server into the mirror, and reports whether a
+// device other than id is among them.
+func (s server) readHoldersOf(ctx context.Context, subnetID uint32, a netip.Addr, id kea.Identifier) (taken bool, err error) {
+	for _, at := range s.mirror.Stores(s.Name) {
+		holders, err := s.Client().ReservationsByAddress(ctx, at.Place, subnetID, a)
+		if kea.IsUnreadable(err) {
+			if _, own := s.FetchHost(ctx, at, mirror.Key{SubnetID: subnetID, ID: id}); kea.IsUnreadable(own) {
+				continue // It is the device itself.
+			}
+		}
+		if err != nil {
+			return taken, fmt.Errorf("cannot look up the reservations of %s: %w", a, err)
+		}
+		s.Notify(s.mirror.PutHolders(at, subnetID, a, s.withRefused(holders, at, subnetID, a)))
+		taken = taken || slices.ContainsFunc(holders, func(r kea.Reservation) bool { return r.Identifier != id })
+	}
+	return taken, nil
+}
+
+// subnetsOfHolders returns the subnet-ids under which another host may have an address of the
+// subnet: the subnet's own id, and the global id if Kea uses global reservations.
+func subnetsOfHolders(v decide.View) []uint32 {
+	if v.Policy != nil && v.Policy.ReservationsGlobal {
+		return []uint32{v.Subnet.ID, mirror.GlobalSubnetID}
+	}
+	return []uint32{v.Subnet.ID}
+}
+
+// addressesToCheck returns the addresses that may be written to a server and that the device does
+// not have there: the addresses to reserve, and the addresses of its last good reservation.
+func addressesToCheck(v decide.View, addresses []netip.Addr, lastObserved *kea.Reservation) []netip.Addr {
+	if !v.Primary || !v.SubnetFound {
+		return nil
+	}
+	out := slices.Clone(addresses)
+	if v.Host != nil {
+		return slices.DeleteFunc(out, v.Host.HasAddress)
+	}
+	if last := cmp.Or(v.Tombstone, lastObserved); last != nil {
+		out = append(out, slices.DeleteFunc(last.Addresses(), func(a netip.Addr) bool { return slices.Contains(addresses, a) })...)
+	}
+	return out
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// WaitingError reports that a reservation has been removed from every reachable server, but
+// unreachable servers may still have it.
+type WaitingError struct {
+	// Servers are the unreachable servers.
+	Servers []string
+	Family  kea.Family
+}
+
+// Error names the servers and the remedies.
+func (e *WaitingError) Error() string {
+	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
+		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
+		"or take the server out of %s",
+		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.InFamily(e.Family, "spec.servers"))
+}
+
+// Remains reports whether Release has work to do. It is true until every server has confirmed that
+// the reservation is gone, so it is also true after an error, which Release then reports. Remains
+// sends no command if the mirror contains the reservation.
+func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) bool {
+	e := newExecutor(set, desired)
+	wasReserved = wasReserved && set.Allows(desired.Subnet, desired.Grant)
+	for _, s := range set.All() {
+		known := decide.Remains(server{s, e}.copies(), e.owner, desired.Grant, wasReserved)
+		if len(known) > 0 && !slices.Contains(desired.Abandon, s.Name) {
+			return true
+		}
+	}
+	var remains atomic.Bool
+	servers.Each(set.All(), func(one *servers.Server) error {
+		s := server{one, e}
+		left, err := s.leftovers(ctx, wasReserved)
+		if servers.IsUnavailable(err) {
+			left, err = s.lastKnownLeftovers(wasReserved), nil
+		}
+		if len(left) > 0 || err != nil {
+			remains.Store(true)
+		}
+		return nil
+	})
+	return remains.Load()
+}
+
+// Release deletes the reservations that carry the resource's ownership marker from all servers, or holds
+// them if the set has a release delay. If wasReserved is true and the resource may use the subnet, it also
+// deletes an unmarked reservation. A reservation with delegated prefixes is only reduced to
+// reservation.Unreserved.
+//
+// Release returns nil once every server has confirmed that nothing remains. It returns a
+// *WaitingError if only unavailable servers may still store the reservation; the resource is
+// enqueued when they return.
+func Release(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) error {
+	return newExecutor(set, desired).release(ctx, wasReserved && set.Allows(desired.Subnet, desired.Grant))
+}
+
+func (e *executor) release(ctx context.Context, wasReserved bool) error {
+	hold, holds := e.newHold()
+	leaseErrs := map[*servers.Server]error{}
+	if !holds && e.expiresLease() {
+		// The leases end first: once a shared database has lost the reservation, nothing would repeat this.
+		for _, r := range servers.Each(e.set.All(), func(one *servers.Server) error {
+			left, err := server{one, e}.leftovers(ctx, wasReserved)
+			return cmp.Or(err, server{one, e}.endLeases(ctx, left))
+		}) {
+			if r.Err != nil && e.set.IsShared() && !slices.Contains(e.desired.Abandon, r.Server.Name) {
+				r.Server.EnqueueOnReturn(e.topic())
+				return r.Err
+			}
+			leaseErrs[r.Server] = r.Err
+		}
+	}
+	results := servers.EachForWrite(e.set.All(), func(one *servers.Server, _ []error) error {
+		if err := leaseErrs[one]; err != nil {
+			return err
+		}
+		s := server{one, e}
+		left, err := s.leftovers(ctx, wasReserved)
+		for _, c := range left {
+			if err := s.releaseCopy(ctx, c, hold); err != nil {
+				return err
+			}
+		}
+		return err
+	})
+	op := servers.OperationDelete
+	for i, step := range e.accepted.steps {
+		if step.Old != nil && decide.IsHeld(&step.Want) {
+			op = servers.OperationHold
+		} else if step.Old != nil {
+			e.accepted.steps[i].Want = *step.Old // The log names the addresses that were freed.
+		}
+	}
+	e.logChange(op)
+	waiting := &WaitingError{Family: e.desired.Family}
+	var errs []error
+	for _, r := range results {
+		if !servers.IsUnavailable(r.Err) {
+			errs = append(errs, r.Err)
+		} else if len((server{r.Server, e}).lastKnownLeftovers(wasReserved)) > 0 {
+			r.Server.EnqueueOnReturn(e.topic())
+			waiting.Servers = append(waiting.Servers, r.Server.Name)
+		}
+	}
+	err := errors.Join(errs...)
+	if err == nil && len(waiting.Servers) > 0 {
+		err = waiting
+	}
+	return err
+}
+
+// newHold returns the hold for the reservation of a deleted resource, or false if it is deleted at once.
+// The delay starts now, because a resource cannot be recreated while its deletion waits for a server.
+func (e *executor) newHold() (ownership.Hold, bool) {
+	delay, now := e.set.Release().Delay, time.Now().Truncate(time.Second)
+	if e.held != nil || delay == 0 {
+		return ownership.Hold{}, false
+	}
+	return ownership.Hold{Since: now, Until: now.Add(delay + time.Second), ExpireLease: e.expiresLease()}, true
+}
+
+// releaseCopy deletes a copy, or updates it to the host that stays in Kea. hold may be the zero value. Kea
+// refuses to update a host of a subnet that it no longer has.
+func (s server) releaseCopy(ctx context.Context, c decide.Copy, hold ownership.Hold) error {
+	step := decide.Step{Store: c.Store, Action: decide.Remove, Want: c.Host}
+	rest, stays := decide.Unreserved(c.Host, s.desired.OptionData)
+	if _, marked := ownership.OwnerOf(&c.Host); marked && !hold.Until.IsZero() {
+		rest, stays = decide.WithHold(c.Host, s.desired, s.owner, hold), true
+	}
+	if _, served := s.mirror.Resolve(s.Name, kea.SubnetRef{ID: c.Host.SubnetID}); stays && served && !c.Unreadable {
+		step.Action, step.Want, step.Old = decide.Update, rest, &c.Host
+	}
+	err := s.take(ctx, step)
+	s.MarkUnsaved(step.Store.Place, keyOf(c.Host), &s.owner) // AfterRestart must repeat an update too.
+	if err == nil {
+		s.accept(step)
+	}
+	return err
+}
+
+// lastKnownLeftovers returns the reservations that may have to be removed from an unreachable
+// server. If the server's content is unknown, it returns one empty placeholder. It returns nothing
+// for an abandoned server, or for a database from which another server removes them.
+func (s server) lastKnownLeftovers(wasReserved bool) []decide.Copy {
+	if slices.Contains(s.desired.Abandon, s.Name) {
+		return nil
+	}
+	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
+	unconfirmed := found && s.mirror.Unconfirmed(s.Name, mirror.Key{SubnetID: sub.ID, ID: s.desired.Device})
+	// A database that Kea has lost appears to be empty.
+	if s.mirror.LastSnapshot(s.Name).IsZero() || unconfirmed || s.DatabaseLost() && !s.isServedElsewhere() {
+		return []decide.Copy{{}}
+	}
+	return decide.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
+}
+
+// isServedElsewhere reports whether another server that answers has the same hosts-database.
+func (s server) isServedElsewhere() bool {
+	return s.mirror.Settings(s.Name).Shared && slices.ContainsFunc(s.set.All(), func(o *servers.Server) bool {
+		settings := s.mirror.Settings(o.Name)
+		return o.CheckAnswers() == nil && settings.Shared && settings.Primary == kea.TargetDatabase
+	})
+}
+
+// copies returns the reservations of the device that a server may hold for the desired reservation:
+// those in the subnet, and those with its mark wherever they are. Held reservations are left to their own
+// executor, which concerns itself with no others.
+func (s server) copies() []decide.Copy {
+	settings := s.mirror.Settings(s.Name)
+	sub, found := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name))
+	var out []decide.Copy
+	for _, c := range s.mirror.Copies(s.Name, s.desired.Device) {
+		o, marked := ownership.OwnerOf(&c.Host)
+		hold, held := ownership.HoldOf(c.Host.UserContext)
+		if s.held == nil && held && s.set.Release().Delay > 0 || s.held != nil && hold != s.held.Hold {
+			continue
+		}
+		if found && c.Host.SubnetID == sub.ID || marked && s.desired.Grant.IsOwn(o, s.owner) {
+			out = append(out, decide.Copy{
+				Store: c.Store, Primary: c.Store.Place == settings.Primary, Host: c.Host,
+				Spared: !marked && !s.desired.Adopt && c.Store.Place == kea.TargetDatabase && settings.MayServeDHCPv6,
+			})
+		}
+	}
+	return out
+}
+
+// leftovers reads the reservations that the server has to release.
+func (s server) leftovers(ctx context.Context, wasReserved bool) ([]decide.Copy, error) {
+	if err := s.CheckAnswers(); err != nil {
+		return nil, err
+	}
+	// The result is unknown while the subnet is temporarily missing.
+	if _, errs := s.mirror.Views([]string{s.Name}, s.query(), time.Now()); errs[s.Name] != nil {
+		return nil, errs[s.Name]
+	}
+	keys := map[mirror.Key]struct{}{}
+	if sub, ok := s.mirror.Resolve(s.Name, s.desired.SubnetOn(s.Name)); ok {
+		keys[mirror.Key{SubnetID: sub.ID, ID: s.desired.Device}] = struct{}{}
+	}
+	for _, c := range s.copies() {
+		keys[keyOf(c.Host)] = struct{}{}
+	}
+	var unreadable []mirror.Key
+	for k := range keys {
+		known := len(s.copies())
+		err := s.readHostEverywhere(ctx, k)
+		if err == nil && len(s.copies()) < known {
+			// Confirm an unexpected miss. Once the resource is gone, nothing would delete the reservation.
+			err = s.readHostEverywhere(ctx, k)
+		}
+		switch {
+		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == ownHost:
+			unreadable = append(unreadable, k)
+		case kea.IsUnreadable(err) && s.ownerOfUnreadable(k, wasReserved) == unknownOwner && !slices.Contains(s.desired.Abandon, s.Name):
+			return nil, fmt.Errorf("cannot determine the owner of the reservation on server %[1]s for %[2]s: %[3]w; to leave the reservation in Kea, set the annotation kea.crossplane.io/abandon: %[1]s",
+				s.Name, s.desired.Device, err)
+		case kea.IsUnreadable(err):
+		case err != nil:
+			return nil, fmt.Errorf("cannot read the reservation on server %s for %s: %w", s.Name, s.desired.Device, err)
+		}
+	}
+	left := decide.Remains(s.copies(), s.owner, s.desired.Grant, wasReserved)
+	for _, k := range unreadable {
+		at := kea.Store{Server: s.Name, Place: kea.TargetDatabase}
+		if i := slices.IndexFunc(left, func(c decide.Copy) bool { return c.Store.Place == at.Place && keyOf(c.Host) == k }); i >= 0 {
+			left[i].Unreadable = true
+		} else {
+			left = append(left, decide.Copy{Store: at, Host: kea.Reservation{SubnetID: k.SubnetID, Identifier: k.ID}})
+		}
+	}
+	if len(left) > 0 {
+		return left, nil
+	}
+	return nil, s.confirmNothingRemains(ctx)
+}
+
+// confirmNothingRemains returns an error if Kea may have lost the connection to the database that
+// stores the reservation. A lost database and an empty one look the same to a read, so it probes
+// with a write command. Otherwise a deleted reservation could remain in the database.
+func (s server) confirmNothingRemains(ctx context.Context) error {
+	if s.mirror.Settings(s.Name).Primary != kea.TargetDatabase {
+		return nil
+	}
+	return s.CheckUnknownDatabase(ctx, kea.Store{Server: s.Name, Place: kea.TargetDatabase})
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// unusable explains why no host can use an address in a subnet, or returns "". The zero prefix
+// means that the server does not report the subnet's prefix.
+func unusable(subnet netip.Prefix, address netip.Addr) string {
+	switch {
+	case !subnet.IsValid():
+		return ""
+	case !subnet.Contains(address):
+		return fmt.Sprintf("%s is not inside %s", address, subnet)
+	case subnet.Bits() >= address.BitLen()-1:
+		// Every address of a point-to-point link is usable (RFC 3021, RFC 6164).
+		return ""
+	case address.Is6() && address == subnet.Masked().Addr():
+		// Every router on the link answers to this address (RFC 4291, section 2.6.1).
+		return fmt.Sprintf("%s is the Subnet-Router anycast address of %s", address, subnet)
+	case address.Is6():
+		return ""
+	case address == subnet.Masked().Addr():
+		return fmt.Sprintf("%s is the network address of %s", address, subnet)
+	case address == kea.LastAddress(subnet):
+		return fmt.Sprintf("%s is the broadcast address of %s", address, subnet)
+	}
+	return ""
+}
+
+// listOf joins a first address and the following ones. It returns nil for the zero Addr.
+func listOf(first netip.Addr, rest []netip.Addr) []netip.Addr {
+	if !first.IsValid() {
+		return nil
+	}
+	return append([]netip.Addr{first}, rest...)
+}
+
+// firstAndRest is the inverse of listOf.
+func firstAndRest(all []netip.Addr) (first netip.Addr, rest []netip.Addr) {
+	if len(all) > 0 {
+		first = all[0]
+	}
+	if len(all) > 1 {
+		rest = all[1:]
+	}
+	return first, rest
+}
+
+// hasExactly reports whether a reservation has these addresses in this order. The order determines
+// which address a DHCPv6 client gets first.
+func hasExactly(r *kea.Reservation, addresses []netip.Addr) bool {
+	first, rest := firstAndRest(addresses)
+	return r.IPAddress == first && slices.Equal(r.MoreAddresses, rest)
+}
+
+// listText joins addresses or prefixes for a message.
+func listText[T fmt.Stringer](all []T) string {
+	texts := make([]string, len(all))
+	for i, a := range all {
+		texts[i] = a.String()
+	}
+	return strings.Join(texts, ", ")
+}
+
+// describe identifies the holder of an address in a message.
+func describe(r *kea.Reservation, me ownership.Owner) string {
+	id := cmp.Or(r.Identifier.String(), "another host")
+	if r.Hostname != "" {
+		id += fmt.Sprintf(" (hostname %s)", r.Hostname)
+	}
+	if r.SubnetID == 0 {
+		id += " as a global reservation"
+	}
+	if owner, marked := ownership.OwnerOf(r); marked {
+		id += ", which belongs to " + owner.NameFor(me, "KeaReservation") + heldUntil(r)
+	}
+	return id
+}
+
+// maxPrefixes bounds how many subnets a message names.
+const maxPrefixes = 10
+
+// prefixes lists those subnets of a server that the grant allows.
+func prefixes(subnets []kea.Subnet, g ownership.Grant) string {
+	subnets = slices.DeleteFunc(slices.Clone(subnets), func(s kea.Subnet) bool {
+		_, allowed := g.Allows(s.Prefix)
+		return !allowed
+	})
+	switch {
+	case len(subnets) == 0 && g.Limited:
+		return "none that this namespace may use"
+	case len(subnets) == 0:
+		return "none"
+	}
+	names := make([]string, 0, maxPrefixes)
+	for _, s := range subnets[:min(len(subnets), maxPrefixes)] {
+		names = append(names, fmt.Sprintf("%s (subnet-id %d)", s.Prefix, s.ID))
+	}
+	if more := len(subnets) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(names, ", ")
+}

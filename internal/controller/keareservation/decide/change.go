@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// change contains the differences on one server and the steps that resolve them.
+type change struct {
+	server serverViews
+	// want is the reservation that the primary store should hold.
+	want        kea.Reservation
+	base        kea.Reservation
+	differences []Difference
+	steps       []Step
+	warnings    []string
+	// spared means that the host gets no ownership marker, because its database row may also
+	// contain data of the other family.
+	spared bool
+	// deferred explains why a reservation without an address must not be added; "" if it is harmless.
+	deferred string
+}
+
+// changeOf returns the change that a server needs, regardless of conflicts.
+func (s *situation) changeOf(server serverViews) change {
+	c := change{server: server}
+	v := server.primary
+	var lost *kea.Reservation
+	var omits []string
+	switch {
+	case v.Host != nil:
+		c.base = *v.Host
+		c.base.OptionData = option.WithoutSuboptions(c.base.OptionData, s.desired.OptionData)
+	case server.copy != nil && server.copy.Host != nil:
+		c.base = *server.copy.Host
+	default:
+		if lost = s.lost(server); lost != nil {
+			c.base = withoutOpaque(*lost, s.desired)
+			omits = omitted(*lost, s.desired)
+		} else if last := s.desired.LastObserved; last != nil {
+			// The spec has changed since, but no spec can restore the delegated prefixes.
+			c.base.SetDelegatedPrefixes(last.DelegatedPrefixes())
+			omits = omitted(*last, s.desired)
+		}
+	}
+	base := c.base
+	if lost == nil {
+		base = s.withHidden(base, server)
+	}
+	c.want = withLost(merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner), lostIn(c.base, omits...))
+	s.addWrite(&c)
+	s.addRemoval(&c)
+	s.addMove(&c)
+	return c
+}
+
+// addWrite adds the step that writes to the primary store, if one is needed.
+func (s *situation) addWrite(c *change) {
+	v := c.server.primary
+	if v.Host == nil {
+		if s.address.IsValid() || s.writesEarly(c) {
+			c.steps = append(c.steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: c.want})
+		}
+		return
+	}
+	accepted := s.desired.Accepted
+	if v.NormalizedForm != nil && len(differences(v.NormalizedForm.Want, c.want)) == 0 {
+		accepted = &v.NormalizedForm.Got
+	}
+	c.differences = differences(c.base, settled(c.want, c.base, accepted, s.desired))
+	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
+		c.spared = true
+		c.differences = slices.DeleteFunc(c.differences, func(d Difference) bool { return d.Field == fieldMark })
+	}
+	if len(c.differences) > 0 {
+		old := v.Host.Clone()
+		c.steps = append(c.steps, Step{Server: v.Server, Store: v.Store, Action: Update, Want: c.want, Old: &old})
+	}
+}
+
+// addRemoval adds the step that removes a copy in memory, which Kea would prefer to the database.
+// The step runs after the database has been written.
+func (s *situation) addRemoval(c *change) {
+	hiding := c.server.hidingCopy()
+	inDatabase := c.server.primary.Host != nil || len(c.steps) > 0
+	if hiding == nil || !s.address.IsValid() && (!s.desired.setsMore() || !inDatabase) {
+		return
+	}
+	other := slices.DeleteFunc(differences(*hiding, c.want), func(d Difference) bool { return d.Field == fieldMark })
+	if c.server.primary.Unreadable || c.spared && len(other) == 0 {
+		return // The copy provides the device's address or the ownership marker.
+	}
+	c.steps = append(c.steps, Step{Server: c.server.name(), Store: c.server.copy.Store, Action: Remove, Want: *hiding})
+	if c.server.primary.Host == nil {
+		c.differences = append(c.differences, Difference{Text: "the reservation is in memory but not in the database"})
+		return
+	}
+	c.differences = append(c.differences, Difference{Text: "a copy in memory hides the reservation in the database"})
+	other = slices.DeleteFunc(other, func(d Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses })
+	if len(other) > 0 {
+		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(other))
+	}
+}
+
+// addMove adds the steps that remove the reservation under the network's former subnet-id, after a
+// reservation exists under the current id. It keeps a former reservation with options whose content
+// is unknown.
+func (s *situation) addMove(c *change) {
+	v := c.server.primary
+	if v.Host == nil && len(c.steps) == 0 {
+		return
+	}
+	for _, at := range []*View{v, c.server.copy} {
+		if at == nil || at.Former == nil || len(lostOpaque(*at.Former, s.desired)) > 0 {
+			continue
+		}
+		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})
+		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
+	}
+}
+
+// lost returns the former reservation of a device on a server that has none now; nil if there was
+// none. It uses the first of these that exists: the reservation under the network's former
+// subnet-id, the mirror's tombstone, the reservation on another server (all servers should have the
+// same), and the reservation that was last accepted for the desired state.
+func (s *situation) lost(server serverViews) *kea.Reservation {
+	if v := server.primary; v.Former != nil || v.Tombstone != nil {
+		return cmp.Or(v.Former, v.Tombstone)
+	}
+	for _, other := range append(slices.Clone(s.servers), s.unavailable...) {
+		r := other.inForce()
+		if r == nil || other.name() == server.name() {
+			continue
+		}
+		if !ownedByOther(r, s.owner, s.desired.Grant) || s.takes(r) {
+			return r
+		}
+	}
+	return s.desired.Accepted
+}
+
+// what describes the purpose of the steps.
+func (c change) what() string {
+	if len(c.differences) == 0 {
+		return "the reservation is missing"
+	}
+	return describeAll(c.differences)
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+func TestDecideConflict(t *testing.T) {
+	t.Parallel()
+	const (
+		choose = ": choose another spec.forProvider.ipAddress, or remove that reservation"
+		swap   = ": choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address; " +
+			"to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
+	)
+	holder := func(change ...func(*kea.Reservation)) func(*decide.View) {
+		r := host(ip(50), func(r *kea.Reservation) { r.Identifier = otherMAC })
+		for _, c := range change {
+			c(r)
+		}
+		return observedOn(*r)
+	}
+	conflict := func(message string, steps []string, servers ...string) plan {
+		return plan{State: decide.AddressConflict, Message: message, Address: "10.123.0.50", Steps: steps, Servers: servers}
+	}
+	runDecide(t, map[string]decideCase{
+		"New": {
+			reason:  "The address of another host is not overwritten.",
+			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.Hostname = "printer" }))},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 (hostname printer)"+choose, nil, "kea1 AddressConflict"),
+		},
+		"Moved": {
+			reason:  "A reservation keeps its address while the new one is another's.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(me))), holder())},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+		},
+		"ClientID": {
+			reason:  "A host without a hardware address is named by the identifier that it has.",
+			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AABB"}, IPAddress: ip(50)}))},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+choose, nil, "kea1 AddressConflict"),
+		},
+		"NoIdentifier": {
+			reason:  "A host of a kind that is not known is another host all the same.",
+			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, IPAddress: ip(50)}))},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for another host"+choose, nil, "kea1 AddressConflict"),
+		},
+		"Global": {
+			reason:  "A global reservation is named as one.",
+			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.SubnetID = 0 }))},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+choose, nil, "kea1 AddressConflict"),
+		},
+		"InCopy": {
+			reason:  "A host in memory has the address, though the server's reservations are in the database.",
+			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, holder())},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+		},
+		"OtherAddress": {
+			reason:  "A host that has another of the addresses looked up is not in the way.",
+			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)}))},
+			desired: in(ip(50)),
+			want: plan{
+				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
+				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+		"OnOneOfTwo": {
+			reason:  "A conflict on one server blocks the change on all, and the message names the server.",
+			views:   []decide.View{view("memory@kea1"), view("memory@kea2", holder())},
+			desired: in(ip(50)),
+			want:    conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 Pending", "kea2 AddressConflict"),
+		},
+		"Swap": {
+			reason:  "Two resources of this cluster that swap their addresses learn how from the message.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(me))), holder(ownedBy(vm02)))},
+			desired: in(ip(50)),
+			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to KeaReservation other/vm02"+swap,
+				nil, "kea1 AddressConflict"),
+		},
+		"OtherCluster": {
+			reason:  "What another cluster has cannot be swapped from here.",
+			views:   []decide.View{view("memory@kea1", holder(ownedBy(ownership.Owner{Cluster: "c2", Resource: "other/vm02"})))},
+			desired: in(ip(50)),
+			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to a KeaReservation of another cluster"+choose,
+				nil, "kea1 AddressConflict"),
+		},
+		"Tombstone": {
+			reason:  "A reservation that has gone comes back with its former address meanwhile.",
+			views:   []decide.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder())},
+			desired: in(ip(50)),
+			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, []string{"add memory@kea1 10.123.0.51"},
+				"kea1 AddressConflict"),
+		},
+		"TombstoneOnBoth": {
+			reason: "It comes back on every server that has lost it, wherever the conflict is.",
+			views: []decide.View{
+				view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder()), view("memory@kea2", lost(host(ip(51), ownedBy(me)))),
+			},
+			desired: in(ip(50)),
+			want: conflict("on server kea1: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose,
+				[]string{"add memory@kea1 10.123.0.51", "add memory@kea2 10.123.0.51"}, "kea1 AddressConflict", "kea2 Pending"),
+		},
+		"TombstoneWithoutAddress": {
+			reason:  "One that had no address helps the device nothing.",
+			views:   []decide.View{view("memory@kea1", lost(host(none, ownedBy(me))), holder())},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+		},
+		"TombstoneAndTaken": {
+			reason: "It does not come back if its former address is another's by now.",
+			views: []decide.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), observedOn(
+				kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)},
+				kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:80"), IPAddress: ip(51)},
+			))},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+		},
+		"OwnTombstone": {
+			reason:  "The address that it had and should have is another's by now.",
+			views:   []decide.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), holder())},
+			desired: in(ip(50)),
+			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
+		},
+	})
+}

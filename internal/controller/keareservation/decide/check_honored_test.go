@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestDecideHonored(t *testing.T) {
+	t.Parallel()
+	observed := host(ip(50), ownedBy(me))
+	policy := func(change func(*kea.SubnetPolicy)) func(*decide.View) {
+		return func(v *decide.View) {
+			p := kea.SubnetPolicy{Prefix: subnet.Prefix, ReservationsInSubnet: true, Pools: []kea.Pool{{First: ip(50), Last: ip(99)}}}
+			change(&p)
+			v.Policy = &p
+		}
+	}
+	identifiers := func(names ...string) func(*decide.View) {
+		return func(v *decide.View) { v.Identifiers = names }
+	}
+	ignored := func(message string) plan {
+		return plan{
+			State: decide.IgnoredByKea, Message: "Kea ignores the reservation: " + message, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+		}
+	}
+	fine := plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
+	runDecide(t, map[string]decideCase{
+		"Honored": {
+			reason:  "Kea's defaults honor a reservation inside a pool.",
+			views:   []decide.View{view("memory@kea1", has(observed), policy(func(*kea.SubnetPolicy) {}), identifiers("duid", "hw-address"))},
+			desired: in(ip(50)),
+			want:    fine,
+		},
+		"Unknown": {
+			reason:  "What is not known is not judged.",
+			views:   []decide.View{view("memory@kea1", has(observed))},
+			desired: in(ip(50)),
+			want:    fine,
+		},
+		"Identifiers": {
+			reason:  "Kea that does not look for hardware addresses ignores all of ours.",
+			views:   []decide.View{view("memory@kea1", has(observed), identifiers("client-id"))},
+			desired: in(ip(50)),
+			want:    ignored("host-reservation-identifiers does not include hw-address: add it in Kea's configuration"),
+		},
+		"NotInSubnet": {
+			reason:  "A subnet whose reservations Kea does not look for.",
+			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false }))},
+			desired: in(ip(50)),
+			want:    ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
+		},
+		"InPool": {
+			reason:  "Kea does not look for reservations of addresses in pools.",
+			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
+			desired: in(ip(50)),
+			want: ignored("reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
+				"set it to false in Kea's configuration, or choose an address outside the pools"),
+		},
+		"OutOfPool": {
+			reason:  "It looks for those outside.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
+			desired: in(ip(49)),
+			want:    plan{State: decide.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
+		},
+		"NeverSend": {
+			reason:  "Kea sends three options to every device.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{Name: "routers", Code: 3, NeverSend: new(true)}))))},
+			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
+			want: plan{
+				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				Message: "option routers is sent even though neverSend is set: remove the entry; to withhold the option from some clients, set it in Kea only for client classes that exclude them",
+			},
+		},
+		"NoDevice": {
+			reason:  "So virtualisation reports an interface that has no address yet.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("00:00:00:00:00:00") })))},
+			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
+			want: plan{
+				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				Message: "no device has the hardware address 00:00:00:00:00:00: delete this KeaReservation, and create a new one with the device's real hardware address",
+			},
+		},
+		"Multicast": {
+			reason:  "The address looks valid, so the message explains why no device has it.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("bb:00:00:00:00:01") })))},
+			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
+			want: plan{
+				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 IgnoredByKea"},
+				Message: "no device has the hardware address bb:00:00:00:00:01, because an odd first byte makes it a multicast address: " +
+					"delete this KeaReservation, and create a new one with the device's real hardware address",
+			},
+		},
+		"OnOneOfTwo": {
+			reason: "The server that ignores it is named.",
+			views: []decide.View{
+				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })),
+			},
+			desired: in(ip(50)),
+			want: plan{
+				State: decide.IgnoredByKea, Address: "10.123.0.50", Servers: []string{"kea1 Reserved", "kea2 IgnoredByKea"},
+				Message: "on server kea2: Kea ignores the reservation: reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration",
+			},
+		},
+		"WrittenAllTheSame": {
+			reason:  "What Kea is configured to ignore is made: the configuration may change.",
+			views:   []decide.View{view("memory@kea1", identifiers("client-id"))},
+			desired: in(ip(50)),
+			want: plan{
+				State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50",
+				Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+	})
+}
+
+func TestDecideOccupant(t *testing.T) {
+	const untilLeaseEnds = " until that lease ends at 2026-11-01T13:00:00Z: to free the address sooner, stop the other host and send lease4-del to every server"
+	t.Parallel()
+	occupied := func(l kea.Lease) func(*decide.View) {
+		return func(v *decide.View) { v.Occupants = []kea.Lease{l} }
+	}
+	reserved := func(message string) plan {
+		return plan{State: decide.Reserved, Message: message, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
+	}
+	runDecide(t, map[string]decideCase{
+		"Leased": {
+			reason:  "The note says which device has the address for now.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), HWAddress: otherMAC, CLTT: noon, ValidLifetime: time.Hour}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device gets a different address" + untilLeaseEnds),
+		},
+		"NoHardwareAddress": {
+			reason:  "A lease need not say whose it is.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), CLTT: noon, ValidLifetime: time.Hour}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 is leased to another device, so this device gets a different address" + untilLeaseEnds),
+		},
+		"Declined": {
+			reason:  "A declined address is not offered for a while.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), State: kea.LeaseStateDeclined, CLTT: noon, ValidLifetime: time.Hour}))},
+			desired: in(ip(50)),
+			want:    reserved("10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds),
+		},
+		"OtherAddress": {
+			reason:  "A lease of another address looked up says nothing.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(51), HWAddress: otherMAC}))},
+			desired: in(ip(50)),
+			want:    reserved(""),
+		},
+	})
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// verdict decides whether the resource may manage a reservation.
+func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
+	d := &s.desired
+	return ownership.Claimant{
+		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Spare: d.Spare, Held: d.WasReserved,
+	}.Decide(r.UserContext)
+}
+
+// checkOwner finds a reservation that belongs to another resource.
+func checkOwner(s *situation) *finding {
+	for _, server := range s.servers {
+		for _, r := range server.hosts() {
+			if verdict := s.verdict(r); !verdict.Allowed() && !unmarked(r) {
+				return s.ownedBy(server, r, verdict)
+			}
+		}
+	}
+	return nil
+}
+
+// takes reports whether the resource takes over a reservation that belongs to another resource.
+func (s *situation) takes(r *kea.Reservation) bool { return s.verdict(r) == ownership.TakenOver }
+
+// ownedBy returns the finding for a reservation that belongs to another resource.
+func (s *situation) ownedBy(server serverViews, r *kea.Reservation, verdict ownership.Verdict) *finding {
+	owner, _ := ownership.OwnerOf(r)
+	f := &finding{state: OwnedByAnother, server: server.name()}
+	f.message = s.on(server) + fmt.Sprintf("the reservation of %s in %s belongs to %s", s.desired.Device, s.desired.Subnet, owner.NameFor(s.owner, "KeaReservation")+heldUntil(r))
+	switch verdict {
+	case ownership.OwnedByAnother:
+		if IsHeld(r) {
+			f.state = HeldForAnother
+		}
+	case ownership.OwnedBySibling:
+		f.state = OwnedBySibling
+	case ownership.OwnedByOtherKind:
+		f.state = OwnedByOtherKind
+	case ownership.AdoptionDenied:
+		f.state = AdoptionNotAllowed
+		f.message += ", and this namespace may take over no reservation that exists already" + s.annotationIgnored("")
+	case ownership.TakeoverDenied:
+		f.state = KeptByAnother
+		f.message += s.annotationIgnored(", and this namespace may not take over what belongs to another")
+	}
+	return f
+}
+
+// annotationIgnored explains why the adopt annotation is ignored. It returns "" if the resource does
+// not have the annotation.
+func (s *situation) annotationIgnored(why string) string {
+	if !s.desired.Adopt {
+		return ""
+	}
+	return why + ": the annotation kea.crossplane.io/adopt is ignored"
+}
+
+// checkUnmarked finds an unmarked reservation that the resource never held and may not adopt as it
+// is. If the resource held the reservation, the missing marker is drift and is restored.
+func checkUnmarked(s *situation) *finding {
+	if s.desired.WasReserved || s.holdsOne() {
+		return nil
+	}
+	denied := func(r *kea.Reservation) bool { return unmarked(r) && !s.verdict(r).Allowed() }
+	for _, server := range s.servers {
+		what := s.on(server) + fmt.Sprintf("Kea has a reservation of %s in %s", s.desired.Device, s.desired.Subnet)
+		if slices.ContainsFunc(server.hosts(), denied) {
+			return &finding{state: AdoptionNotAllowed, server: server.name(),
+				message: what + " already, and this namespace may take over no reservation that exists already" + s.annotationIgnored("")}
+		}
+		// A reservation that another store hides gives the device no address.
+		r := server.inForce()
+		if r != nil && unmarked(r) && s.moves(r) {
+			return &finding{state: AddressDiffers, server: server.name(),
+				message: what + fmt.Sprintf(" that belongs to no resource, with the address %s, not %s", listText(r.Addresses()), listText(s.addresses))}
+		}
+	}
+	return nil
+}
+
+// checkPromised finds an existing reservation whose address differs from the late-initialized one.
+// The existing reservation has precedence.
+func checkPromised(s *situation) *finding {
+	if !s.desired.LateInitialized || s.promised == nil || slices.Equal(s.promised, s.addresses) {
+		return nil
+	}
+	return &finding{state: AddressDiffers, message: fmt.Sprintf(
+		"Kea has a reservation of %s in %s with the address %s, which came before %s was reserved", s.desired.Device, s.desired.Subnet, listText(s.promised), listText(s.addresses))}
+}
+
+// moves reports whether a reservation would change its address without the adopt annotation.
+func (s *situation) moves(r *kea.Reservation) bool {
+	return !s.desired.Adopt && r.IPAddress.IsValid() && s.address.IsValid() && !hasExactly(r, s.addresses)
+}
+
+func unmarked(r *kea.Reservation) bool {
+	_, marked := ownership.OwnerOf(r)
+	return !marked
+}
+
+// holdsOne reports whether a reservation on any server has the resource's own marker.
+func (s *situation) holdsOne() bool {
+	return slices.ContainsFunc(append(slices.Clone(s.servers), s.unavailable...), func(server serverViews) bool {
+		return slices.ContainsFunc(server.hosts(), func(r *kea.Reservation) bool {
+			owner, marked := ownership.OwnerOf(r)
+			return marked && s.desired.Grant.IsOwn(owner, s.owner)
+		})
+	})
+}
+
+// withoutOthersLosses returns views without the tombstones of reservations that the resource could
+// not have taken over while they existed. The resource must not restore those reservations.
+func (s *situation) withoutOthersLosses(views []View) []View {
+	others := func(v View) bool { return v.Tombstone != nil && s.othersLoss(v.Tombstone) }
+	if !slices.ContainsFunc(views, others) {
+		return views
+	}
+	out := slices.Clone(views)
+	for i, v := range out {
+		if others(v) {
+			out[i].Tombstone = nil
+		}
+	}
+	return out
+}
+
+func (s *situation) othersLoss(r *kea.Reservation) bool {
+	_, marked := ownership.OwnerOf(r)
+	other := ownedByOther(r, s.owner, s.desired.Grant)
+	differs := r.IPAddress.IsValid() && s.desired.Address.IsValid() && !hasExactly(r, s.desired.Addresses())
+	switch {
+	case other:
+		return s.desired.Adopt && !s.takes(r)
+	case marked || s.desired.WasReserved:
+		return false
+	default:
+		return !s.verdict(r).Allowed() || differs && !s.desired.Adopt
+	}
+}
+
+// ownedByOther reports whether a reservation belongs to another resource.
+func ownedByOther(r *kea.Reservation, me ownership.Owner, g ownership.Grant) bool {
+	owner, marked := ownership.OwnerOf(r)
+	return marked && !g.IsOwn(owner, me)
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+func TestDecideOwner(t *testing.T) {
+	t.Parallel()
+	const vm02Text = "belongs to KeaReservation other/vm02"
+	sibling := ownership.Owner{Cluster: me.Cluster, Resource: "ns/vm03"}
+	blocked := func(message string, servers ...string) plan {
+		return plan{State: decide.OwnedByAnother, Message: message, Address: "10.123.0.50", Servers: servers}
+	}
+	runDecide(t, map[string]decideCase{
+		"Other": {
+			reason:  "A reservation marked as another resource's stays as it is.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
+			desired: in(ip(50)),
+			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
+		},
+		"Sibling": {
+			reason:  "One of the same namespace can be replaced, and says how.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
+			desired: in(ip(50)),
+			want: plan{
+				State: decide.OwnedBySibling, Message: "the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to KeaReservation " + sibling.Resource,
+				Address: "10.123.0.50", Servers: []string{"kea1 OwnedBySibling"},
+			},
+		},
+		"Inherited": {
+			reason: "That of one which is gone is the resource's own, and it keeps the address, whatever spec.access allows.",
+			views:  []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
+			desired: in(none, func(i *decide.Desired) {
+				i.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{}}, Inherits: []string{sibling.Resource}}
+			}),
+			want: plan{
+				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.51",
+				Steps: []string{"update memory@kea1 10.123.0.51"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+		"OtherCluster": {
+			reason:  "The resource of that name in another cluster is another owner, which is not named.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
+			desired: in(ip(50)),
+			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
+				"kea1 OwnedByAnother"),
+		},
+		"Unreadable": {
+			reason:  "A mark that cannot be read is one of an unknown owner.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
+			desired: in(ip(50)),
+			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to an owner this provider does not know",
+				"kea1 OwnedByAnother"),
+		},
+		"Adopted": {
+			reason:  "The annotation takes it over, with its fields.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(vm02))))},
+			desired: in(ip(50), adopt),
+			want: plan{
+				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
+				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+		"UnreadableAdopted": {
+			reason:  "So does it take over one with a mark that cannot be read.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
+			desired: in(ip(50), adopt),
+			want: plan{
+				State: decide.Pending, Message: "the ownership marker is missing or differs", Address: "10.123.0.50",
+				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+		"FormerCluster": {
+			reason:  "By a UID that the cluster had before, the reservation is the resource's own, whatever differs.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(ownership.Owner{Cluster: "c0", Resource: me.Resource}))))},
+			desired: in(ip(50), formerly("c0")),
+			want: plan{
+				State: decide.Pending, Message: "ip-address 10.123.0.51, wanted 10.123.0.50; the ownership marker is missing or differs", Address: "10.123.0.50",
+				Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+			},
+		},
+		"OtherOfFormerCluster": {
+			reason:  "It is not if another resource had it.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c0", Resource: vm02.Resource}))))},
+			desired: in(ip(50), formerly("c0")),
+			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
+				"kea1 OwnedByAnother"),
+		},
+		"OtherThanFormerCluster": {
+			reason:  "Nor if a cluster had it that is not listed.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
+			desired: in(ip(50), formerly("c0")),
+			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
+				"kea1 OwnedByAnother"),
+		},
+		"OnOneOfTwo": {
+			reason:  "If one server refuses, none is changed, and the message names the one.",
+			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(50), ownedBy(vm02))))},
+			desired: in(ip(50)),
+			want:    blocked("on server kea2: the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 Pending", "kea2 OwnedByAnother"),
+		},
+		"InCopy": {
+			reason: "A copy in memory that is another's is not removed.",
+			views: []decide.View{
+				view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50), ownedBy(vm02)))),
+			},
+			desired: in(ip(50)),
+			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
+		},
+	})
+}

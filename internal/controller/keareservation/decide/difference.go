@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Difference is a field in which Kea differs from the desired reservation.
+type Difference struct {
+	Field string
+	// Observed and Want are the values for messages; empty if the field has no value.
+	Observed, Want string
+	// Text describes a difference that does not concern the value of a field. It overrides the
+	// other members.
+	Text string
+}
+
+// String returns for example "hostname a, wanted b".
+func (d Difference) String() string {
+	if d.Text != "" {
+		return d.Text
+	}
+	return fmt.Sprintf("%s %s, wanted %s", d.Field, orNone(d.Observed), orNone(d.Want))
+}
+
+const fieldMark = "user-context"
+
+func orNone(s string) string {
+	if s == "" {
+		return "none"
+	}
+	return s
+}
+
+// describeAll joins differences into one text; "" if there are none.
+func describeAll(all []Difference) string {
+	texts := make([]string, 0, len(all))
+	for _, d := range all {
+		texts = append(texts, d.String())
+	}
+	return strings.Join(texts, "; ")
+}
+
+// differences lists the fields in which want differs from observed.
+func differences(observed, want kea.Reservation) []Difference {
+	var out []Difference
+	add := func(field, h, w string) {
+		if h != w {
+			out = append(out, Difference{Field: field, Observed: h, Want: w})
+		}
+	}
+	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {
+		field := fieldAddress
+		if observed.IPAddress.Is6() || want.IPAddress.Is6() {
+			field = fieldAddresses
+		}
+		add(field, listText(observed.Addresses()), listText(want.Addresses()))
+	}
+	add(fieldPrefixes, listText(observed.DelegatedPrefixes()), listText(want.DelegatedPrefixes()))
+	wanted := want.TextFields()
+	for i, f := range observed.TextFields() {
+		add(f.Name, *f.Text, *wanted[i].Text)
+	}
+	add(fieldClientClasses, strings.Join(observed.ClientClasses, ","), strings.Join(want.ClientClasses, ","))
+	for _, d := range option.Differences(observed.OptionData, want.OptionData) {
+		out = append(out, Difference{Field: d.Option, Observed: d.Observed, Want: d.Want})
+	}
+	if !ownership.SameMark(&observed, &want) {
+		out = append(out, Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
+	}
+	return out
+}
+
+// FieldDifferences lists the fields that writing want changes, except for the ownership marker. old
+// is nil if the reservation is new.
+func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desired) []Difference {
+	var observed kea.Reservation
+	if old != nil {
+		observed = *old
+		observed.OptionData = option.WithoutSuboptions(old.OptionData, desired.OptionData)
+	}
+	observed.UserContext, want.UserContext = nil, nil
+	return differences(observed, want)
+}
+
+// onlyMark reports whether nothing except the ownership marker differs.
+func onlyMark(all []Difference) bool {
+	return !slices.ContainsFunc(all, func(d Difference) bool { return d.Field != fieldMark })
+}

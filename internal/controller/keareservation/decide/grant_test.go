@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// limit restricts a desired reservation to what the rules allow.
+func limit(rules ...ownership.Rule) func(*decide.Desired) {
+	return func(i *decide.Desired) { i.Grant = ownership.Grant{Limited: true, Rules: rules} }
+}
+
+func inside(take ownership.Takeover, prefixes ...string) ownership.Rule {
+	r := ownership.Rule{Takeover: take}
+	for _, p := range prefixes {
+		r.Prefixes = append(r.Prefixes, netip.MustParsePrefix(p))
+	}
+	return r
+}
+
+func byID(id uint32) func(*decide.Desired) {
+	return func(i *decide.Desired) { i.Subnet = kea.SubnetRef{ID: id} }
+}
+
+// TestDecideNotAllowed: what a resource may not use it learns nothing about, and nothing is done
+// for it.
+func TestDecideNotAllowed(t *testing.T) {
+	t.Parallel()
+	ours, theirs := inside(ownership.TakeAny, "10.123.0.0/16"), inside(ownership.TakeAny, "10.99.0.0/16")
+	const byPrefix = "namespace ns may not use 10.123.0.0/24 of this provider configuration"
+	const bySubnetID = "namespace ns may not use subnet-id 1 of this provider configuration, or the prefix of that subnet-id is unknown: set spec.forProvider.subnet instead of subnetId"
+	denied := func(message string) plan {
+		return plan{State: decide.NotAllowed, Message: message, Address: "none"}
+	}
+	add := plan{State: decide.Pending, Message: "the reservation is missing", Address: "10.123.0.50", Steps: []string{"add memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"}}
+	elsewhere := func(v *decide.View) { v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24") }
+	unlisted := func(v *decide.View) {
+		v.SubnetsKnown, v.Subnet, v.Subnets = false, kea.Subnet{ID: 1}, nil
+	}
+	all := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(51), noon)), observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}))}
+	runDecide(t, map[string]decideCase{
+		"OtherPrefix":  {reason: "A subnet that no rule has inside is not allowed.", views: all, desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"NoRule":       {reason: "Nor is anything to a namespace without rules.", views: all, desired: in(ip(50), limit()), want: denied(byPrefix)},
+		"NoSubnet":     {reason: "Whether Kea has the subnet makes no difference.", views: []decide.View{view("memory@kea1", noSubnet())}, desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"NoServer":     {reason: "Nor does whether a server can be reached.", desired: in(ip(50), limit(theirs)), want: denied(byPrefix)},
+		"Allowed":      {reason: "What one rule of two allows is allowed.", views: []decide.View{view("memory@kea1")}, desired: in(ip(50), limit(theirs, ours)), want: add},
+		"ByID":         {reason: "A subnet-id is judged by its prefix.", views: []decide.View{view("memory@kea1")}, desired: in(ip(50), limit(ours), byID(1)), want: add},
+		"ByIDDenied":   {reason: "If that is not allowed, the subnet-id is not.", views: all, desired: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
+		"ByIDNowhere":  {reason: "If no server has it, the answer is the same.", views: []decide.View{view("memory@kea1", noSubnet(subnet))}, desired: in(ip(50), limit(theirs), byID(1)), want: denied(bySubnetID)},
+		"ByIDUnlisted": {reason: "So it is if the prefix cannot be known.", views: []decide.View{view("memory@kea1", unlisted)}, desired: in(ip(50), limit(ours), byID(1)), want: denied(bySubnetID)},
+		"ByIDNoRule":   {reason: "Where no prefix is allowed, naming it does not help.", views: all, desired: in(ip(50), limit(), byID(1)), want: denied("namespace ns may not use subnet-id 1 of this provider configuration")},
+		"ByIDOnOneOfTwo": {
+			reason:  "It must be allowed on every server that has it.",
+			views:   []decide.View{view("memory@kea1"), view("memory@kea2", elsewhere, func(v *decide.View) { v.Unavailable = true })},
+			desired: in(ip(50), limit(inside(ownership.TakeAny, "10.123.0.0/24")), byID(1)), want: denied(bySubnetID),
+		},
+		"ByIDEverywhere": {
+			reason: "Where every subnet is allowed, a subnet-id needs no prefix.", views: []decide.View{view("memory@kea1", unlisted)},
+			desired: in(ip(50), limit(inside(ownership.TakeAny)), byID(1)), want: add,
+		},
+		"SubnetNotFound": {
+			reason:  "A message names only the subnets that may be used.",
+			views:   []decide.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}, kea.Subnet{ID: 8, Prefix: netip.MustParsePrefix("10.123.8.0/24")}))},
+			desired: in(ip(50), limit(ours)),
+			want:    plan{State: decide.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: 10.123.8.0/24 (subnet-id 8)", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+		},
+		"SubnetNotFoundNone": {
+			reason: "That there are others is not said.", views: []decide.View{view("memory@kea1", noSubnet(kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.9.0.0/16")}))},
+			desired: in(ip(50), limit(ours)),
+			want:    plan{State: decide.SubnetNotFound, Message: "server kea1 has no 10.123.0.0/24; its subnets are: none that this namespace may use", Address: "10.123.0.50", Servers: []string{"kea1 SubnetNotFound"}},
+		},
+	})
+}
+
+// TestObserveNotAllowed: an observation of what is not allowed has nothing of Kea.
+func TestObserveNotAllowed(t *testing.T) {
+	t.Parallel()
+	views := []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), leased(lease(ip(50), noon)))}
+	o := decide.Observe(views, in(ip(50), limit()), me)
+	want := decide.Observation{Plan: decide.Plan{State: decide.NotAllowed, Message: "namespace ns may not use 10.123.0.0/24 of this provider configuration"}}
+	if diff := cmp.Diff(want, o, equate(), cmpopts.EquateComparable(netip.Prefix{})); diff != "" {
+		t.Errorf("Observe(...): -want, +got:\n%s", diff)
+	}
+}
+
+func TestDesiredDenied(t *testing.T) {
+	t.Parallel()
+	part, all := inside(ownership.TakeAny, "10.99.0.0/16"), inside(ownership.TakeAny)
+	cases := map[string]struct {
+		reason          string
+		desired         decide.Desired
+		denied, depends bool
+	}{
+		"Unlimited":  {reason: "Without limits nothing is denied.", desired: in(none)},
+		"Prefix":     {reason: "A prefix is judged as it is.", desired: in(none, limit(part)), denied: true},
+		"Allowed":    {reason: "So is one that is allowed.", desired: in(none, limit(all))},
+		"ID":         {reason: "Which prefix a subnet-id has is not known yet.", desired: in(none, limit(part), byID(1)), depends: true},
+		"IDNoRule":   {reason: "Without a rule it does not matter.", desired: in(none, limit(), byID(1)), denied: true},
+		"IDAnywhere": {reason: "Nor does it where every subnet is allowed.", desired: in(none, limit(part, all), byID(1))},
+		"IDFree":     {reason: "Nor without limits.", desired: in(none, byID(1))},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			if got := tc.desired.Grant.Denies(tc.desired.Subnet); got != tc.denied {
+				t.Errorf("%s\nDenies(...): %t", tc.reason, got)
+			}
+			if got := tc.desired.Grant.NeedsPrefix(tc.desired.Subnet); got != tc.depends {
+				t.Errorf("%s\nNeedsPrefix(...): %t", tc.reason, got)
+			}
+		})
+	}
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// Any reservation makes its client a member of the class KNOWN and replaces a global reservation, even
+// if it has no address that Kea can offer. A write can therefore take a device's address away.
+
+// whyHarmful explains why a reservation without a usable address would cost a client its address.
+func (f forecast) whyHarmful() string {
+	if a, h := f.without().unobstructed().reservedByOther(); h != nil {
+		return "it would hide the reservation of " + a.String()
+	}
+	return "it would make the device a member of the class KNOWN, which the device's pool does not admit"
+}
+
+// checkSilenced finds a reservation of the resource that leaves the device without an answer, and that
+// no update can repair. The reservation is removed unless that would lose fields that the resource does
+// not manage.
+func checkSilenced(s *situation) *finding {
+	var found *finding
+	for _, c := range s.changes {
+		host := c.server.primary.Host
+		for _, f := range c.server.forecasts(s.desired.Device) {
+			if host == nil || !f.silenced() || f.with(c.want).predict().Served() && !c.server.isTaken(s.addresses...) {
+				continue
+			}
+			found = cmp.Or(found, &finding{state: WouldLoseAddress, server: c.server.name(), message: s.on(c.server) +
+				"the reservation leaves the device without an answer from Kea: " + s.desired.text("set spec.forProvider.ipAddress to a free address outside the pools")})
+			if !unmarked(host) && s.managesAll(c) {
+				found.steps = append(found.steps, Step{Server: c.server.name(), Store: c.server.primary.Store, Action: Remove, Want: *host})
+			}
+			break
+		}
+	}
+	return found
+}
+
+// checkHarm finds a write that would take the device's address away without giving it the desired one,
+// or that would renumber a running device although the spec names no address.
+func checkHarm(s *situation) *finding {
+	for _, c := range s.changes {
+		if len(c.steps) == 0 {
+			continue
+		}
+		for _, f := range c.server.forecasts(s.desired.Device) {
+			if found := s.harmTo(f, c); found != nil {
+				found.state, found.server, found.message = WouldLoseAddress, c.server.name(), s.on(c.server)+found.message
+				return found
+			}
+		}
+	}
+	return nil
+}
+
+func (s *situation) harmTo(f forecast, c change) *finding {
+	after := f.with(c.want)
+	// In a shared network, the address of another reservation may never have reached the device.
+	unpromised := s.promised == nil || slices.Equal(s.promised, addressesOfOther(s.servers, s.desired.Device))
+	chosen := unpromised && (!s.desired.Address.IsValid() || s.desired.LateInitialized)
+	switch has := f.runsAt(); {
+	case chosen && has.IsValid() && !slices.Contains(after.addresses(), has) && after.gets(s.addresses):
+		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: %s", has,
+			s.desired.text("set spec.forProvider.ipAddress to the address that the device should have"))}
+	case after.gets(s.addresses):
+		return nil
+	case !after.unobstructed().gets(s.addresses):
+		// A restore must not wait for a subnet that Kea may never select.
+		skipped := s.skippedBySibling(f)
+		if f.keepsAnswer(c.want) || skipped != "" && s.restores(c.server) {
+			return nil
+		}
+		return &finding{message: "the device would lose its address, because Kea would not offer " + s.address.String() + ": " + cmp.Or(s.ignored(c.server), skipped, f.whyHarmful())}
+	case f.predict().Served() && !after.predict().Served() && !slices.Equal(s.addresses, s.desired.AllPublished()):
+		return &finding{steps: s.restoreLastGood(), message: fmt.Sprintf(
+			"%s is in use by another client, and no pool would serve the device%s", s.address, f.untilFree(s.addresses...))}
+	default:
+		return nil
+	}
+}
+
+// writesEarly reports whether a reservation without an address is to be added while the device waits
+// for a lease. That gives the device its other fields at its first boot, and opens the pools that admit
+// only KNOWN clients.
+func (s *situation) writesEarly(c *change) bool {
+	needed := s.desired.setsMore() || len(c.want.DelegatedPrefixes()) > 0
+	for _, f := range c.server.forecasts(s.desired.Device) {
+		before, after := f.canLease(), f.with(c.want).canLease()
+		// A device whose leases are invisible may be running in any pool.
+		if !f.keepsAnswer(c.want) || before && !after || c.server.primary.Anonymous && f.closesPool(c.want) {
+			c.deferred = f.whyHarmful()
+			return false
+		}
+		needed = needed || !before && after
+	}
+	return needed && !c.server.primary.ForeignTombstone
+}
+
+// whyNoLease explains why no server can give the device a lease to pin, with the remedy. It returns ""
+// if a lease can come, or if a server's configuration is unknown.
+func (s *situation) whyNoLease() (why string) {
+	for _, c := range s.changes {
+		all := c.server.forecasts(s.desired.Device)
+		if all == nil {
+			return ""
+		}
+		for _, f := range all {
+			if c.deferred == "" {
+				f = f.with(c.want)
+			}
+			obstacle := s.leaseObstacle(c.server, f)
+			if obstacle == "" {
+				return ""
+			}
+			why = cmp.Or(why, s.on(c.server)+obstacle)
+		}
+	}
+	return why
+}
+
+func (s *situation) leaseObstacle(server serverViews, f forecast) string {
+	sub, set := f.subnet, s.desired.text("set spec.forProvider.ipAddress")
+	switch elsewhere := f.addresses(); {
+	case len(sub.Pools) == 0:
+		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)
+	case f.canLease():
+		pinned := *s
+		pinned.setAddresses(listOf(sub.Pools[0].Range.First, nil))
+		if ignored := pinned.ignored(server); ignored != "" {
+			return "Kea would ignore the reservation of a leased address: " + ignored
+		}
+		if found := pinned.losesSettings(server); found != nil && !s.restores(server) {
+			return "a leased address cannot be reserved: " + found.message
+		}
+		return ""
+	case elsewhere != nil:
+		return fmt.Sprintf("Kea gives the device %s, from another subnet of the shared network: reserve it in that subnet, or %s to move it", elsewhere[0], set)
+	case !slices.ContainsFunc(sub.Pools, func(p kea.PoolOutline) bool { return len(p.Admitted) > 0 }):
+		return "another reservation keeps Kea from giving the device a lease in " + sub.Prefix.String() + ": run provider doctor to find it, or " + set
+	default:
+		return fmt.Sprintf("no pool of %s admits the device: change the client-classes of a pool, or %s", sub.Prefix, set)
+	}
+}
+
+// allocationWarnings reports that an allocation cannot tell whether the device already has an address.
+func allocationWarnings(s *situation) []Warning {
+	leased := s.leaseAmong(func(v *View) []kea.Lease { return v.Unattributed }) != nil
+	if s.desired.Allocation == nil || !s.address.IsValid() || !s.servers[0].primary.Anonymous || leased || !s.desired.Device.EmbeddedMAC().IsZero() {
+		return nil
+	}
+	return []Warning{{"IdentifierProblem", fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
+		"to keep its current address, set spec.forProvider.ipAddress to that address", s.desired.Device.Type)}}
+}

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Kea uses one reservation for a client and never merges two. Hiding a reservation is therefore treated
+// like adopting it: the device keeps its address and settings, and the adoption policy applies.
+
+// bareHost returns the desired reservation as far as it determines which reservation Kea uses.
+func (s *situation) bareHost(server serverViews) kea.Reservation {
+	host := kea.Reservation{SubnetID: server.primary.Subnet.ID, Identifier: s.desired.Device}
+	host.SetAddresses(s.addresses...)
+	return host
+}
+
+// hidden returns the reservations that the desired one hides. With anew, it omits those that are hidden
+// already, unless the device gets no answer at all.
+func (s *situation) hidden(server serverViews, anew bool) (out []*kea.Reservation) {
+	if !server.hasOtherHosts(s.desired.Device) {
+		return nil
+	}
+	for _, f := range server.forecasts(s.desired.Device) {
+		if !anew || f.silenced() {
+			f = f.without()
+		}
+		for _, h := range f.hiddenBy(s.bareHost(server)) {
+			same := func(o *kea.Reservation) bool { return o.SubnetID == h.SubnetID && o.Identifier == h.Identifier }
+			if s.verdict(h) != ownership.Own && !slices.ContainsFunc(out, same) {
+				out = append(out, h)
+			}
+		}
+	}
+	return out
+}
+
+// withHidden returns base with the settings of the hidden reservation that base lacks.
+func (s *situation) withHidden(base kea.Reservation, server serverViews) kea.Reservation {
+	hidden := s.hidden(server, true)
+	if len(hidden) != 1 || s.mayNotHide(server, hidden[0]) != nil {
+		return base
+	}
+	from := hidden[0].Clone()
+	texts := from.TextFields()
+	for i, f := range base.TextFields() {
+		*f.Text = cmp.Or(*f.Text, *texts[i].Text)
+	}
+	if base.ClientClasses == nil {
+		base.ClientClasses = from.ClientClasses
+	}
+	if base.UserContext == nil {
+		base.UserContext = from.UserContext
+	}
+	base.OptionData = slices.Concat(base.OptionData, option.Unnamed(withoutOpaque(from, s.desired).OptionData, base.OptionData))
+	return base
+}
+
+// restores reports whether the resource writes a reservation that Kea has lost, or repairs one that
+// leaves the device without an answer. Neither hides anything that was not hidden before.
+func (s *situation) restores(server serverViews) bool {
+	if server.inForce() != nil {
+		return slices.ContainsFunc(server.forecasts(s.desired.Device), forecast.silenced)
+	}
+	return s.lost(server) != nil || s.desired.LastObserved != nil
+}
+
+// checkHiding finds another reservation of the device that the desired one must not hide.
+func checkHiding(s *situation) *finding {
+	for _, c := range s.changes {
+		if !c.server.hasOtherHosts(s.desired.Device) || s.restores(c.server) {
+			continue
+		}
+		if f := cmp.Or(s.losesSettings(c.server), s.losesReserved(c)); f != nil {
+			f.server, f.message = c.server.name(), s.on(c.server)+f.message
+			return f
+		}
+	}
+	return nil
+}
+
+// mayNotHide applies the adoption policy to a reservation.
+func (s *situation) mayNotHide(server serverViews, h *kea.Reservation) *finding {
+	takeover := s.takeover
+	if h.SubnetID != 0 && h.SubnetID != server.primary.Subnet.ID {
+		takeover, _ = s.desired.Grant.Allows(subnetOf(server, h).Prefix)
+	}
+	switch {
+	case ownedByOther(h, s.owner, s.desired.Grant):
+		return s.otherReservation(server, h, "")
+	case unmarked(h) && takeover == ownership.TakeNothing:
+		return &finding{state: AdoptionNotAllowed, message: s.uses(server, h) + ", and this namespace may not hide it" + s.annotationIgnored("")}
+	default:
+		return nil
+	}
+}
+
+// losesSettings finds a hidden reservation whose settings the device would lose.
+func (s *situation) losesSettings(server serverViews) *finding {
+	hidden, current := s.hidden(server, true), server.inForce()
+	for _, h := range hidden {
+		if f := s.mayNotHide(server, h); f != nil {
+			return f
+		}
+		lost := lostOpaque(*h, s.desired)
+		switch {
+		case len(hidden) > 1:
+			return s.otherReservation(server, h, "it is one of several that match the device, so their settings cannot be copied")
+		case len(lost) > 0:
+			return s.otherReservation(server, h, "its "+kea.OptionName(lost[0])+" cannot be copied, because Kea does not return the content")
+		case current != nil && s.desired.Omits(*current) && !s.sameUnmanaged(*current, *h):
+			return s.otherReservation(server, h, "its settings cannot be copied, because the reservation in "+s.desired.Subnet.String()+" has others")
+		}
+	}
+	return nil
+}
+
+// sameUnmanaged reports whether two reservations agree in the settings that the resource does not manage.
+func (s *situation) sameUnmanaged(a, b kea.Reservation) bool {
+	return onlyMark(differences(merged(a, 0, nil, s.desired, s.owner), merged(b, 0, nil, s.desired, s.owner)))
+}
+
+// losesReserved finds an address or a delegated prefix that the device would lose.
+func (s *situation) losesReserved(c change) *finding {
+	for _, f := range c.server.forecasts(s.desired.Device) {
+		now, after := f.unobstructed(), f.with(c.want).unobstructed()
+		if h := now.lostPrefix(after); h != nil {
+			return s.otherReservation(c.server, h, "its delegated prefix cannot be copied, because Kea reserves a prefix only once")
+		}
+		a, h := now.reservedByOther()
+		if h == nil || s.verdict(h) == ownership.Own || c.server.inForce() != nil && after.gets(now.addresses()) {
+			continue
+		}
+		if denied := s.mayNotHide(c.server, h); denied != nil {
+			return denied
+		}
+		switch named := s.desired.Address.IsValid() && !s.desired.LateInitialized; {
+		case h.SubnetID == c.want.SubnetID && slices.ContainsFunc(s.addresses, h.HasAddress):
+			return s.otherReservation(c.server, h, "its address cannot be copied, because Kea reserves an address only once in a subnet")
+		case slices.Contains(s.addresses, a), named && s.desired.Adopt:
+		case h.SubnetID == c.want.SubnetID:
+			return s.otherReservation(c.server, h, "it has the address "+a.String())
+		case !f.subnet.Prefix.Contains(a):
+			return s.otherReservation(c.server, h, "its address is outside "+s.desired.Subnet.String())
+		case named:
+			return &finding{state: AddressDiffers, message: fmt.Sprintf("%s, with the address %s, not %s", s.uses(c.server, h), a, listText(s.addresses))}
+		default:
+			return &finding{state: OtherReservation, message: fmt.Sprintf("%s, and its address %s is in use by another device%s", s.uses(c.server, h), a, f.untilFree(a))}
+		}
+	}
+	return nil
+}
+
+// lostPrefix returns the other reservation whose delegated prefix the client gets now, but not later.
+func (f forecast) lostPrefix(later forecast) *kea.Reservation {
+	prefix := f.predict()[0].Prefix
+	for i := range f.site.Hosts {
+		if h := &f.site.Hosts[i]; f.isOther(h) && slices.Contains(h.DelegatedPrefixes(), prefix) && later.predict()[0].Prefix != prefix {
+			return h
+		}
+	}
+	return nil
+}
+
+// checkUnused finds that Kea would prefer another reservation to a new one, or to one without an address.
+func checkUnused(s *situation) *finding {
+	for _, c := range s.changes {
+		if !c.server.hasOtherHosts(s.desired.Device) {
+			continue
+		}
+		if s.address.IsValid() && (c.server.inForce() != nil || s.restores(c.server)) || s.ignored(c.server) != "" {
+			continue // See checkHonored.
+		}
+		if h := s.preferred(c.server); h != nil {
+			f := s.otherReservation(c.server, h, "Kea would not use this reservation instead")
+			f.server, f.message = c.server.name(), s.on(c.server)+f.message
+			return f
+		}
+	}
+	return nil
+}
+
+// preferred returns a reservation that Kea prefers to the desired one, or nil.
+func (s *situation) preferred(server serverViews) *kea.Reservation {
+	if !server.hasOtherHosts(s.desired.Device) {
+		return nil
+	}
+	for _, f := range server.forecasts(s.desired.Device) {
+		f = f.with(s.bareHost(server)).unobstructed()
+		if a, h := f.reservedByOther(); h != nil && s.address.IsValid() && !slices.Contains(s.addresses, a) {
+			return h
+		}
+		for _, o := range f.predict() {
+			switch {
+			case f.isOther(o.Host) && (s.address.IsValid() || o.SubnetID == f.subnet.ID): // Otherwise a lease may still come here.
+				return o.Host
+			case !o.Served() && s.address.IsValid() && f.otherHost() != nil:
+				return f.otherHost()
+			}
+		}
+	}
+	return nil
+}
+
+// otherReservation returns the finding for a reservation that is in the way, with an optional reason.
+func (s *situation) otherReservation(server serverViews, h *kea.Reservation, why string) *finding {
+	message := s.uses(server, h)
+	if why != "" {
+		message += ", and " + why
+	}
+	return &finding{state: OtherReservation, message: message + ": " + s.remedyFor(server, h)}
+}
+
+func (s *situation) uses(server serverViews, h *kea.Reservation) string {
+	return "the device is served by " + s.nameOther(server, h)
+}
+
+// nameOther names another reservation of the device, unless the resource may not use its subnet.
+func (s *situation) nameOther(server serverViews, h *kea.Reservation) string {
+	name := "the global reservation of " + h.Identifier.String()
+	if h.SubnetID != 0 {
+		prefix := subnetOf(server, h).Prefix
+		if _, allowed := s.desired.Grant.Allows(prefix); !allowed {
+			return "a reservation in another subnet of the shared network"
+		}
+		name = fmt.Sprintf("the reservation of %s in %s", h.Identifier, prefix)
+	}
+	if owner, marked := ownership.OwnerOf(h); marked {
+		name += ", which belongs to " + owner.NameFor(s.owner, "KeaReservation") + heldUntil(h)
+	}
+	return name
+}
+
+// remedyFor returns the remedy for another reservation that is in the way.
+func (s *situation) remedyFor(server serverViews, h *kea.Reservation) string {
+	switch _, allowed := s.desired.Grant.Allows(subnetOf(server, h).Prefix); {
+	case h.SubnetID != 0 && !allowed:
+		return "ask the administrator of Kea about that reservation"
+	case IsHeld(h):
+		return "wait until then"
+	case !unmarked(h):
+		return "keep only one of the two resources"
+	case h.SubnetID == server.primary.Subnet.ID:
+		return "in Kea, change the identifier of that reservation to " + s.desired.Device.String() + ", so that this resource adopts it with its settings"
+	default:
+		return "to keep its address, reserve the device in the subnet of that address; otherwise change or delete that reservation in Kea"
+	}
+}
+
+// subnetOf returns the subnet of another reservation of the device; the zero value for a global one.
+func subnetOf(server serverViews, h *kea.Reservation) selection.Subnet {
+	for _, sub := range server.primary.Machine.Site.Subnets {
+		if sub.ID == h.SubnetID {
+			return sub
+		}
+	}
+	return selection.Subnet{}
+}
+
+// hidingWarnings names the reservations that the resource's reservation hides.
+func hidingWarnings(s *situation) (out []Warning) {
+	for _, server := range s.servers {
+		if server.inForce() == nil || s.preferred(server) != nil {
+			continue
+		}
+		for _, h := range s.hidden(server, false) {
+			w := Warning{"HidesReservation", "this reservation hides " + s.nameOther(server, h) + ", so edits there have no effect: make them in this resource"}
+			if !slices.Contains(out, w) {
+				out = append(out, w)
+			}
+		}
+	}
+	return out
+}

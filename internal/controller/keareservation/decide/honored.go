@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// noneYet is the hardware address that hypervisors report until an interface has a real one.
+const noneYet = "00:00:00:00:00:00"
+
+// checkDevice finds a hardware address that no device has.
+func checkDevice(s *situation) *finding {
+	d := s.desired.Device
+	if d.Type != kea.TypeHWAddress || d.Value != noneYet && !d.IsGroup() {
+		return nil
+	}
+	problem := fmt.Sprintf("no device has the hardware address %s", d)
+	if d.IsGroup() {
+		problem += ", because an odd first byte makes it a multicast address"
+	}
+	return &finding{state: IgnoredByKea, message: problem + ": " +
+		s.desired.text("delete this KeaReservation, and create a new one with the device's real hardware address")}
+}
+
+// checkHonored finds that Kea stores the reservation but ignores all or part of it (Kea ARM, "Host
+// Reservation Modes" and "Fine-Tuning DHCPv4 Host Reservation"). It skips settings that the
+// provider could not read.
+func checkHonored(s *situation) *finding {
+	if f := s.optionFinding(option.Ignored, IgnoredByKea); f != nil {
+		return f
+	}
+	for _, server := range s.servers {
+		if message := s.ignored(server); message != "" {
+			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) + "Kea ignores the reservation: " + message}
+		}
+		if h := s.preferred(server); h != nil && server.inForce() != nil {
+			return &finding{state: IgnoredByKea, server: server.name(), message: s.on(server) +
+				"Kea ignores the reservation: " + s.uses(server, h) + ": " + s.remedyFor(server, h)}
+		}
+	}
+	return nil
+}
+
+func (s *situation) ignored(server serverViews) string {
+	v := server.primary
+	if v.Unreadable {
+		return s.desired.text("the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this KeaReservation")
+	}
+	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
+		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)
+	}
+	p := v.Policy
+	switch {
+	case p == nil:
+		return ""
+	case !p.ReservationsInSubnet:
+		return fmt.Sprintf("reservations-in-subnet is false for %s: set it to true in Kea's configuration", v.Subnet.Prefix)
+	}
+	for _, a := range s.addresses {
+		if p.ReservationsOutOfPool && slices.ContainsFunc(p.Pools, func(pool kea.Pool) bool { return pool.Contains(a) }) {
+			return fmt.Sprintf("reservations-out-of-pool is true for %s, and %s is inside a pool: "+
+				"set it to false in Kea's configuration, or choose an address outside the pools", v.Subnet.Prefix, a)
+		}
+	}
+	return ""
+}
+
+// note returns a remark for users about a reservation that is up to date, or "".
+func (s *situation) note() string {
+	var notes []string
+	for _, c := range s.changes {
+		if c.spared {
+			_, remedy := sparedState(s.desired.Family)
+			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation has no ownership marker, because its row in the hosts-database may also contain %s data: "+
+				"to add the marker, %s", s.desired.Family.Other(), remedy))
+			break
+		}
+		if lost := s.opaqueIn(c); len(lost) > 0 {
+			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation has no ownership marker, because Kea does not return the content of %s, "+
+				"and an update would erase that content: to add the marker, %s", kea.OptionName(lost[0]), opaqueRemedy))
+			break
+		}
+	}
+	if l := s.occupant(); l != nil {
+		notes = append(notes, Occupied(*l))
+	}
+	return strings.Join(notes, "; ")
+}
+
+// occupant returns another device's lease of an address to reserve, or nil.
+func (s *situation) occupant() *kea.Lease {
+	return s.leaseAmong(func(v *View) []kea.Lease { return v.Occupants })
+}
+
+// leaseAmong returns the first lease of an address to reserve among some leases of each server, or nil.
+func (s *situation) leaseAmong(leasesOf func(*View) []kea.Lease) *kea.Lease {
+	for _, server := range s.servers {
+		leases := leasesOf(server.primary)
+		if i := slices.IndexFunc(leases, func(l kea.Lease) bool { return slices.Contains(s.addresses, l.IPAddress) }); i >= 0 {
+			return &leases[i]
+		}
+	}
+	return nil
+}
+
+// Occupied explains what happens to a device whose reserved address is leased or declined.
+func Occupied(l kea.Lease) string {
+	if l.State == kea.LeaseStateDeclined {
+		return fmt.Sprintf("%s was declined by a client that found the address in use, and Kea withholds it %s", l.IPAddress, UntilLeaseEnds(l))
+	}
+	return fmt.Sprintf("%s is leased to %s, so this device gets a different address %s", l.IPAddress, leaseHolder(l), UntilLeaseEnds(l))
+}
+
+// UntilLeaseEnds ends a message about a lease that is in the way with its expiry and the remedy.
+func UntilLeaseEnds(l kea.Lease) string {
+	until := "until that infinite lease is deleted"
+	if end, ends := l.Expires(); ends {
+		until = "until that lease ends at " + end.UTC().Format(time.RFC3339)
+	}
+	return until + ": to free the address sooner, stop the other host and send " + kea.FamilyOf(l.IPAddress).Name("lease4-del") + " to every server"
+}
+
+func leaseHolder(l kea.Lease) string {
+	switch {
+	case !l.HWAddress.IsZero():
+		return l.HWAddress.Value
+	case l.DUID != "":
+		return "DUID " + l.DUID
+	default:
+		return "another device"
+	}
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// restoreLastGood returns steps that restore the previous reservation on every server that has lost
+// or reverted it. While the desired reservation cannot be written, this lets the device keep its address.
+func (s *situation) restoreLastGood() []Step {
+	var steps []Step
+	for _, server := range s.servers {
+		if len(server.hosts()) > 0 {
+			steps = append(steps, s.undoReload(server)...)
+			continue
+		}
+		v, last := server.primary, s.lastGood(server.primary)
+		if last == nil || !last.IPAddress.IsValid() || server.isTaken(last.Addresses()...) {
+			continue
+		}
+		// Kea does not return the content of some options, but the desired state may have it. If Kea
+		// refuses the options, the address alone is better than no reservation.
+		for _, options := range [][]kea.OptionData{option.PutBack(last.OptionData, s.desired.OptionData), last.OptionData, nil} {
+			want := *last
+			want.OptionData = option.WithoutLost(options, s.desired.OptionData)
+			want = withLost(want, lostIn(want, omitted(*last, s.desired)...))
+			if !v.Refusal.covers(want) {
+				steps = append(steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: want, Restore: true})
+				break
+			}
+		}
+	}
+	return steps
+}
+
+// undoReload returns the step that replaces the unmarked reservation from Kea's configuration file,
+// if a reload has brought it back after its adoption. Unmanaged fields keep the values from the file.
+func (s *situation) undoReload(server serverViews) []Step {
+	v, last, reloaded := server.primary, s.desired.LastObserved, server.inForce()
+	if !s.desired.WasReserved || last == nil || !unmarked(reloaded) || len(lostOpaque(*reloaded, Desired{})) > 0 {
+		return nil
+	}
+	if reloaded == server.hidingCopy() && v.Host != nil && !unmarked(v.Host) && !v.Unreadable {
+		return []Step{{Server: v.Server, Store: server.copy.Store, Action: Remove, Want: *reloaded, Restore: true}}
+	}
+	if v.Store.Place != kea.TargetMemory || v.Host == nil || server.isTaken(last.Addresses()...) {
+		return nil
+	}
+	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(new(withoutOpaque(*last, Desired{}))), s.owner)
+	if onlyMark(differences(*reloaded, want)) || v.Refusal.covers(want) {
+		return nil
+	}
+	return []Step{{Server: v.Server, Store: v.Store, Action: Update, Want: want, Old: new(reloaded.Clone()), Restore: true}}
+}
+
+// lastGood returns the reservation that a store had before it lost it; nil if none is known. A
+// tombstone is complete, but does not outlive the provider's process.
+func (s *situation) lastGood(v *View) *kea.Reservation {
+	last := s.desired.LastObserved
+	isUnusable := func(a netip.Addr) bool { return unusable(v.Subnet.Prefix, a) != "" }
+	if v.Tombstone != nil || v.ForeignTombstone || last == nil || slices.ContainsFunc(last.Addresses(), isUnusable) {
+		return v.Tombstone
+	}
+	// LastObserved has no ownership marker. The new marker lists the fields that the desired state
+	// manages, so that removing one of them from the spec still removes it from Kea.
+	return new(merged(*last, v.Subnet.ID, last.Addresses(), s.managedIn(last), s.owner))
+}
+
+// managedIn returns a desired state with the values that last has in the managed fields.
+func (s *situation) managedIn(last *kea.Reservation) Desired {
+	managed := Desired{Device: s.desired.Device, Texts: map[string]*string{}}
+	for _, f := range last.TextFields() {
+		if s.desired.Texts[f.Name] != nil {
+			managed.Texts[f.Name] = f.Text
+		}
+	}
+	if s.desired.ClientClasses != nil {
+		managed.ClientClasses = append([]string{}, last.ClientClasses...)
+	}
+	for _, o := range last.OptionData {
+		if slices.ContainsFunc(s.desired.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) }) {
+			managed.OptionData = append(managed.OptionData, o)
+		}
+	}
+	return managed
+}

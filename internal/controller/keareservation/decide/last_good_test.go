@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestRestoreLastGood(t *testing.T) {
+	t.Parallel()
+	twoDomains := kea.OptionData{Name: "domain-name", Data: "a.example,b.example"}
+	vendor := kea.OptionData{Code: 43, Data: "010141", CSVFormat: new(false)}
+	last := host(ip(50), withOptions(keaDNS, keaRouters))
+	restored := host(ip(50), withOptions(keaDNS, keaRouters), ownedBy(me))
+	refusing := func(r *kea.Reservation) func(*decide.View) {
+		return func(v *decide.View) { v.Refusal = &decide.Refusal{Want: *r} }
+	}
+	cases := map[string]struct {
+		view    decide.View
+		options []kea.OptionData
+		last    *kea.Reservation
+		want    *kea.Reservation // nil if nothing is written.
+	}{
+		"NewResource": {view: view("memory@kea1")},
+		"StillInKea":  {view: view("memory@kea1", has(restored)), last: last},
+		"FromStatus":  {view: view("memory@kea1"), last: last, want: restored},
+		"TombstoneFirst": {
+			view: view("memory@kea1", lost(host(ip(49), ownedBy(me)))), last: last, want: host(ip(49), ownedBy(me)),
+		},
+		"MarksManagedOptions": {
+			view: view("memory@kea1"), options: []kea.OptionData{{Name: "routers", Data: "10.123.0.2"}}, last: last,
+			want: host(ip(50), withOptions(keaDNS, keaRouters), ownedBy(me, "option-data/dhcp4/3")),
+		},
+		"ContentFromSpec": {
+			view: view("memory@kea1"), options: []kea.OptionData{vendor}, last: host(ip(50), withOptions(opaque())),
+			want: host(ip(50), withOptions(vendor), ownedBy(me, "option-data/dhcp4/43")),
+		},
+		"OptionsRefused":   {view: view("memory@kea1", refusing(restored)), last: last, want: host(ip(50), ownedBy(me))},
+		"AddressTaken":     {view: view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)})), last: last},
+		"AddressNotUsable": {view: view("memory@kea1"), last: host(ip(255))},
+		"OtherOwner":       {view: view("memory@kea1", func(v *decide.View) { v.ForeignTombstone = true }), last: last},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			desired := in(ip(51), options(append(tc.options, twoDomains)...))
+			desired.LastObserved = tc.last
+			p := decide.Decide([]decide.View{tc.view}, desired, me)
+			if p.State != decide.InvalidOption {
+				t.Errorf("state %s, want InvalidOption", p.State)
+			}
+			var got *kea.Reservation
+			if len(p.Steps) > 0 {
+				got = new(onlyStep(t, p).Want)
+			}
+			if diff := cmp.Diff(tc.want, got, equate()); diff != "" {
+				t.Errorf("restored reservation: -want, +got:\n%s", diff)
+			}
+		})
+	}
+}

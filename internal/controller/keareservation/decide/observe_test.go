@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestObserve(t *testing.T) {
+	t.Parallel()
+	type seen struct {
+		State       decide.State
+		Exists      bool
+		Observed    string
+		SubnetID    uint32
+		Lease       string
+		Leases      int
+		LeasesKnown bool
+		Ignored     string
+		Occupant    kea.Identifier
+	}
+	inPool := func(v *decide.View) {
+		v.Policy = &kea.SubnetPolicy{ReservationsInSubnet: true, ReservationsOutOfPool: true, Pools: []kea.Pool{{First: ip(50), Last: ip(59)}}}
+	}
+	const ignored = "Kea ignores the reservation: reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
+		"set it to false in Kea's configuration, or choose an address outside the pools"
+	cases := map[string]struct {
+		reason  string
+		views   []decide.View
+		desired decide.Desired
+		want    seen
+	}{
+		"Nothing": {
+			reason:  "A server that has the subnet and no reservation.",
+			views:   []decide.View{view("memory@kea1")},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Pending, Observed: "", SubnetID: 1, LeasesKnown: true},
+		},
+		"NoSubnet": {
+			reason:  "A server that lacks the subnet has nothing to say.",
+			views:   []decide.View{view("memory@kea1", noSubnet())},
+			desired: in(ip(50)),
+			want:    seen{State: decide.SubnetNotFound},
+		},
+		"SecondServer": {
+			reason:  "What a server holds is found wherever it is.",
+			views:   []decide.View{view("memory@kea1", noSubnet()), view("memory@kea2", has(host(ip(50), ownedBy(me))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
+		},
+		"Others": {
+			reason:  "Another owner's reservation is observed, but the desired reservation does not exist.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.OwnedByAnother, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
+		},
+		"OthersOnOneOfTwo": {
+			reason:  "The desired reservation exists if one server has a reservation that the resource can own.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(vm02)))), view("memory@kea2", has(host(ip(50))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.OwnedByAnother, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
+		},
+		"Identifiers": {
+			reason:  "Kea looks for devices by their hardware addresses.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Identifiers = []string{"hw-address"} })},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
+		},
+		"CopyInForce": {
+			reason:  "The observed reservation is what Kea uses: a copy in memory before the one in the database.",
+			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
+		},
+		"CopyWithoutAddress": {
+			reason:  "A copy in memory without an address gives the device none, so the one in the database counts.",
+			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(none)))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
+		},
+		"CopyInDatabase": {
+			reason:  "A copy in the database is not used beside one in memory.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("database@kea1", notPrimary, has(host(ip(51))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
+		},
+		"FirstUnavailable": {
+			reason: "The subnet is that of the first server, down or not; the reservation is observed on an available server.",
+			views: []decide.View{
+				view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Unavailable = true }),
+				view("memory@kea2", has(host(ip(51), ownedBy(me))), func(v *decide.View) { v.Subnet.ID = 7 }),
+			},
+			desired: in(ip(51)),
+			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
+		},
+		"Leases": {
+			reason: "The newest lease is that of any server; all of them are listed.",
+			views: []decide.View{
+				view("memory@kea1", leased(lease(ip(60), noon), lease(ip(61), noon.Add(-time.Minute)))), view("memory@kea2", leased(lease(ip(62), noon.Add(time.Minute)))),
+			},
+			desired: in(none),
+			want:    seen{State: decide.Pending, SubnetID: 1, Lease: "10.123.0.62", Leases: 3, LeasesKnown: true},
+		},
+		"LeasesUnknown": {
+			reason:  "A server may not be able to list its leases.",
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Pending, SubnetID: 1},
+		},
+		"Ignored": {
+			reason:  "The observed reservation is ignored by Kea.",
+			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
+			desired: in(ip(50)),
+			want:    seen{State: decide.IgnoredByKea, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
+		},
+		"IgnoredNow": {
+			reason:  "The observed reservation is judged, not the desired one.",
+			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
+			desired: in(ip(49)),
+			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
+		},
+		"Occupied": {
+			reason:  "Another device has the address that is wanted.",
+			views:   []decide.View{view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} })},
+			desired: in(ip(50)),
+			want:    seen{State: decide.Pending, SubnetID: 1, LeasesKnown: true, Occupant: otherMAC},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			o := decide.Observe(tc.views, tc.desired, me)
+			got := seen{State: o.State, Exists: o.Exists, SubnetID: o.Subnet.ID, Leases: len(o.Leases), LeasesKnown: o.LeasesKnown, Ignored: o.Ignored}
+			if o.Observed != nil {
+				got.Observed = text(o.Observed.IPAddress)
+			}
+			if o.Lease != nil {
+				got.Lease = text(o.Lease.IPAddress)
+			}
+			if o.Occupant != nil {
+				got.Occupant = o.Occupant.HWAddress
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\nObserve(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+// TestAddress is about what address is reserved, and where it comes from.
+func TestAddress(t *testing.T) {
+	t.Parallel()
+	type found struct {
+		Address              string
+		FromLease, NeedLease bool
+	}
+	cases := map[string]struct {
+		reason  string
+		views   []decide.View
+		desired decide.Desired
+		want    found
+	}{
+		"Given": {
+			reason:  "The address that is asked for comes first.",
+			views:   []decide.View{view("memory@kea1", has(host(ip(51))), leased(lease(ip(60), noon)))},
+			desired: in(ip(50)),
+			want:    found{Address: "10.123.0.50"},
+		},
+		"Reserved": {
+			reason:  "Then that of the reservation there is, on the first server that has one.",
+			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51))), leased(lease(ip(60), noon)))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.51"},
+		},
+		"BeforeTombstone": {
+			reason:  "One that is there comes before one that was.",
+			views:   []decide.View{view("memory@kea1", lost(host(ip(52)))), view("memory@kea2", has(host(ip(51))))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.51"},
+		},
+		"Tombstone": {
+			reason:  "One that was comes before a lease.",
+			views:   []decide.View{view("memory@kea1", lost(host(ip(52))), leased(lease(ip(60), noon)))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.52"},
+		},
+		"WithoutAddress": {
+			reason:  "A reservation without an address promises none.",
+			views:   []decide.View{view("memory@kea1", has(host(none)), leased(lease(ip(60), noon)))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.60", FromLease: true},
+		},
+		"InForce": {
+			reason:  "Of two in one server, that which Kea uses.",
+			views:   []decide.View{view("database@kea1", has(host(ip(50)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.51"},
+		},
+		"Newest": {
+			reason: "The newest lease over all servers; each address is a candidate once.",
+			views: []decide.View{
+				view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(time.Second)), lease(ip(60), noon))),
+			},
+			desired: in(none),
+			want:    found{Address: "10.123.0.61", FromLease: true},
+		},
+		"NewestFirst": {
+			reason:  "Also where it is on the first one.",
+			views:   []decide.View{view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(-time.Second))))},
+			desired: in(none),
+			want:    found{Address: "10.123.0.60", FromLease: true},
+		},
+		"Waiting": {
+			reason:  "Without any, a lease is needed.",
+			views:   []decide.View{view("memory@kea1")},
+			desired: in(none),
+			want:    found{Address: "none", NeedLease: true},
+		},
+		"WaitingOnOne": {
+			reason:  "One server that can list its leases is enough to wait for one.",
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false }), view("memory@kea2")},
+			desired: in(none),
+			want:    found{Address: "none", NeedLease: true},
+		},
+		"CannotWait": {
+			reason:  "Where no server can, there is nothing to wait for.",
+			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
+			desired: in(none),
+			want:    found{Address: "none"},
+		},
+		"NoSubnet": {
+			reason:  "Nor is there where no server has the subnet.",
+			views:   []decide.View{view("memory@kea1", noSubnet())},
+			desired: in(none),
+			want:    found{Address: "none"},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := found{
+				Address:   text(decide.Address(tc.views, tc.desired)),
+				FromLease: decide.AddressComesFromLease(tc.views, tc.desired),
+				NeedLease: decide.NeedsLease(tc.views, tc.desired),
+			}
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}

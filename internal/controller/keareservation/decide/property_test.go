@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"flag"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Properties are tried more often than rapid's 100 times, as what goes wrong takes some coincidence, and
+// with the same values each time, as what they find must not stop an unrelated change. To look for more:
+//
+//	go test ./internal/controller/keareservation/decide -run TestDecideConverges -rapid.checks=100000 -rapid.seed=0
+func init() {
+	_ = flag.Set("rapid.checks", "1000")
+	_ = flag.Set("rapid.seed", "1")
+}
+
+// TestDecideConverges executes plans on a small model of Kea: whatever the stores hold, two rounds
+// lead to Reserved or to a state that needs something else to change, and the steps on the way
+// there harm nothing.
+func TestDecideConverges(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		m := drawModel(t)
+		i := drawDesired(t)
+		before := m.clone()
+		started := decide.Decide(m.views(i), i, me)
+		var p decide.Plan
+		for range 2 {
+			if p = decide.Decide(m.views(i), i, me); len(p.Steps) == 0 {
+				break
+			}
+			for _, step := range p.Steps {
+				m.checkStep(t, step, i)
+				m.execute(t, step, i)
+			}
+		}
+		p = decide.Decide(m.views(i), i, me)
+		if len(p.Steps) > 0 {
+			t.Fatalf("two rounds were not enough: %+v (%s), after %+v\n%s", planOf(p), p.Difference(), planOf(started), m)
+		}
+		if !decide.InfoOf(p.State).UpToDate && !decide.InfoOf(p.State).Blocked {
+			t.Fatalf("the plan has no steps, but is neither up to date nor blocked: %+v", planOf(p))
+		}
+		checkUnharmed(t, before, m, i)
+		if p.State == decide.Reserved {
+			checkReserved(t, m, i, p)
+		}
+	})
+}
+
+// checkStep checks what a step would do before it is taken.
+func (m *model) checkStep(t *rapid.T, step decide.Step, i decide.Desired) {
+	if step.Want.Identifier != mac {
+		t.Fatalf("a step for another device: %+v", step)
+	}
+	st := m.stores[step.Store]
+	observed := st.hosts[hostKey{step.Want.SubnetID, mac}]
+	if observed != nil && ownedByOther(observed) && !i.Adopt {
+		t.Fatalf("a step on a reservation of another owner: %+v", step)
+	}
+	if step.Action == decide.Remove {
+		if st.primary || observed == nil {
+			t.Fatalf("a step removes %+v, which is not a copy", step)
+		}
+		return
+	}
+	for _, o := range step.Want.OptionData {
+		if o.Opaque() && !slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool { return w.Code == o.Code && w.Opaque() }) {
+			t.Fatalf("a step would erase option %d: %+v", o.Code, step)
+		}
+	}
+}
+
+// leftAlone reports whether an existing reservation of the desired device must stay unchanged if no
+// reservation has the resource's own mark. A hidden reservation gives the device no address.
+func leftAlone(r *kea.Reservation, hidden bool, i decide.Desired) bool {
+	take, allowed := i.Grant.Allows(subnet.Prefix)
+	_, marked := ownership.OwnerOf(r)
+	switch {
+	case !allowed:
+		return true
+	case marked:
+		return ownedByOther(r) && (!i.Adopt || take != ownership.TakeAny)
+	case i.WasReserved:
+		return false
+	}
+	differs := !hidden && r.IPAddress.IsValid() && i.Address.IsValid() && r.IPAddress != i.Address
+	return take == ownership.TakeNothing || differs && !i.Adopt
+}
+
+// holdsOne reports whether a reservation has the mark of the desired reservation's resource.
+func (m *model) holdsOne() bool {
+	for _, st := range m.stores {
+		for _, r := range st.hosts {
+			if owner, marked := ownership.OwnerOf(r); marked && owner == me {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func ownedByOther(r *kea.Reservation) bool {
+	owner, marked := ownership.OwnerOf(r)
+	return marked && owner != me
+}
+
+// checkUnharmed checks that everything outside the control of the desired reservation is unchanged.
+func checkUnharmed(t *rapid.T, before, after *model, i decide.Desired) {
+	for at, was := range before.stores {
+		is := after.stores[at]
+		for k, r := range was.hosts {
+			now := is.hosts[k]
+			hidden := at.Place == kea.TargetDatabase && before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}] != nil &&
+				before.stores[kea.Store{Server: at.Server, Place: kea.TargetMemory}].hosts[k] != nil
+			alone := leftAlone(r, hidden, i) && (ownedByOther(r) || !before.holdsOne())
+			if _, allowed := i.Grant.Allows(subnet.Prefix); k.hw != mac || alone || !allowed {
+				if diff := cmp.Diff(r, now, equate()); diff != "" {
+					t.Fatalf("%s: a reservation that does not belong to the resource has changed: -before, +after:\n%s", at, diff)
+				}
+				continue
+			}
+			if now == nil && !was.primary {
+				// A copy goes. Where the primary store had none, it has its content now.
+				if primary := before.primaryOf(at); before.stores[primary].hosts[k] != nil {
+					continue
+				}
+				now = after.stores[after.primaryOf(at)].hosts[k]
+			}
+			if now == nil {
+				t.Fatalf("%s: the reservation is gone: %+v", at, r)
+			}
+			checkKept(t, r, now, i)
+		}
+		for k, r := range is.hosts {
+			if was.hosts[k] == nil && k.hw != mac {
+				t.Fatalf("%s: a reservation of another device has been added: %+v", at, r)
+			}
+		}
+	}
+}
+
+// checkKept checks that a reservation has still what neither the spec sets nor its former mark
+// names.
+func checkKept(t *rapid.T, was, now *kea.Reservation, i decide.Desired) {
+	marks := managesOf(was)
+	for _, f := range []struct {
+		name     string
+		wanted   *string
+		was, now string
+	}{
+		{"hostname", i.Texts["hostname"], was.Hostname, now.Hostname},
+		{"boot-file-name", i.Texts["boot-file-name"], was.BootFileName, now.BootFileName},
+		{"client-classes", classesText(i.ClientClasses), strings.Join(was.ClientClasses, ","), strings.Join(now.ClientClasses, ",")},
+	} {
+		if f.wanted == nil && !slices.Contains(marks, f.name) && f.was != f.now {
+			t.Fatalf("%s was %q, and is %q", f.name, f.was, f.now)
+		}
+	}
+	if was.UserContext["note"] != now.UserContext["note"] {
+		t.Fatalf("user-context was %v, and is %v", was.UserContext, now.UserContext)
+	}
+	if diff := cmp.Diff(was.Extra, now.Extra, equate()); diff != "" {
+		t.Fatalf("members that the client does not know: -before, +after:\n%s", diff)
+	}
+	for _, o := range was.OptionData {
+		managed := slices.ContainsFunc(marks, func(f string) bool {
+			return strings.HasPrefix(f, "option-data/dhcp4/"+o.Name) || strings.HasPrefix(f, fmt.Sprintf("option-data/dhcp4/%d", o.Code))
+		})
+		wanted := slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool {
+			return w.Code == o.Code && slices.Equal(w.ClientClasses, o.ClientClasses) && (o.Code != 125 || w.Data == o.Data)
+		})
+		kept := slices.ContainsFunc(now.OptionData, func(n kea.OptionData) bool { return cmp.Equal(o, n, equate()) })
+		if !managed && !wanted && !kept {
+			t.Fatalf("option %+v was lost: now %+v", o, now.OptionData)
+		}
+	}
+}
+
+func classesText(classes []string) *string {
+	if classes == nil {
+		return nil
+	}
+	return new(strings.Join(classes, ","))
+}
+
+func managesOf(r *kea.Reservation) []string {
+	fields, _ := r.UserContext["crossplane"].(map[string]any)
+	list, _ := fields["manages"].([]any)
+	var out []string
+	for _, f := range list {
+		out = append(out, f.(string))
+	}
+	return out
+}
+
+// checkReserved checks that the primary store of every server has what the spec sets.
+func checkReserved(t *rapid.T, m *model, i decide.Desired, p decide.Plan) {
+	for at, st := range m.stores {
+		if !st.primary {
+			if r := st.hosts[hostKey{subnet.ID, mac}]; r != nil && at.Place == kea.TargetMemory {
+				t.Fatalf("%s: a copy still hides the reservation in the database: %+v", at, r)
+			}
+			continue
+		}
+		r := st.hosts[hostKey{subnet.ID, mac}]
+		if r == nil || r.IPAddress != p.Address {
+			t.Fatalf("%s: %+v, want %s", at, r, p.Address)
+		}
+		if i.Texts["hostname"] != nil && r.Hostname != strings.TrimSuffix(*i.Texts["hostname"], ".") {
+			t.Fatalf("%s: hostname %q, want %q", at, r.Hostname, *i.Texts["hostname"])
+		}
+		if i.Texts["boot-file-name"] != nil && r.BootFileName != *i.Texts["boot-file-name"] {
+			t.Fatalf("%s: boot-file-name %q, want %q", at, r.BootFileName, *i.Texts["boot-file-name"])
+		}
+		for _, w := range i.OptionData {
+			if !slices.ContainsFunc(r.OptionData, func(o kea.OptionData) bool {
+				return o.Code == w.Code && strings.EqualFold(o.Data, w.Data) && slices.Equal(o.ClientClasses, w.ClientClasses) &&
+					isTrue(o.AlwaysSend) == isTrue(w.AlwaysSend)
+			}) {
+				t.Fatalf("%s: no option %+v in %+v", at, w, r.OptionData)
+			}
+		}
+		if owner, marked := ownership.OwnerOf(r); (!marked || owner != me) && p.Message == "" {
+			t.Fatalf("%s: not marked, and the plan does not say why: %+v", at, r)
+		}
+	}
+}
+
+func isTrue(b *bool) bool { return b != nil && *b }
+
+// drawDesired draws what is wanted.
+func drawDesired(t *rapid.T) decide.Desired {
+	i := in(none)
+	if rapid.Bool().Draw(t, "address given") {
+		i.Address = drawAddress(t, "wanted address")
+	}
+	if rapid.Bool().Draw(t, "hostname set") {
+		// Kea drops the last dot of a name in this model: it stands for all that Kea spells
+		// otherwise.
+		i.Texts["hostname"] = new(rapid.SampledFrom([]string{"", "a", "b", "a."}).Draw(t, "wanted hostname"))
+	}
+	if rapid.Bool().Draw(t, "boot file set") {
+		i.Texts["boot-file-name"] = new(rapid.SampledFrom([]string{"", "x.efi"}).Draw(t, "wanted boot file"))
+	}
+	if rapid.Bool().Draw(t, "classes set") {
+		i.ClientClasses = rapid.SampledFrom([][]string{{}, {"gold"}, {"gold", "vip"}}).Draw(t, "wanted classes")
+	}
+	for _, o := range []kea.OptionData{
+		{Code: 6, Data: "10.0.0.9"},
+		{Name: "domain-name-servers", Data: "10.0.0.8", AlwaysSend: new(true)},
+		{Code: 43, Data: "0104", CSVFormat: new(false)},
+		{Code: 43, Data: "0105", CSVFormat: new(false), ClientClasses: []string{"gold"}},
+		{Code: 125, Data: "2234"},
+		{Code: 125, Data: "3561"},
+		{Code: 222, Data: "cafe", CSVFormat: new(false)},
+	} {
+		if rapid.IntRange(0, 3).Draw(t, "wanted option") == 0 {
+			if o.Name != "" {
+				if slices.ContainsFunc(i.OptionData, func(w kea.OptionData) bool { return w.Code == 6 }) {
+					continue
+				}
+				o.Code = 6
+			}
+			i.OptionData = append(i.OptionData, o)
+		}
+	}
+	i.Adopt = rapid.IntRange(0, 3).Draw(t, "adopt") == 0
+	i.WasReserved = rapid.Bool().Draw(t, "was reserved")
+	if rapid.Bool().Draw(t, "limited") {
+		i.Grant.Limited = true
+		for range rapid.IntRange(0, 2).Draw(t, "rules") {
+			i.Grant.Rules = append(i.Grant.Rules, ownership.Rule{
+				Prefixes: rapid.SampledFrom([][]netip.Prefix{nil, {subnet.Prefix}, {netip.MustParsePrefix("10.99.0.0/16")}}).Draw(t, "prefixes"),
+				Takeover: rapid.SampledFrom([]ownership.Takeover{ownership.TakeNothing, ownership.TakeUnmarked, ownership.TakeAny}).Draw(t, "take over"),
+			})
+		}
+	}
+	return i
+}
+
+func drawAddress(t *rapid.T, label string) netip.Addr {
+	return ip(byte(rapid.IntRange(50, 53).Draw(t, label)))
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+func TestSettingWarnings(t *testing.T) {
+	t.Parallel()
+	type input struct {
+		decide.Desired
+
+		host    *kea.Reservation
+		policy  kea.SubnetPolicy
+		outline kea.Outline
+		class   kea.Class // named "ipxe"
+	}
+	const fromSubnet, fromClass = "OptionProblem Kea also sends option 67 (boot-file-name) from the subnet", "from a client class"
+	pool := kea.Pool{First: ip(100), Last: ip(110)}
+	own67 := func(i *input, o kea.OptionData) { i.policy.BootFileOption, i.OptionData = true, []kea.OptionData{o} }
+	forClass := func(i *input, class string) {
+		i.OptionData = []kea.OptionData{{Name: "domain-name", Data: "a.example", ClientClasses: []string{class}}}
+	}
+	duid := func(value string) func(*input) {
+		return func(i *input) { i.Device = kea.Identifier{Type: kea.TypeDUID, Value: value} }
+	}
+	// Each case starts with a bootFileName. want is a part of the only warning, or "" for no warning.
+	for name, tc := range map[string]struct {
+		edit func(*input)
+		want string
+	}{
+		"NoOption":          {func(*input) {}, ""},
+		"Subnet":            {func(i *input) { i.policy.BootFileOption = true }, fromSubnet},
+		"NoBootFileName":    {func(i *input) { i.policy.BootFileOption, i.Texts = true, nil }, ""},
+		"InsidePool":        {func(i *input) { i.policy.BootFilePools, i.Address = []kea.Pool{pool}, ip(100) }, "from the pool"},
+		"OutsidePool":       {func(i *input) { i.policy.BootFilePools = []kea.Pool{pool} }, ""},
+		"TestedClass":       {func(i *input) { i.class = kea.Class{BootFileOption: true, Tested: true} }, fromClass},
+		"ClassOfOtherHosts": {func(i *input) { i.class.BootFileOption = true }, ""},
+		"OwnClass":          {func(i *input) { i.class.BootFileOption, i.ClientClasses = true, []string{"ipxe"} }, fromClass},
+		"AdditionalClass":   {func(i *input) { i.class.BootFileOption, i.outline.Additional = true, []string{"ipxe"} }, fromClass},
+		"Overridden":        {func(i *input) { own67(i, kea.OptionData{Name: "boot-file-name", Data: "a.efi"}) }, ""},
+		"Suppressed":        {func(i *input) { own67(i, kea.OptionData{Code: 67, NeverSend: new(true)}) }, ""},
+		"OverriddenForOneClass": {func(i *input) {
+			own67(i, kea.OptionData{Code: 67, Data: "a.efi", ClientClasses: []string{"ipxe"}})
+		}, fromSubnet},
+		"OverriddenInKea": {func(i *input) {
+			i.policy.BootFileOption, i.host = true, host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "a.efi"}))
+		}, ""},
+		"OtherFileInKea": {func(i *input) { i.host = host(ip(50), withOptions(kea.OptionData{Code: 67, Data: "b.efi"})) }, "from an unmanaged option"},
+
+		"UndefinedClass": {func(i *input) { forClass(i, "typo") }, `UndefinedClass option domain-name names client class "typo"`},
+		"DefinedClass":   {func(i *input) { forClass(i, "ipxe") }, ""},
+		"BuiltInClass":   {func(i *input) { forClass(i, "KNOWN") }, ""},
+		"AssignedClass":  {func(i *input) { forClass(i, "gold"); i.ClientClasses = []string{"gold"} }, ""},
+
+		"DUID":             {duid("00:03:00:01:02:00:00:00:00:0a"), ""},
+		"ClientIDWithDUID": {duid("ff:00:00:00:07:00:03:00:01:02:00:00:00:00:0a"), "with the duid 00:03:00:01:02:00:00:00:00:0a"},
+		"ClientIDWithMAC":  {duid("01:02:00:00:00:00:0a"), "with the hwAddress 02:00:00:00:00:0a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			i := input{Desired: in(ip(50))}
+			i.Texts["boot-file-name"] = new("a.efi")
+			tc.edit(&i)
+			configured := func(v *decide.View) {
+				v.Host, v.Configuration = i.host, &kea.Configuration{
+					Subnets: map[uint32]kea.SubnetPolicy{1: i.policy}, Outlines: map[uint32]kea.Outline{1: i.outline},
+					Globals: kea.Globals{Classes: map[string]kea.Class{"ipxe": i.class}},
+				}
+			}
+			views := []decide.View{view("memory@kea1"), view("memory@kea2", configured), view("memory@kea3", configured)}
+			got := decide.Observe(views, i.Desired, me).Cautions
+			if len(got) != min(1, len(tc.want)) || !strings.Contains(fmt.Sprint(got), tc.want) {
+				t.Errorf("Observe(...): warnings %q, want %q", got, tc.want)
+			}
+		})
+	}
+}

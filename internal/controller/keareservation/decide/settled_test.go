@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// TestDecideSpelling is about values that Kea answers in another way than they were written.
+func TestDecideSpelling(t *testing.T) {
+	t.Parallel()
+	raw43 := kea.OptionData{Code: 43, Data: "010104", CSVFormat: new(false)}
+	named := func(name string, manages ...any) *kea.Reservation {
+		return host(ip(50), ownedBy(me, manages...), func(r *kea.Reservation) { r.Hostname = name })
+	}
+	with43 := host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(opaque()))
+	normalizedForm := func(want, got *kea.Reservation) func(*decide.View) {
+		return func(v *decide.View) { v.NormalizedForm = &decide.NormalizedForm{Want: *want, Got: *got} }
+	}
+	accepted := func(r *kea.Reservation) func(*decide.Desired) {
+		return func(i *decide.Desired) { i.Accepted = r }
+	}
+	fine := plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}}
+	update := func(message string) plan {
+		return plan{
+			State: decide.Pending, Message: message, Address: "10.123.0.50",
+			Steps: []string{"update memory@kea1 10.123.0.50"}, Servers: []string{"kea1 Pending"},
+		}
+	}
+	runDecide(t, map[string]decideCase{
+		"HostnameDrift": {
+			reason:  "Another value is a difference if nothing says that Kea made it of what is wanted.",
+			views:   []decide.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com")),
+			want:    update("hostname vm.example.com., wanted vm.example.com"),
+		},
+		"HostnameNormalized": {
+			reason: "What Kea made of the last write is no difference.",
+			views: []decide.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
+				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com")),
+			want:    fine,
+		},
+		"HostnameAccepted": {
+			reason:  "Nor is what the status says that Kea made of the same spec.",
+			views:   []decide.View{view("memory@kea1", has(named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
+			want:    fine,
+		},
+		"HostnameChangedSince": {
+			reason:  "A value that is neither as wanted nor as Kea once made it has drifted.",
+			views:   []decide.View{view("memory@kea1", has(named("other", "hostname")))},
+			desired: in(ip(50), hostname("vm.example.com"), accepted(named("vm.example.com."))),
+			want:    update("hostname other, wanted vm.example.com"),
+		},
+		"NormalizedFormOfOtherWrite": {
+			reason: "What Kea made of another wish says nothing about this one.",
+			views: []decide.View{view("memory@kea1", has(named("vm.example.com.", "hostname")),
+				normalizedForm(named("vm.example.com", "hostname"), named("vm.example.com.", "hostname")))},
+			desired: in(ip(50), hostname("vm2.example.com")),
+			want:    update("hostname vm.example.com., wanted vm2.example.com"),
+		},
+		"ClassesAccepted": {
+			reason: "The same holds for client classes.",
+			views: []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "client-classes"),
+				func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} })))},
+			desired: in(ip(50), func(i *decide.Desired) { i.ClientClasses = []string{"b", "a"} },
+				accepted(&kea.Reservation{ClientClasses: []string{"a", "b"}})),
+			want: fine,
+		},
+		"HiddenData": {
+			reason:  "An option of the spec whose data Kea does not return is written, as long as nothing is known of a write.",
+			views:   []decide.View{view("memory@kea1", has(with43))},
+			desired: in(ip(50), options(raw43)),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 010104 (csv-format false)"),
+		},
+		"HiddenDataNormalized": {
+			reason: "After its write it is settled: the first write had the option's code alone.",
+			views: []decide.View{view("memory@kea1", has(with43),
+				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
+			desired: in(ip(50), options(raw43)),
+			want:    fine,
+		},
+		"HiddenDataChanged": {
+			reason: "Other data is written again.",
+			views: []decide.View{view("memory@kea1", has(with43),
+				normalizedForm(host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(raw43)), with43))},
+			desired: in(ip(50), options(kea.OptionData{Code: 43, Data: "0105", CSVFormat: new(false)})),
+			want:    update("option 43 (vendor-encapsulated-options) content that Kea does not return, wanted 0105 (csv-format false)"),
+		},
+		"HiddenDataAccepted": {
+			reason:  "After a restart of the provider the status says that it was written.",
+			views:   []decide.View{view("memory@kea1", has(with43))},
+			desired: in(ip(50), options(raw43), accepted(with43)),
+			want:    fine,
+		},
+	})
+}

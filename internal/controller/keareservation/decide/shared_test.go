@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+)
+
+// TestSharedStore: what several servers share is written once, through the first that can be reached.
+func TestSharedStore(t *testing.T) {
+	t.Parallel()
+	shared := func(server string, change ...func(*decide.View)) decide.View {
+		v := view("database@"+server, change...)
+		v.Store.Server = ""
+		return v
+	}
+	unavailable := func(v *decide.View) { v.Unavailable = true }
+	otherID := func(v *decide.View) { v.Subnet.ID++ }
+	stale := host(ip(51), ownedBy(me))
+	for name, tc := range map[string]struct {
+		reason string
+		views  []decide.View
+		state  decide.State
+		steps  []string
+	}{
+		"Missing":     {"A reservation is added once.", []decide.View{shared("kea1"), shared("kea2")}, decide.Pending, []string{"add shared database through kea1"}},
+		"Unavailable": {"Through another server if the first is unavailable.", []decide.View{shared("kea1", unavailable), shared("kea2")}, decide.Pending, []string{"add shared database through kea2"}},
+		"Copies": {
+			"Each server has a memory of its own.",
+			[]decide.View{
+				shared("kea1"), view("memory@kea1", notPrimary, has(stale)), shared("kea2"), view("memory@kea2", notPrimary, has(stale)),
+			},
+			decide.Pending, []string{"add shared database through kea1", "remove memory@kea1 through kea1", "remove memory@kea2 through kea2"},
+		},
+		"OtherID": {
+			"It is under one subnet-id alone.",
+			[]decide.View{shared("kea1", has(host(ip(50), ownedBy(me)))), shared("kea2", otherID)}, decide.IgnoredByKea, nil,
+		},
+		"OtherIDMissing": {
+			"Also when it is added.", []decide.View{shared("kea1"), shared("kea2", otherID)}, decide.Pending, []string{"add shared database through kea1"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := decide.Decide(tc.views, in(ip(50)), me)
+			var steps []string
+			for _, s := range p.Steps {
+				steps = append(steps, fmt.Sprintf("%s %s through %s", s.Action, s.Store, s.Server))
+			}
+			if p.State != tc.state || !slices.Equal(steps, tc.steps) {
+				t.Errorf("%s\nDecide(...): %s %q %q, want %s %q", tc.reason, p.State, p.Message, steps, tc.state, tc.steps)
+			}
+			servers := 0
+			for _, v := range tc.views {
+				if v.Primary {
+					servers++
+				}
+			}
+			if len(p.Servers) != servers {
+				t.Errorf("%s\nDecide(...): %+v, want %d servers", tc.reason, p.Servers, servers)
+			}
+		})
+	}
+}

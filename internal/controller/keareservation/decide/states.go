@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+// State is the state of a reservation, on all servers or on one.
+type State string
+
+// States of a reservation.
+const (
+	// Reserved means that Kea has the desired reservation and honors it.
+	Reserved State = "Reserved"
+	// Unknown means that the server cannot be queried at the moment.
+	Unknown State = "Unknown"
+	// Pending means that the plan has steps that lead to Reserved.
+	Pending State = "Pending"
+	// AwaitingLease means that the spec has no address and the device has no lease yet.
+	AwaitingLease State = "AwaitingLease"
+	// NoLeaseToPin is AwaitingLease for a device that cannot get a lease which shows its identifier.
+	NoLeaseToPin State = "NoLeaseToPin"
+	// OtherReservation means that another reservation matches the device, and that the desired one must
+	// not or cannot replace it.
+	OtherReservation State = "OtherReservation"
+	// WouldLoseAddress means that the reservation would take the device's address away.
+	WouldLoseAddress State = "WouldLoseAddress"
+	// NoFreeAddress means that the allocation selects no free address.
+	NoFreeAddress State = "NoFreeAddress"
+	// AwaitingServer means that an allocation waits for a server that may have given addresses away.
+	AwaitingServer State = "AwaitingServer"
+	// IgnoredByKea means that Kea has the reservation, but all or part of it has no effect.
+	IgnoredByKea State = "IgnoredByKea"
+	// HookMissing means that Kea lacks a hook library that the reservation needs.
+	HookMissing State = "HookMissing"
+	// SubnetNotFound means that no server has the subnet.
+	SubnetNotFound State = "SubnetNotFound"
+	// AddressNotInSubnet means that the address is not a host address of the subnet.
+	AddressNotInSubnet State = "AddressNotInSubnet"
+	// AddressConflict means that the address is reserved for another host.
+	AddressConflict State = "AddressConflict"
+	// OpaqueOption means that an update would erase an option whose content Kea does not return.
+	OpaqueOption State = "OpaqueOption"
+	// Refused means that Kea did not accept the change when it was last sent.
+	Refused State = "Refused"
+	// InvalidOption means that Kea would accept an option, but send it to the device empty or cut.
+	InvalidOption State = "InvalidOption"
+	// OwnedByAnother means that the reservation is marked as owned by another resource.
+	OwnedByAnother State = "OwnedByAnother"
+	// OwnedBySibling is OwnedByAnother for an owner in the same namespace. This resource inherits
+	// the reservation when that owner is deleted.
+	OwnedBySibling State = "OwnedBySibling"
+	// HeldForAnother is OwnedByAnother for the held reservation of a deleted resource.
+	HeldForAnother State = "HeldForAnother"
+	// KeptByAnother is OwnedByAnother for a resource that may not take over the reservation.
+	KeptByAnother State = "KeptByAnother"
+	// NotAllowed means that the resource may not use the subnet.
+	NotAllowed State = "NotAllowed"
+	// AdoptionNotAllowed means that a reservation already exists and the resource may not adopt
+	// existing reservations.
+	AdoptionNotAllowed State = "AdoptionNotAllowed"
+	// MayServeDHCPv6 means that an update of an unmarked reservation in a database could erase its
+	// DHCPv6 data.
+	MayServeDHCPv6 State = "MayServeDHCPv6"
+	// MayServeDHCPv4 is MayServeDHCPv6 for a DHCPv6 reservation.
+	MayServeDHCPv4 State = "MayServeDHCPv4"
+	// OwnedByOtherKind is OwnedByAnother for a database row that serves both daemons and belongs to a
+	// resource of the other family.
+	OwnedByOtherKind State = "OwnedByOtherKind"
+	// AddressDiffers means that Kea has an unmarked reservation with a different address.
+	AddressDiffers State = "AddressDiffers"
+)
+
+// LacksLease reports whether the reservation is made as soon as the device has a lease.
+func (s State) LacksLease() bool { return s == AwaitingLease || s == NoLeaseToPin }
+
+// Info is the meaning of a State outside this package.
+type Info struct {
+	// Blocked means that the reservation cannot be written until something changes.
+	Blocked bool
+	// UpToDate means that Kea has the desired reservation.
+	UpToDate bool
+	// Foreign means that the device's reservation in Kea does not belong to the resource.
+	Foreign bool
+	// Reason is the reason of the Ready condition (apis/v1alpha1), which is True only for Reserved.
+	// It is empty if the state alone does not determine the condition.
+	Reason string
+	// Remedy is appended to the message. It is empty if the message already contains a remedy. The
+	// function Remedy adapts it to DHCPv6.
+	Remedy string
+	// Server is the ServerState (apis/v1alpha1). It is empty if the ServerState depends on whether
+	// the server has a reservation of the device.
+	Server string
+}
+
+// States of a reservation on a server that several states share.
+const (
+	serverReserved = string(Reserved)
+	serverBlocked  = "Blocked"
+)
+
+// Reasons that several states share.
+const (
+	reasonOwned      = "OwnedByAnother"
+	reasonNotAllowed = "NotAllowed"
+)
+
+// accessRemedy is the remedy for missing rights.
+const accessRemedy = "ask the administrator of the provider configuration to allow this in spec.access"
+
+// dhcpv6Remedy is the remedy for a row that may also contain DHCPv6 data.
+const dhcpv6Remedy = "set hosts.dhcp4Only in the provider configuration if only kea-dhcp4 uses the database, or set the annotation kea.crossplane.io/adopt: \"true\" to replace the row"
+
+// dhcpv4Remedy is the remedy for a row that may also contain DHCPv4 data.
+const dhcpv4Remedy = "if the row's dhcp4_subnet_id is not set, set the annotation kea.crossplane.io/adopt: \"true\" to replace the row; otherwise first " + splitRow
+
+const splitRow = "split the row in the table hosts into one row for each daemon"
+
+var states = map[State]Info{
+	Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
+	Unknown:  {Server: "Unknown"},
+	Pending:  {},
+	AwaitingLease: {
+		Blocked: true, Reason: "AwaitingLease",
+		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress or spec.forProvider.allocate",
+	},
+	NoLeaseToPin:     {Blocked: true, Reason: string(NoLeaseToPin)},
+	OtherReservation: {Blocked: true, Reason: string(OtherReservation), Server: serverBlocked},
+	WouldLoseAddress: {Blocked: true, Reason: string(WouldLoseAddress), Server: serverBlocked},
+	NoFreeAddress:    {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
+	AwaitingServer: {
+		Blocked: true, Reason: string(AwaitingServer), Server: serverBlocked,
+		Remedy: "the address is allocated when the server returns or its partner reaches partner-down; to reserve an address now, set spec.forProvider.ipAddress",
+	},
+	IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
+	HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},
+	SubnetNotFound: {
+		Blocked: true, Reason: "SubnetNotFound", Server: serverBlocked,
+		Remedy: "add the subnet to Kea, update spec.forProvider.subnet if the network's prefix has changed, or create a KeaReservation in an existing subnet",
+	},
+	AddressNotInSubnet: {
+		Blocked: true, Reason: "AddressNotInSubnet", Server: serverBlocked,
+		Remedy: "set spec.forProvider.ipAddress to a host address of the subnet",
+	},
+	AddressConflict: {Blocked: true, Reason: "AddressConflict", Server: serverBlocked},
+	OpaqueOption:    {Blocked: true, Reason: "OpaqueOption", Server: serverBlocked},
+	InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
+	Refused: {
+		Blocked: true, Reason: string(Refused), Server: serverBlocked,
+		Remedy: "correct spec.forProvider or Kea's configuration; the provider retries when the spec changes or the provider restarts",
+	},
+	OwnedByAnother: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead",
+	},
+	OwnedBySibling: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "to replace that KeaReservation, delete it; this resource then inherits the reservation and its address",
+	},
+	HeldForAnother: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "wait until then; to take over the reservation and its address now, set the annotation kea.crossplane.io/adopt: \"true\" on this resource",
+	},
+	KeptByAnother: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: accessRemedy + "; deleting the other resource releases the address",
+	},
+	NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},
+	AdoptionNotAllowed: {
+		Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked,
+		Remedy: "remove that reservation from Kea, or " + accessRemedy,
+	},
+	MayServeDHCPv6: {
+		Blocked: true, Reason: string(MayServeDHCPv6), Server: serverBlocked,
+		Remedy: "an update would erase any DHCPv6 data in the same database row: " + dhcpv6Remedy,
+	},
+	MayServeDHCPv4: {
+		Blocked: true, Reason: string(MayServeDHCPv4), Server: serverBlocked,
+		Remedy: "an update would erase any DHCPv4 data in the same database row: " + dhcpv4Remedy,
+	},
+	OwnedByOtherKind: {
+		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+		Remedy: "its row in the hosts-database serves both kea-dhcp4 and kea-dhcp6: " + splitRow + ", and keep the user_context only in the owner's row",
+	},
+	AddressDiffers: {
+		Blocked: true, Reason: "AddressDiffers", Server: serverBlocked,
+		Remedy: "set spec.forProvider.ipAddress to the address in Kea, or set the annotation kea.crossplane.io/adopt: \"true\" to change the address in Kea",
+	},
+}
+
+// InfoOf returns the meaning of a state; the zero Info for one that does not exist.
+func InfoOf(s State) Info { return states[s] }
+
+// Blocks reports whether a reason of the Ready condition belongs to a blocked state.
+func Blocks(reason string) bool {
+	for _, info := range states {
+		if info.Blocked && info.Reason == reason {
+			return true
+		}
+	}
+	return false
+}
+
+// States returns all states, for tests of the tables that must cover them.
+func States() []State {
+	out := make([]State, 0, len(states))
+	for s := range states {
+		out = append(out, s)
+	}
+	return out
+}

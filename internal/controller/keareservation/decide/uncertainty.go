@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// uncertaintyWarnings reports that the device's address depends on a choice that Kea does not reveal.
+func uncertaintyWarnings(s *situation) (out []Warning) {
+	for _, server := range s.servers {
+		if s.ignored(server) != "" {
+			continue
+		}
+		for _, f := range server.forecasts(s.desired.Device) {
+			why := cmp.Or(s.skippedBySibling(f), s.secondLease(server, f))
+			if w := (Warning{"MayBeIgnored", why}); why != "" && !slices.Contains(out, w) {
+				out = append(out, w)
+			}
+		}
+	}
+	return out
+}
+
+// skippedBySibling explains that Kea does not look up the reservation if it selects the subnet that a
+// forecast assumes, or returns "".
+func (s *situation) skippedBySibling(f forecast) string {
+	selected := f.site.Subnets[0]
+	if selected.ID == f.subnet.ID || !f.site.SkipsSubnetHosts() {
+		return ""
+	}
+	name := "another subnet"
+	if _, allowed := s.desired.Grant.Allows(selected.Prefix); allowed {
+		name = selected.Prefix.String()
+	}
+	return fmt.Sprintf("Kea may ignore the reservation if the device's relay or interface selects %s of the shared network: "+
+		"set reservations-in-subnet to true for that subnet in Kea's configuration", name)
+}
+
+// secondLease explains that Kea may continue another lease of the client in the same subnet, and then
+// treats the lease of the reserved address as another client's. It returns "" otherwise.
+func (s *situation) secondLease(server serverViews, f forecast) string {
+	if len(f.site.Leases) < 2 || server.inForce() == nil || !s.address.Is4() || f.site.Subnets[0].ID != f.subnet.ID {
+		return ""
+	}
+	f = f.unobstructed()
+	for _, l := range f.site.Leases {
+		if l.SubnetID == f.subnet.ID && l.IPAddress != s.address && !f.gets(s.addresses) && f.withoutLease(l.IPAddress).gets(s.addresses) {
+			return fmt.Sprintf("Kea also stores a lease of %s for the device, and may therefore withhold %s until its current lease ends: "+
+				"send lease4-del for %[1]s to every server", l.IPAddress, s.address)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
+)
+
+// View is the part of one store's last known content that concerns a desired reservation, as seen
+// by one server. The fields that describe the server (subnets, leases, configuration) are the same
+// in all Views of that server.
+type View struct {
+	Server string
+	// Store identifies the store. Servers that share a hosts-database have the same Store.
+	Store kea.Store
+	// Primary reports whether the provider writes the server's reservations to this store. Each
+	// server has one primary store; its other store may contain copies.
+	Primary bool
+	// Unavailable means that the server is unreachable and the view shows its last known state.
+	// Such a view gets no steps and blocks nothing.
+	Unavailable bool
+
+	// MayServeDHCPv6 means that the daemon of the other family may use the same hosts. Each daemon
+	// returns only its own part of a host, but replaces or removes the whole row.
+	MayServeDHCPv6 bool
+
+	// Subnet is the subnet that the desired reservation names, if SubnetFound.
+	Subnet      kea.Subnet
+	SubnetFound bool
+	// SubnetsKnown is false where the server cannot list its Subnets (hook library missing).
+	SubnetsKnown bool
+	Subnets      []kea.Subnet
+
+	// Policy contains the subnet's settings, including inherited values. Identifiers are Kea's
+	// host-reservation-identifiers. Both are nil if unknown.
+	Policy      *kea.SubnetPolicy
+	Identifiers []string
+	// OptionDefinitions are the entries of option-def; nil if they are unknown.
+	OptionDefinitions []kea.OptionDefinition
+	// Configuration is the server's whole configuration; nil if it is unknown.
+	Configuration *kea.Configuration
+	// Machine contains all that Kea consults for the device. It is nil if the subnet's configuration is
+	// unknown, and in a view that is not Primary.
+	Machine *selection.Machine
+
+	// Host is the device's reservation in the subnet, or nil. Unreadable means that Kea can no
+	// longer read the reservation; Host is then its last known content.
+	Host       *kea.Reservation
+	Unreadable bool
+	// Former is the resource's reservation under the network's previous subnet-id, or nil.
+	Former *kea.Reservation
+	// ForeignTombstone means that another resource's reservation of the device has disappeared from
+	// Kea and may be about to be restored.
+	ForeignTombstone bool
+	// Tombstone is the last known content of a reservation that disappeared without the provider
+	// deleting it. It is nil if Host is set or if another resource owned the reservation.
+	Tombstone *kea.Reservation
+	// NormalizedForm records the last write and its result if Kea normalized a value; nil
+	// otherwise.
+	NormalizedForm *NormalizedForm
+	// Refusal is a change that Kea did not accept.
+	Refusal *Refusal
+
+	// Holders are the other hosts that have an address which the desired reservation might use.
+	Holders []kea.Reservation
+
+	// Leases are the device's active leases in the subnet, the newest first.
+	Leases      []kea.Lease
+	LeasesKnown bool
+	// Anonymous means that the subnet's leases do not show the device's kind of identifier.
+	Anonymous bool
+	// Occupants are the declined leases, and the active leases of other devices, of the addresses
+	// which the desired reservation might use.
+	Occupants []kea.Lease
+	// Unattributed are the active DHCPv6 leases of those addresses that do not show the device's kind
+	// of identifier, and may therefore belong to the device.
+	Unattributed []kea.Lease
+}
+
+// NormalizedForm records that Kea returned Got after Want was written, because Kea normalizes some
+// values.
+type NormalizedForm struct {
+	Want, Got kea.Reservation
+}
+
+// Refusal records that Kea did not accept Want, and why.
+type Refusal struct {
+	Want    kea.Reservation
+	Message string
+	// UntilRestart means that a restart or reload of Kea may remove the cause.
+	UntilRestart bool
+	// Restored are the last good reservations that Kea also refused when the provider tried to
+	// restore them.
+	Restored []kea.Reservation
+}
+
+// covers reports whether Kea did not accept a reservation.
+func (r *Refusal) covers(want kea.Reservation) bool {
+	isWant := func(refused kea.Reservation) bool { return len(differences(refused, want)) == 0 }
+	return r != nil && (isWant(r.Want) || slices.ContainsFunc(r.Restored, isWant))
+}
+
+// hides reports whether this store takes precedence over the primary store. Kea searches its memory
+// first (contract test Targets).
+func (v *View) hides() bool { return !v.Primary && v.Store.Place == kea.TargetMemory }
+
+// serverViews are the views of one server that has the subnet.
+type serverViews struct {
+	primary *View
+	// copy is the other store; nil if the server has one store.
+	copy *View
+}
+
+// firstWith returns the index of the first server whose primary store is store, or -1.
+func firstWith(servers []serverViews, store kea.Store) int {
+	return slices.IndexFunc(servers, func(s serverViews) bool { return s.primary.Store == store })
+}
+
+// byServer returns the views of each server that has the subnet, in their order.
+func byServer(views []View) []serverViews {
+	var out []serverViews
+	for i := range views {
+		if v := &views[i]; v.Primary && v.SubnetFound {
+			out = append(out, serverViews{primary: v})
+		}
+	}
+	for i := range out {
+		for j := range views {
+			if v := &views[j]; !v.Primary && v.Server == out[i].primary.Server {
+				out[i].copy = v
+			}
+		}
+	}
+	return out
+}
+
+// hosts returns the device's reservations on the server, the primary store's first.
+func (s serverViews) hosts() []*kea.Reservation {
+	var out []*kea.Reservation
+	if s.primary.Host != nil {
+		out = append(out, s.primary.Host)
+	}
+	if s.copy != nil && s.copy.Host != nil {
+		out = append(out, s.copy.Host)
+	}
+	return out
+}
+
+// hidingCopy returns the device's reservation in a store that Kea looks in before the primary one;
+// nil if there is none.
+func (s serverViews) hidingCopy() *kea.Reservation {
+	if s.copy == nil || !s.copy.hides() {
+		return nil
+	}
+	return s.copy.Host
+}
+
+// inForce returns the reservation that Kea uses; nil if there is none.
+func (s serverViews) inForce() *kea.Reservation {
+	if s.copy == nil || s.copy.Host == nil {
+		return s.primary.Host
+	}
+	if s.primary.Host == nil || (s.copy.hides() && s.copy.Host.IPAddress.IsValid()) {
+		return s.copy.Host
+	}
+	return s.primary.Host
+}
+
+// holder returns a host, other than the device, that has the address on the server.
+func (s serverViews) holder(a netip.Addr) *kea.Reservation {
+	if h := s.primary.holder(a); h != nil || s.copy == nil {
+		return h
+	}
+	return s.copy.holder(a)
+}
+
+// isTaken reports whether another host has any of the addresses on the server.
+func (s serverViews) isTaken(addresses ...netip.Addr) bool {
+	return slices.ContainsFunc(addresses, func(a netip.Addr) bool { return s.holder(a) != nil })
+}
+
+func (v *View) holder(a netip.Addr) *kea.Reservation {
+	for i := range v.Holders {
+		if v.Holders[i].HasAddress(a) {
+			return &v.Holders[i]
+		}
+	}
+	return nil
+}
+
+// split separates the views of reachable servers from those of unreachable servers.
+func split(views []View) (available, unavailable []View) {
+	if !slices.ContainsFunc(views, func(v View) bool { return v.Unavailable }) {
+		return views, nil
+	}
+	for _, v := range views {
+		if v.Unavailable {
+			unavailable = append(unavailable, v)
+		} else {
+			available = append(available, v)
+		}
+	}
+	return available, unavailable
+}
+
+// Addresses returns the addresses to reserve. In order of precedence, these are the desired
+// addresses, the addresses of the device's current or former reservation, those of a reservation that
+// it hides, the address of its newest active lease, or the offered address. It returns nil if there is
+// none. Reachable servers take precedence over unreachable ones.
+func Addresses(views []View, desired Desired) []netip.Addr {
+	if promised := promisedAddresses(views, desired); promised != nil {
+		return promised
+	}
+	if lease := newestLease(views); lease != nil {
+		return []netip.Addr{lease.IPAddress}
+	}
+	return listOf(desired.Offer.Address, nil)
+}
+
+// Address returns the first of Addresses, or the zero Addr.
+func Address(views []View, desired Desired) netip.Addr {
+	first, _ := firstAndRest(Addresses(views, desired))
+	return first
+}
+
+// AddressComesFromLease reports whether only a lease determines the address to reserve.
+func AddressComesFromLease(views []View, desired Desired) bool {
+	return !promisedAddress(views, desired).IsValid() && newestLease(views) != nil
+}
+
+// NeedsLease reports whether the reservation has to wait for a lease, and a reachable server with
+// the subnet can list its leases.
+func NeedsLease(views []View, desired Desired) bool {
+	available, _ := split(views)
+	for _, s := range byServer(available) {
+		if s.primary.LeasesKnown && !s.primary.Anonymous {
+			return desired.Allocation == nil && !Address(views, desired).IsValid()
+		}
+	}
+	return false
+}
+
+// promisedBy returns the addresses of the present or former reservation of the device; nil if there
+// is none.
+func (desired Desired) promisedBy(views []View) []netip.Addr {
+	desired.SetAddresses(nil)
+	return promisedAddresses(views, desired)
+}
+
+// promisedAddress returns the first of promisedAddresses, or the zero Addr.
+func promisedAddress(views []View, desired Desired) netip.Addr {
+	first, _ := firstAndRest(promisedAddresses(views, desired))
+	return first
+}
+
+func promisedAddresses(views []View, desired Desired) []netip.Addr {
+	if desired.Address.IsValid() {
+		return desired.Addresses()
+	}
+	available, unavailable := split(views)
+	servers := append(byServer(available), byServer(unavailable)...)
+	for _, s := range servers {
+		if r := s.inForce(); r != nil && r.IPAddress.IsValid() {
+			return r.Addresses()
+		}
+	}
+	for _, s := range servers {
+		if r := s.primary.Former; r != nil && r.IPAddress.IsValid() {
+			return r.Addresses()
+		}
+		if r := s.primary.Tombstone; r != nil && r.IPAddress.IsValid() {
+			return r.Addresses()
+		}
+	}
+	if r := cmp.Or(desired.Accepted, desired.LastObserved); r != nil && r.IPAddress.IsValid() {
+		return r.Addresses()
+	}
+	return addressesOfOther(servers, desired.Device)
+}
+
+// newestLease returns the newest active lease of the device in the subnet, over all servers; nil if
+// there is none.
+func newestLease(views []View) *kea.Lease {
+	var newest *kea.Lease
+	for _, v := range views {
+		if len(v.Leases) > 0 && (newest == nil || v.Leases[0].CLTT.After(newest.CLTT)) {
+			newest = &v.Leases[0]
+		}
+	}
+	return newest
+}

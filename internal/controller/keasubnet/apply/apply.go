@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// BlockedError reports that the state of Kea does not allow the spec to be applied.
+type BlockedError struct {
+	State   decide.State
+	Message string
+}
+
+// Error returns the message.
+func (e *BlockedError) Error() string { return e.Message }
+
+// executor applies a desired subnet to a set of servers.
+type executor struct {
+	set     *servers.Set
+	desired decide.Desired
+	// owner is the resource's ownership marker.
+	owner ownership.Owner
+	// changes are announced at the end, when all servers have the subnet.
+	changes mirror.Changes
+}
+
+func newExecutor(set *servers.Set, desired decide.Desired) *executor {
+	return &executor{set: set, desired: desired, owner: ownership.Owner{Cluster: set.Cluster, Resource: desired.Resource}}
+}
+
+// topic enqueues the resources that manage the subnet.
+func (e *executor) topic() mirror.Topic { return mirror.ConfigTopic(e.desired.Prefix) }
+
+// plan reads the servers and decides. fresh is passed to views.
+func (e *executor) plan(ctx context.Context, fresh bool) ([]decide.View, decide.Plan, error) {
+	views, err := e.views(ctx, fresh)
+	if err != nil {
+		return nil, decide.Plan{}, err
+	}
+	for _, v := range views {
+		if v.Config != nil {
+			e.set.Mirror.PutSubnetOwner(v.Server, *v.Config)
+		}
+	}
+	e.desired.Refusals = e.refusals()
+	return views, decide.Decide(views, e.desired, e.owner), nil
+}
+
+// Observe returns the state of a desired subnet. It returns an error if no server is available.
+func Observe(ctx context.Context, set *servers.Set, desired decide.Desired) (decide.Plan, error) {
+	e := newExecutor(set, desired)
+	views, p, err := e.plan(ctx, false)
+	if err == nil {
+		e.keep(views, p)
+	}
+	return p, err
+}
+
+// attempts is the number of plans that one call of Ensure executes: the spec and its two fallbacks.
+const attempts = 3
+
+// Ensure writes the subnet to all available servers, one after the other. If a server refuses it,
+// the servers before it are reverted. If the spec is blocked, Ensure only restores the last observed
+// subnet on servers that lost it, and returns a *BlockedError. Even after an error, adopted reports
+// whether the resource took over an existing subnet.
+func Ensure(ctx context.Context, set *servers.Set, desired decide.Desired) (adopted bool, err error) {
+	e := newExecutor(set, desired)
+	if run := dryrun.From(ctx); run != nil {
+		return e.simulate(ctx, run)
+	}
+	defer func() { e.notify() }()
+	err = changeSubnets(set, func() (err error) {
+		for range attempts {
+			if adopted, err = e.ensure(ctx); !isInvalid(err) {
+				break
+			}
+		}
+		return err
+	})
+	return adopted, err
+}
+
+// ensure makes one plan and executes it.
+func (e *executor) ensure(ctx context.Context) (adopted bool, _ error) {
+	_, p, err := e.plan(ctx, true)
+	if err != nil {
+		return false, err
+	}
+	op := e.operation(p.Steps)
+	changed, reverted, err := e.execute(ctx, p.Steps)
+	e.logChange(op, changed)
+	e.logChange(servers.OperationRollBack, reverted)
+	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
+	if adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err)); adopted {
+		// The previous owner must report the takeover, or finish its deletion.
+		e.changes.Merge(mirror.Changes{Topics: map[mirror.Topic]string{e.topic(): e.desired.Cause()}})
+	}
+	if err == nil {
+		err = blocked(p)
+	}
+	return adopted, err
+}
+
+// blocked returns why a plan does not apply the spec, or nil if it does.
+func blocked(p decide.Plan) error {
+	if p.State == decide.Served || p.State == decide.Pending {
+		return nil
+	}
+	return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
+}
+
+// notify announces the changes. Reservations that wait for the subnet are enqueued only now, when
+// all servers have it.
+func (e *executor) notify() {
+	if all := e.set.All(); len(all) > 0 {
+		all[0].Notify(e.changes)
+	}
+}
+
+// execute runs the steps in order. It returns the server of each step that succeeded, and of each
+// of those steps that was reverted.
+func (e *executor) execute(ctx context.Context, steps []decide.Step) (changed, reverted []string, _ error) {
+	for i, step := range steps {
+		s := e.server(step.Server)
+		if s == nil {
+			continue // The server has just been removed from the provider configuration.
+		}
+		if kept, ok := keptSubnet(s, step.Want.ID); ok && step.Old != nil && decide.Same(*step.Old, kept.Config) {
+			steps[i].Old = &kept.Config // A revert needs the content of opaque options.
+		}
+		cause := e.take(ctx, s, step)
+		if cause == nil {
+			changed = append(changed, s.Name)
+			continue
+		}
+		err := fmt.Errorf("cannot write the subnet to server %s: %w", s.Name, cause)
+		if servers.IsUnavailable(err) {
+			s.EnqueueOnReturn(e.topic())
+			return changed, reverted, err
+		}
+		attempted := steps[:i+1]
+		if isInvalid(cause) {
+			e.set.Mirror.AddSubnetRefusal(s.Name, e.desired.Prefix, mirror.SubnetRefusal{Want: step.Want, Message: cause.Error()})
+			attempted = steps[:i]
+		}
+		for j, done := range slices.Backward(attempted) {
+			if s := e.server(done.Server); s != nil {
+				undoErr := e.undo(context.WithoutCancel(ctx), s, done)
+				if undoErr == nil && j < i {
+					reverted = append(reverted, s.Name)
+				}
+				err = errors.Join(err, undoErr)
+			}
+		}
+		return changed, reverted, err
+	}
+	return changed, nil, nil
+}
+
+func (e *executor) server(name string) *servers.Server {
+	for _, s := range e.set.All() {
+		if s.Name == name {
+			return s
+		}
+	}
+	return nil
+}
+
+// take executes one step.
+func (e *executor) take(ctx context.Context, s *servers.Server, step decide.Step) (err error) {
+	opens := (step.Old == nil || decide.IsClosed(*step.Old)) && !decide.IsClosed(step.Want)
+	if opens && e.desired.Last.ID != 0 {
+		err = restoreWithLeases(ctx, s, []managedSubnet{{step.Want, step.To}}, func(subnets []managedSubnet) error {
+			return e.writeStep(ctx, s, step, subnets[0].Config)
+		})
+	} else {
+		err = e.writeStep(ctx, s, step, step.Want)
+	}
+	if err == nil {
+		e.record(s, step.Want, step.To)
+	}
+	return err
+}
+
+// writeStep writes a form of the step's subnet, and moves the subnet to the step's shared network.
+func (e *executor) writeStep(ctx context.Context, s *servers.Server, step decide.Step, config kea.SubnetConfig) error {
+	if err := e.write(ctx, s, step.Old != nil, config); err != nil {
+		return err
+	}
+	if step.From != step.To && step.From != "" {
+		if err := s.Client().RemoveFromSharedNetwork(ctx, step.From, step.Want.ID); err != nil && !errors.Is(err, kea.ErrNotFound) {
+			return fmt.Errorf("cannot remove the subnet from shared network %s: %w", step.From, err)
+		}
+	}
+	if step.From != step.To && step.To != "" {
+		if err := s.Client().AddToSharedNetwork(ctx, step.To, step.Want.ID); err != nil {
+			return fmt.Errorf("cannot add the subnet to shared network %s: %w", step.To, err)
+		}
+	}
+	return nil
+}
+
+// write adds or replaces a subnet. While its lease database is unavailable, Kea executes the
+// command but reports a failure, so write reads the subnet back after an error.
+func (e *executor) write(ctx context.Context, s *servers.Server, replaces bool, want kea.SubnetConfig) error {
+	write := s.Client().AddSubnet
+	if replaces {
+		write = s.Client().UpdateSubnet
+	}
+	err := write(ctx, want)
+	if err == nil {
+		return nil
+	}
+	has, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), want.ID)
+	switch {
+	case rerr == nil && decide.Same(has, want):
+		return nil
+	case rerr == nil && !replaces && e.hasOwnMarker(has):
+		return e.write(ctx, s, true, want) // The server's loop has just restored the previous form.
+	}
+	return err
+}
+
+// record remembers that a server has a subnet.
+func (e *executor) record(s *servers.Server, has kea.SubnetConfig, network string) {
+	keepSubnet(s, managedSubnet{Config: has, SharedNetwork: network}, true)
+	e.set.Mirror.PutSubnetOwner(s.Name, has)
+	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, kea.Subnet{ID: has.ID, Prefix: has.Prefix.Masked(), SharedNetwork: network}, false, e.desired.Cause()))
+}
+
+// undo reverts a step, which may have failed halfway or before it changed anything.
+func (e *executor) undo(ctx context.Context, s *servers.Server, step decide.Step) error {
+	var err error
+	if step.Old == nil {
+		if has, rerr := s.Client().SubnetConfig(ctx, step.Want.ID); rerr == nil && !e.hasOwnMarker(has) {
+			return nil // Kea refused the addition because someone else had just added the subnet.
+		}
+		err = e.remove(ctx, s, kea.Subnet{ID: step.Want.ID, Prefix: step.Want.Prefix.Masked()})
+	} else if err = e.write(ctx, s, true, decide.Restorable(*step.Old, e.desired)); err == nil {
+		if step.From != step.To {
+			if step.To != "" {
+				_ = s.Client().RemoveFromSharedNetwork(ctx, step.To, step.Want.ID) // The subnet may not have joined yet.
+			}
+			if step.From != "" {
+				_ = s.Client().AddToSharedNetwork(ctx, step.From, step.Want.ID) // The subnet may not have left yet.
+			}
+		}
+		e.record(s, decide.Restorable(*step.Old, e.desired), step.From)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot revert server %s: %w", s.Name, err)
+	}
+	return nil
+}
+
+// remove deletes a subnet from a server.
+func (e *executor) remove(ctx context.Context, s *servers.Server, sub kea.Subnet) error {
+	forgetSubnet(s, sub.ID, true)
+	err := s.Client().DeleteSubnet(ctx, sub.ID)
+	if err != nil && !errors.Is(err, kea.ErrNotFound) {
+		if _, rerr := s.Client().SubnetConfig(servers.WithReadBack(ctx, err), sub.ID); !errors.Is(rerr, kea.ErrNotFound) {
+			return err
+		}
+	}
+	e.changes.Merge(e.set.Mirror.PutSubnet(s.Name, sub, true, e.desired.Cause()))
+	return nil
+}

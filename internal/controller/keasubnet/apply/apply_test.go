@@ -1,0 +1,532 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// TestMain makes sure that no goroutine outlives the tests.
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const (
+	interval = 30 * time.Second
+	add      = "subnet4-add"
+	update   = "subnet4-update"
+	remove   = "subnet4-del"
+
+	hotStandby, loadBalancing = "hot-standby", "load-balancing"
+)
+
+// id is that which follows from the prefix.
+var (
+	prefix = netip.MustParsePrefix("10.64.3.0/24")
+	id     = decide.IDOf(prefix)
+)
+
+// pair is two servers, and a resource that is reconciled as the controller does: when something changes that it depends on.
+type pair struct {
+	t *testing.T
+	// mode of high availability.
+	mode    string
+	keas    [2]*keatest.Server
+	set     *servers.Set
+	desired decide.Desired
+	// plan and err are of the last reconcile.
+	plan decide.Plan
+	err  error
+	// adopted is the result of the last Ensure.
+	adopted bool
+
+	mu      sync.Mutex // guards what follows
+	changes mirror.Changes
+	// written is the last subnet that each server was told, and writes counts the changes of subnets on both.
+	written [2]string
+	writes  int
+	// fault meets the change that is the faultAt-th, from 1.
+	fault   keatest.FaultKind
+	faultAt int
+	// before is called before a change of subnets is sent to the n-th server; nil for nothing.
+	before func(n int, command string)
+	// listed is called once, when the first server has listed its subnets and the answer is on its way; nil for nothing.
+	listed func()
+}
+
+// recorder passes commands on to the n-th server.
+type recorder struct {
+	*pair
+
+	n int
+}
+
+// RoundTrip implements http.RoundTripper.
+func (r recorder) RoundTrip(req *http.Request) (*http.Response, error) {
+	body, _ := req.GetBody()
+	raw, _ := io.ReadAll(body)
+	r.mu.Lock()
+	for _, command := range []string{add, update, remove} {
+		if !strings.Contains(string(raw), command) {
+			continue
+		}
+		if r.before != nil {
+			r.before(r.n, command)
+		}
+		r.written[r.n] = string(raw)
+		if r.writes++; r.writes == r.faultAt {
+			r.keas[r.n].Fail(keatest.Fault{Command: command, Kind: r.fault, Times: 1})
+		}
+	}
+	if r.listed != nil && r.n == 0 && strings.Contains(string(raw), "subnet4-list") {
+		defer r.listed()
+		r.listed = nil
+	}
+	r.mu.Unlock()
+	return r.keas[r.n].RoundTrip(req)
+}
+
+// newPair starts two servers in a mode of high availability, and the provider. The function that it returns ends that.
+func newPair(t *testing.T, mode string, change ...func(*servers.Config)) (p *pair, stop func()) {
+	t.Helper()
+	p = &pair{t: t, mode: mode, desired: decide.Desired{Prefix: prefix, Resource: "web/web"}}
+	config := servers.Config{Storage: servers.StorageAuto, Interval: interval, Cluster: "c1", Notify: func(c mirror.Changes) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.changes.Merge(c)
+	}}
+	config.Restorers = []servers.NewRestorer{apply.NewRestorer}
+	for i := range p.keas {
+		p.keas[i] = keatest.NewOffline(t, keatest.Options{})
+		client := p.keas[i].ClientConfig()
+		client.URL, client.Transport = fmt.Sprintf("http://kea%d:8000", i+1), recorder{p, i}
+		config.Servers = append(config.Servers, servers.ServerConfig{Name: fmt.Sprintf("kea%d", i+1), Kea: client})
+	}
+	for _, c := range change {
+		c(&config)
+	}
+	p.setState(p.mode)
+	var err error
+	if p.set, err = servers.New(config); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { p.set.Run(ctx) })
+	p.pass(0)
+	return p, func() { cancel(); running.Wait() }
+}
+
+// setState sets the state of high availability on both servers.
+func (p *pair) setState(state string) {
+	second := map[string]string{hotStandby: "standby", loadBalancing: "secondary"}[p.mode]
+	p.keas[0].SetHA(kea.HAStatus{Mode: p.mode, ServerName: "a", Role: "primary", State: state, PeerName: "b"})
+	p.keas[1].SetHA(kea.HAStatus{Mode: p.mode, ServerName: "b", Role: second, State: state, PeerName: "a"})
+}
+
+// pass lets time pass, and then reconciles the resource as long as something changes that it depends on.
+func (p *pair) pass(d time.Duration) {
+	p.t.Helper()
+	time.Sleep(d)
+	for range 10 {
+		synctest.Wait()
+		p.mu.Lock()
+		c := p.changes
+		p.changes = mirror.Changes{}
+		p.mu.Unlock()
+		concerned := slices.ContainsFunc([]mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}, func(t mirror.Topic) bool {
+			cause, changed := c.Topics[t]
+			return changed && cause != p.desired.Cause()
+		})
+		if !concerned || p.plan.State == "" {
+			return
+		}
+		p.reconcile()
+	}
+	p.t.Error("each reconcile calls for another one")
+}
+
+// reconcile does what the controller does.
+func (p *pair) reconcile() {
+	p.plan, p.err = apply.Observe(p.t.Context(), p.set, p.desired)
+	if p.err != nil || p.plan.State != decide.Pending && !decide.InfoOf(p.plan.State).Retried {
+		return
+	}
+	p.adopted, p.err = apply.Ensure(p.t.Context(), p.set, p.desired)
+	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
+		p.plan = after
+	}
+}
+
+// has names what each server has of the subnet: its boot file, "closed" if it serves nobody, "none" without the subnet.
+func (p *pair) has() string {
+	p.t.Helper()
+	var out []string
+	for _, k := range p.keas {
+		k.ClearFaults()
+		at, err := kea.NewClient(k.ClientConfig())
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		s, err := at.SubnetConfig(p.t.Context(), id)
+		switch {
+		case errors.Is(err, kea.ErrNotFound):
+			out = append(out, "none")
+		case err != nil:
+			p.t.Fatal(err)
+		case len(s.ClientClasses) > 0:
+			out = append(out, "closed")
+		default:
+			out = append(out, s.BootFileName)
+		}
+		at.Close()
+	}
+	return strings.Join(out, " ")
+}
+
+// boots gives the desired subnet a boot file, and a vendor option that Kea does not return.
+func (p *pair) boots(file string) {
+	p.desired.Want = kea.SubnetConfig{BootFileName: file, OptionData: []kea.OptionData{{Code: 43, CSVFormat: new(false), Data: "0104AABBCC" + fmt.Sprintf("%02X", file[0])}}}
+	p.desired.Manages = []string{"boot-file-name"}
+}
+
+// TestServerFails: a server fails while the subnet is written to it. That is the primary, which comes last. Either both servers
+// have what is new, or none: a primary that alone has a subnet makes both give up high availability.
+func TestServerFails(t *testing.T) {
+	cases := map[string]struct {
+		reason string
+		fault  keatest.Fault
+		// added and updated are what the primary and the standby have after the fault met the command.
+		added, updated string
+		fails          bool
+	}{
+		"Refuses":       {"The standby is put back.", keatest.Fault{Kind: keatest.Reject}, "none none", "a a", true},
+		"RefusesDone":   {"Kea does what it refuses while its lease database is unavailable.", keatest.Fault{Kind: keatest.RejectDone}, "a a", "b b", false},
+		"AnswerLost":    {"Kea is asked what it has.", keatest.Fault{Kind: keatest.LoseAnswer, Times: 1}, "a a", "b b", false},
+		"ConnectionEnd": {"The standby alone serves nobody, so that nothing is lost until the primary is back.", keatest.Fault{Kind: keatest.Refuse}, "none a", "a b", true},
+	}
+	for name, tc := range cases {
+		for command, want := range map[string]string{add: tc.added, update: tc.updated} {
+			t.Run(name+"/"+command, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					p, stop := newPair(t, hotStandby)
+					defer stop()
+					p.boots("a")
+					if command == update {
+						p.reconcile()
+						p.boots("b")
+					}
+					tc.fault.Command = command
+					p.keas[0].Fail(tc.fault)
+					p.reconcile()
+					if got := p.has(); got != want || (p.err != nil) != tc.fails {
+						t.Errorf("%s\nthe servers have %q, want %q; %v", tc.reason, got, want, p.err)
+					}
+				})
+			})
+		}
+	}
+}
+
+// TestEveryFault: any change of the subnet on any server meets any fault. No server serves a subnet that its partner lacks at the
+// end, but a standby, which serves nobody. When the provider tries again, both are as wanted.
+func TestEveryFault(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the test is slow with the race detector, so it runs only without -short")
+	}
+	bad := map[string][]string{hotStandby: {"a none", "b none"}, loadBalancing: {"a none", "none a", "b none", "none b"}}
+	steps := map[string]struct {
+		do   func(*pair)
+		want string
+	}{
+		add:    {func(p *pair) { p.reconcile() }, "a a"},
+		update: {func(p *pair) { p.boots("b"); p.reconcile() }, "b b"},
+		remove: {func(p *pair) { p.err = apply.Release(p.t.Context(), p.set, p.desired, false) }, "none none"},
+	}
+	for mode, bad := range bad {
+		for name, step := range steps {
+			for _, kind := range []keatest.FaultKind{keatest.Refuse, keatest.Hang, keatest.LoseAnswer, keatest.Reject, keatest.RejectDone} {
+				t.Run(fmt.Sprintf("%s/%s/%s", mode, name, kind), func(t *testing.T) {
+					for at, met := 1, true; met; at++ {
+						synctest.Test(t, func(t *testing.T) {
+							p, stop := newPair(t, mode)
+							defer stop()
+							p.boots("a")
+							if name != add {
+								p.reconcile()
+							}
+							p.writes, p.fault, p.faultAt = 0, kind, at
+							step.do(p)
+							met = p.writes >= at
+							if got := p.has(); slices.Contains(bad, got) {
+								t.Errorf("after fault %d the servers have %q: %v", at, got, p.err)
+							}
+							p.pass(2 * interval)
+							step.do(p)
+							if got := p.has(); got != step.want || p.err != nil {
+								t.Errorf("at last, after fault %d, the servers have %q, want %q: %v", at, got, step.want, p.err)
+							}
+						})
+					}
+				})
+			}
+		}
+	}
+}
+
+// TestPutBackWhole: a server that is put back gets the content of options, too, that Kea does not return.
+func TestPutBackWhole(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		p.boots("a")
+		p.reconcile()
+		p.boots("b")
+		p.keas[0].Fail(keatest.Fault{Command: update, Kind: keatest.Reject})
+		p.reconcile()
+		if want := p.written[1]; !strings.Contains(want, "0104AABBCC61") {
+			t.Errorf("the standby was told %s at last, want the content of option 43 in it", want)
+		}
+	})
+}
+
+// TestAddedWhileListed: a subnet that is newer than a snapshot's subnet list is not restored. For
+// several, DHCP would be disabled.
+func TestAddedWhileListed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		p.mu.Lock()
+		p.listed = func() {
+			if _, err := apply.Ensure(t.Context(), p.set, p.desired); err != nil {
+				t.Errorf("Ensure(...): %v", err)
+			}
+		}
+		p.mu.Unlock()
+		p.pass(2 * interval)
+		if got := p.keas[0].Commands()[add]; got != 1 {
+			t.Errorf("the server was told %s %d times, want once", add, got)
+		}
+	})
+}
+
+// TestServerUnavailable: one server cannot be reached, and returns. The subnet gets there by itself: the provider need not look again.
+func TestServerUnavailable(t *testing.T) {
+	cases := map[string]struct {
+		reason, state string
+		want          decide.State
+		meanwhile     string
+	}{
+		"Works": {"The partner still works with it: nothing is written, and the message names it.", hotStandby, decide.AwaitingServer, "none none"},
+		"Down":  {"The partner serves alone, and has it at once.", "partner-down", decide.Served, "a none"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				p.boots("a")
+				p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse})
+				p.setState(tc.state)
+				p.pass(2 * interval)
+				p.reconcile()
+				if p.plan.State != tc.want || tc.want != decide.Served && !strings.Contains(p.plan.Message, "server kea2 cannot be reached") {
+					t.Errorf("%s\nit is %s %q, want %s", tc.reason, p.plan.State, p.plan.Message, tc.want)
+				}
+				if got := p.has(); got != tc.meanwhile { // That ends the faults, too.
+					t.Errorf("%s\nthe servers have %q, want %q", tc.reason, got, tc.meanwhile)
+				}
+				p.setState(p.mode)
+				p.pass(2 * interval)
+				if got := p.has(); got != "a a" || p.plan.State != decide.Served {
+					t.Errorf("%s\nafter its return, the servers have %q, and the subnet is %s %q", tc.reason, got, p.plan.State, p.plan.Message)
+				}
+			})
+		})
+	}
+}
+
+// TestRestart: both servers restart. What they have then is mended by itself: a subnet that their files lack, and one that they
+// have as it was before the resource changed it.
+func TestRestart(t *testing.T) {
+	for name, inFile := range map[string][]keatest.SubnetConfig{
+		"Lost": {keatest.Subnet(1, "10.123.0.0/24")},
+		"Old":  {keatest.Subnet(1, "10.123.0.0/24"), keatest.Subnet(id, prefix.String())},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				for _, k := range p.keas {
+					k.SetSubnets(inFile...)
+				}
+				p.pass(2 * interval)
+				p.boots("a")
+				p.reconcile()
+				before := p.has()
+				p.keas[0].Restart()
+				p.keas[1].Restart()
+				p.pass(2 * interval)
+				if got := p.has(); before != "a a" || got != "a a" {
+					t.Errorf("the servers had %q, and have %q after a restart, want a a", before, got)
+				}
+			})
+		})
+	}
+}
+
+// TestSaved: Kea is told to write its file, and has the subnet after a restart without the provider. It is not told where that
+// would erase an option that it does not return.
+func TestSaved(t *testing.T) {
+	for name, saved := range map[string]bool{"Whole": true, "OpaqueOption": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
+				p.boots("a")
+				if saved {
+					p.desired.Want.OptionData = nil
+				}
+				p.reconcile()
+				early := apply.IsSaved(p.set, id)
+				p.pass(2 * interval)
+				if got := apply.IsSaved(p.set, id); early || got != saved {
+					t.Errorf("IsSaved(...): %t at once and %t later, want false and %t", early, got, saved)
+				}
+				stop()
+				p.keas[0].Restart()
+				p.keas[1].Restart()
+				if got, want := p.has(), map[bool]string{true: "a a", false: "none none"}[saved]; got != want {
+					t.Errorf("after a restart the servers have %q, want %q", got, want)
+				}
+			})
+		})
+	}
+}
+
+// TestSavedAgain: a subnet that somebody has removed from Kea and from its file is put back into both.
+func TestSavedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby, func(c *servers.Config) { c.Persist = true })
+		p.boots("a")
+		p.desired.Want.OptionData = nil
+		p.reconcile()
+		p.pass(2 * interval)
+		at := p.set.All()[0].Client()
+		if err := errors.Join(at.DeleteSubnet(t.Context(), id), at.WriteConfig(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		p.plan = decide.Plan{} // Nobody reconciles it: the server's loop does it alone.
+		p.pass(3 * interval)
+		stop()
+		p.keas[0].Restart()
+		if got := p.has(); got != "a a" {
+			t.Errorf("after a restart the servers have %q, want a a", got)
+		}
+	})
+}
+
+// TestForget: a resource that is gone, and has left its subnet in Kea, no longer has that restored, also not by a server that
+// returns. One that never had the subnet changes nothing for its owner.
+func TestForget(t *testing.T) {
+	for of, want := range map[string]string{"web/web": "none none", "db/web": "a a"} {
+		t.Run(of, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				p.boots("a")
+				p.reconcile()
+				gone := p.desired
+				gone.Resource, gone.Last.ID = of, id
+				apply.Forget(p.set, gone)
+				p.plan = decide.Plan{} // Nobody reconciles it any more.
+				p.keas[0].Restart()
+				p.keas[1].Restart()
+				p.pass(2 * interval)
+				if got := p.has(); got != want {
+					t.Errorf("after a restart the servers have %q, want %q", got, want)
+				}
+			})
+		})
+	}
+}
+
+// TestRelease: what is left in a subnet keeps it, and which of that may be lost.
+func TestRelease(t *testing.T) {
+	device := func(n byte) kea.Identifier { return kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02x", n)) }
+	host := func(p *pair, n byte, of *ownership.Owner) {
+		r := kea.Reservation{SubnetID: id, Identifier: device(n), IPAddress: netip.AddrFrom4([4]byte{10, 64, 3, n})}
+		if of != nil {
+			r.UserContext = ownership.WithMark(nil, *of, nil)
+		}
+		p.keas[0].PutReservation(kea.TargetMemory, r)
+	}
+	lease := func(p *pair, n byte) {
+		p.keas[1].AddLease(kea.Lease{IPAddress: netip.AddrFrom4([4]byte{10, 64, 3, n}), SubnetID: id, HWAddress: device(n), ValidLifetime: time.Hour, CLTT: time.Now()})
+	}
+	cases := map[string]struct {
+		reason    string
+		leave     func(*pair)
+		confirmed bool
+		want      []string // parts of the error; none if the subnet is deleted
+	}{
+		"Empty": {reason: "Nobody needs it.", leave: func(*pair) {}},
+		"Leases": {
+			reason: "Devices would lose their addresses. Each is counted once, whichever server tells of it.",
+			leave:  func(p *pair) { lease(p, 101); lease(p, 102); host(p, 10, nil) },
+			want:   []string{"1 unowned reservation (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
+		},
+		"Confirmed": {reason: "The annotation accepts that.", leave: func(p *pair) { lease(p, 101); host(p, 10, nil) }, confirmed: true},
+		"Marked": {
+			reason: "It does not accept the loss of what other resources have made, also those of another cluster.", confirmed: true,
+			leave: func(p *pair) {
+				host(p, 10, &ownership.Owner{Cluster: "c2", Resource: "db/vm"})
+				host(p, 11, &ownership.Owner{Cluster: "c1", Resource: "web/vm"})
+			},
+			want: []string{"2 reservations (02:00:00:00:00:0a, web/vm). To undo the deletion", "delete the KeaReservations"},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				p.boots("a")
+				p.reconcile()
+				tc.leave(p)
+				err := apply.Release(t.Context(), p.set, p.desired, tc.confirmed)
+				removed := !apply.Remains(t.Context(), p.set, p.desired)
+				left := "none none"
+				if len(tc.want) > 0 {
+					left = "a a"
+				}
+				if got := p.has(); got != left || removed != (err == nil) || (err == nil) != (len(tc.want) == 0) {
+					t.Errorf("%s\nRelease(...): %t, %v; the servers have %q, want %q", tc.reason, removed, err, got, left)
+				}
+				for _, part := range tc.want {
+					if err != nil && !strings.Contains(err.Error(), part) {
+						t.Errorf("%s\nRelease(...): %v, want %q in it", tc.reason, err, part)
+					}
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// keep records the form in which each server restores the subnet after a restart of Kea.
+func (e *executor) keep(views []decide.View, p decide.Plan) {
+	if e.desired.NoCreate || p.Foreign {
+		e.forget(p.ID)
+		return
+	}
+	for i, on := range p.Servers {
+		s, v := e.server(on.Name), views[i]
+		switch {
+		case s == nil:
+		case on.State == decide.ServerServed, on.State == decide.ServerUnknown && p.State == decide.Served:
+			// An unavailable server gets the subnet as soon as it returns, because its partner may be
+			// serving the subnet by then.
+			keepSubnet(s, managedSubnet{Config: on.Want, SharedNetwork: p.SharedNetwork}, false)
+		case v.Config != nil && e.isOwn(*v.Config):
+			own, _ := decide.Find(v.Subnets, e.desired)
+			e.keepObserved(s, *v.Config, own.SharedNetwork)
+		}
+	}
+}
+
+// keepObserved restores a subnet as Kea has it, unless a more complete form is already recorded. It
+// covers a subnet whose change or deletion has been blocked since the provider started.
+func (e *executor) keepObserved(s *servers.Server, observed kea.SubnetConfig, network string) {
+	if _, kept := keptSubnet(s, observed.ID); !kept {
+		observed.UserContext = ownership.WithMark(observed.UserContext, e.owner, e.desired.History.Managed(observed.UserContext, e.owner))
+		if slices.Contains(e.desired.LastInherited, decide.FieldRelay) {
+			observed.RelayAddresses = nil
+		}
+		keepSubnet(s, managedSubnet{Config: decide.Restorable(observed, e.desired), SharedNetwork: network}, false)
+	}
+}
+
+// Forget stops the servers from restoring the desired subnet, unless the subnet now belongs to
+// another resource. It also drops the subnet's refusals.
+func Forget(set *servers.Set, desired decide.Desired) {
+	newExecutor(set, desired).forget(desired.Last.ID)
+	set.Mirror.ForgetSubnetRefusals(desired.Prefix)
+}
+
+func (e *executor) forget(id uint32) {
+	for _, s := range e.set.All() {
+		kept, _ := keptSubnet(s, id)
+		if owner, _ := ownership.MarkOf(kept.Config.UserContext); owner.Resource == e.desired.Resource {
+			forgetSubnet(s, id, false)
+		}
+	}
+}
+
+// IsSaved reports whether the configuration file of every server contains the subnet.
+func IsSaved(set *servers.Set, id uint32) bool {
+	return !slices.ContainsFunc(set.All(), func(s *servers.Server) bool { return !isSubnetSaved(s, id) })
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"net/netip"
+	"testing"
+	"testing/synctest"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// TestRefusedOnPair checks that a pair is asked once for a subnet that Kea refuses, and that both
+// servers get the last good subnet back if they and the provider have lost it.
+func TestRefusedOnPair(t *testing.T) {
+	for _, mode := range []string{hotStandby, loadBalancing} {
+		t.Run(mode, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, mode)
+				defer stop()
+				p.boots("b")
+				p.desired.Want.OptionData = []kea.OptionData{{Name: "router", Data: "10.64.3.1"}}
+				p.reconcile()
+				p.pass(2 * interval)
+				p.reconcile()
+				if got := p.has(); p.plan.State != decide.Refused || p.writes != 1 || got != "none none" {
+					t.Errorf("the subnet is %s after %d writes, and the servers have %q; want Refused after one write", p.plan.State, p.writes, got)
+				}
+
+				p.desired.Last, p.desired.LastConfig.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "a"
+				_, err := apply.Ensure(t.Context(), p.set, p.desired)
+				if got := p.has(); got != "a a" || err == nil {
+					t.Errorf("the servers have %q, and the error is %v; want the last good subnet and the refusal", got, err)
+				}
+			})
+		})
+	}
+}
+
+// TestOrphans checks which subnets are orphans, and that a second count reads only the orphans.
+func TestOrphans(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		for i, owner := range []ownership.Owner{{}, {Cluster: "c1", Resource: "web/gone"}, {Cluster: "c1", Resource: "web/exists"}, {Cluster: "c2", Resource: "web/gone"}} {
+			config := kea.SubnetConfig{ID: uint32(10 + i), Prefix: netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 70, byte(i), 0}), 24)}
+			if owner.Resource != "" {
+				config.UserContext = ownership.WithMark(nil, owner, nil)
+			}
+			if err := p.set.All()[0].Client().AddSubnet(t.Context(), config); err != nil {
+				t.Fatal(err)
+			}
+		}
+		p.pass(2 * interval)
+		exists := func(resource string, _ netip.Prefix) (bool, error) { return resource == "web/exists", nil }
+		for _, wantReads := range []int{3, 1} {
+			before := p.keas[0].Commands()["subnet4-get"]
+			orphans, err := apply.Orphans(t.Context(), p.set, exists)
+			if err != nil || len(orphans) != 1 || orphans[0].ID != 11 || orphans[0].Server != "kea1" {
+				t.Errorf("Orphans(...) = %+v, %v; want subnet 11 on kea1", orphans, err)
+			}
+			if reads := p.keas[0].Commands()["subnet4-get"] - before; reads != wantReads {
+				t.Errorf("Orphans(...) read %d subnets, want %d", reads, wantReads)
+			}
+		}
+	})
+}

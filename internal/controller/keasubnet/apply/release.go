@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// confirm is the remedy for a user who accepts that devices lose their addresses.
+const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here"
+
+// removeFinalizer is the command that ends the deletion of a KeaSubnet and leaves the subnet in Kea.
+const removeFinalizer = `kubectl --namespace=%s patch keasubnets %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
+
+// InUseError reports that a subnet is not deleted because it contains reservations or leases.
+type InUseError struct{ message string }
+
+// Error names the reservations and leases, and the remedies.
+func (e *InUseError) Error() string { return e.message }
+
+// Remains reports whether Release has work to do. It is true until every server has confirmed that
+// the subnet is gone, so it is also true after an error, which Release then reports.
+func Remains(ctx context.Context, set *servers.Set, desired decide.Desired) bool {
+	own, lost, _, err := newExecutor(set, desired).owned(ctx)
+	return err != nil || len(own)+len(lost) > 0
+}
+
+// InUse reports whether a server had reservations or active leases under a subnet ID when it was last read.
+// Held reservations do not count.
+func InUse(set *servers.Set, id uint32) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		c := set.Mirror.Content(s.Name, id, time.Now())
+		return len(c.Leases) > 0 || slices.ContainsFunc(c.Hosts, func(h mirror.HostContent) bool { return !h.Held })
+	})
+}
+
+// Release deletes the subnet from all servers on which it belongs to the resource.
+// It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
+// true, leases and unmarked reservations do not block the deletion, and are lost. This cluster's
+// held reservations never block the deletion, and are deleted with the subnet.
+func Release(ctx context.Context, set *servers.Set, desired decide.Desired, confirmed bool) error {
+	e := newExecutor(set, desired)
+	defer func() { e.notify() }()
+	return changeSubnets(set, func() error {
+		own, lost, sharing, err := e.owned(ctx)
+		if err != nil || len(own)+len(lost) == 0 {
+			return err
+		}
+		held := e.heldIn(slices.Concat(own, lost))
+		if err := e.checkEmpty(ctx, own, lost, held, confirmed); err != nil {
+			for _, o := range own {
+				if !desired.NoCreate {
+					e.keepObserved(o.server, o.config, o.subnet.SharedNetwork)
+				}
+			}
+			return err
+		}
+		released, err := e.deleteHeld(ctx, held)
+		// The tombstones come last, because a held reservation is restored while its subnet exists.
+		defer func() {
+			for _, h := range released {
+				e.changes.Merge(set.Mirror.PutHost(h.Store, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}, nil, ""))
+			}
+		}()
+		if err != nil {
+			return err
+		}
+		for _, o := range lost {
+			forgetSubnet(o.server, o.subnet.ID, true)
+		}
+		if sharing && len(own) > 0 {
+			// Both peers serve clients, and a peer without the subnet would reject its partner's leases.
+			for _, o := range own[:len(own)-1] {
+				if err := e.write(ctx, o.server, true, decide.Restorable(decide.Closed(o.config, e.owner), desired)); err != nil {
+					return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
+				}
+			}
+		}
+		var deleted []string
+		defer func() { e.logChange(servers.OperationDelete, deleted) }()
+		// The active server comes first, so that it offers no address that its partner would reject.
+		for _, o := range slices.Backward(own) {
+			if err := e.remove(ctx, o.server, o.subnet); err != nil {
+				return fmt.Errorf("cannot delete %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
+			}
+			deleted = append(deleted, o.server.Name)
+		}
+		return nil
+	})
+}
+
+// heldIn returns the held reservations that the servers have in the subnet.
+func (e *executor) heldIn(subnets []ownedSubnet) []mirror.Held {
+	return slices.DeleteFunc(e.set.Mirror.Held(), func(h mirror.Held) bool {
+		return h.Lost || !slices.ContainsFunc(subnets, func(o ownedSubnet) bool { return o.server.Name == h.Server && o.subnet.ID == h.SubnetID })
+	})
+}
+
+// deleteHeld deletes held reservations, and returns those that are gone. subnet4-del would leave them
+// in a hosts-database.
+func (e *executor) deleteHeld(ctx context.Context, held []mirror.Held) ([]mirror.Held, error) {
+	for i, h := range held {
+		s := e.server(h.Server)
+		if s == nil {
+			continue // The server has just been removed from the provider configuration.
+		}
+		if err := s.Client().DeleteReservation(ctx, h.Store.Place, h.SubnetID, h.Identifier); err != nil && !errors.Is(err, kea.ErrNotFound) {
+			return held[:i], fmt.Errorf("cannot delete the held reservation of %s from server %s: %w", h.Identifier, h.Server, err)
+		}
+	}
+	return held, nil
+}
+
+// ownedSubnet is the subnet on one server.
+type ownedSubnet struct {
+	server *servers.Server
+	subnet kea.Subnet
+	config kea.SubnetConfig
+}
+
+// owned returns the resource's subnet on each server, in the order in which servers get a subnet, and
+// whether the servers are load-balancing peers. lost lists the servers that have restarted and are
+// about to restore the subnet. A subnet is deleted from all servers together, so an unavailable
+// server causes an error unless it is abandoned.
+func (e *executor) owned(ctx context.Context) (out, lost []ownedSubnet, sharing bool, err error) {
+	views, err := e.views(ctx, true)
+	if servers.IsUnavailable(err) {
+		var awaited []string
+		for _, s := range e.set.All() {
+			if !slices.Contains(e.desired.Abandon, s.Name) {
+				awaited = append(awaited, s.Name)
+			}
+		}
+		if len(awaited) == 0 {
+			return nil, nil, false, nil
+		}
+		err = waitingFor(awaited, err)
+	}
+	if err != nil {
+		return nil, nil, false, err
+	}
+	id := decide.ID(views, e.desired)
+	for _, v := range decide.InOrder(views, e.desired) {
+		s := e.server(v.Server)
+		if s == nil || v.Unavailable != nil && slices.Contains(e.desired.Abandon, v.Server) {
+			continue // The server is abandoned, or has just been removed from the provider configuration.
+		}
+		own, found := decide.Find(v.Subnets, e.desired)
+		if v.Unavailable != nil {
+			return nil, nil, false, waitingFor([]string{v.Server}, v.Unavailable)
+		}
+		if !found || v.Config == nil {
+			if kept, ok := keptSubnet(s, id); ok && e.isOwn(kept.Config) {
+				lost = append(lost, ownedSubnet{s, kea.Subnet{ID: id, Prefix: kept.Config.Prefix.Masked(), SharedNetwork: kept.SharedNetwork}, kept.Config})
+			}
+			continue
+		}
+		if e.isOwn(*v.Config) {
+			out = append(out, ownedSubnet{s, own, *v.Config})
+		}
+	}
+	return out, lost, decide.ShareLoad(views, e.desired), nil
+}
+
+// hasOwnMarker reports whether a subnet carries the marker of the resource or of a predecessor.
+func (e *executor) hasOwnMarker(s kea.SubnetConfig) bool {
+	return e.desired.Verdict(e.owner, s) == ownership.Own
+}
+
+// isOwn reports whether a subnet belongs to the resource. An unmarked subnet does if the resource
+// held it at the last observation and may still use the prefix.
+func (e *executor) isOwn(s kea.SubnetConfig) bool {
+	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
+	verdict := e.desired.Verdict(e.owner, s)
+	return verdict == ownership.Own || verdict == ownership.Unowned && e.desired.Held && allowed
+}
+
+// waitingFor returns the error for a deletion that waits for unavailable servers.
+func waitingFor(names []string, cause error) error {
+	return fmt.Errorf("cannot delete the subnet while server %s is unavailable: %w; to leave the subnet on that server, set the annotation kea.crossplane.io/abandon: %s here",
+		strings.Join(names, ", "), cause, strings.Join(names, ","))
+}
+
+// checkEmpty returns an error if the subnet contains reservations or leases that must not be lost.
+// For a server that has lost the subnet, its last known content counts.
+func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held []mirror.Held, confirmed bool) error {
+	var left leftovers
+	for _, o := range slices.Concat(own, lost) {
+		left.add(e.set.Mirror.Content(o.server.Name, o.subnet.ID, time.Now()))
+	}
+	if err := left.check(e.desired.Prefix, e.owner, confirmed); err != nil {
+		return err
+	}
+	// The mirror can be a minute old, so read the servers too.
+	for _, o := range own {
+		hosts, err := o.server.Client().ReservationsIn(ctx, o.subnet.ID)
+		if err != nil {
+			return fmt.Errorf("cannot read the reservations in %s from server %s: %w", o.subnet.Prefix, o.server.Name, err)
+		}
+		// A hold that the mirror lacks blocks the deletion until the next snapshot, because deleteHeld would miss it.
+		hosts = slices.DeleteFunc(hosts, func(r kea.Reservation) bool {
+			_, stillHeld := ownership.HoldOf(r.UserContext)
+			return stillHeld && slices.ContainsFunc(held, func(h mirror.Held) bool { return h.Server == o.server.Name && h.Identifier == r.Identifier })
+		})
+		var leases []kea.Lease
+		if !confirmed { // A confirmed deletion does not depend on the leases.
+			if leases, err = o.server.Client().LeasesIn(ctx, o.subnet.ID); err != nil {
+				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s", o.subnet.Prefix, o.server.Name, err, confirm)
+			}
+		}
+		left.add(contentOf(hosts, leases))
+	}
+	return left.check(e.desired.Prefix, e.owner, confirmed)
+}
+
+// leftovers are the reservations and active leases in a subnet, over all servers.
+type leftovers struct {
+	// marked and unmarked contain the devices with a reservation. leased contains the leased addresses.
+	marked           map[kea.Identifier]ownership.Owner
+	unmarked, leased map[string]bool
+}
+
+func (l *leftovers) add(c mirror.Content) {
+	if l.marked == nil {
+		l.marked, l.unmarked, l.leased = map[kea.Identifier]ownership.Owner{}, map[string]bool{}, map[string]bool{}
+	}
+	for _, h := range c.Hosts {
+		switch {
+		case h.Held:
+		case h.Marked:
+			l.marked[h.Device] = h.Owner
+		default:
+			l.unmarked[h.Device.String()] = true
+		}
+	}
+	for _, lease := range c.Leases {
+		l.leased[lease.IPAddress.String()] = true
+	}
+}
+
+// contentOf converts a server's reservations and leases to the mirror's form.
+func contentOf(hosts []kea.Reservation, leases []kea.Lease) mirror.Content {
+	var out mirror.Content
+	for i := range hosts {
+		owner, marked := ownership.OwnerOf(&hosts[i])
+		out.Hosts = append(out.Hosts, mirror.HostContent{Device: hosts[i].Identifier, Address: hosts[i].IPAddress, Owner: owner, Marked: marked})
+	}
+	for _, l := range leases {
+		if l.Active(time.Now()) {
+			out.Leases = append(out.Leases, l)
+		}
+	}
+	return out
+}
+
+// check returns an error if leftovers block the deletion. It names this cluster's KeaReservations,
+// and the devices of all other reservations.
+func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed bool) error {
+	if len(l.marked) == 0 && (confirmed || len(l.unmarked)+len(l.leased) == 0) {
+		return nil
+	}
+	names := map[string]bool{}
+	for id, owner := range l.marked {
+		if owner.Cluster == me.Cluster && owner.Resource != "" {
+			names[owner.Resource] = true
+		} else {
+			names[id.String()] = true
+		}
+	}
+	text := fmt.Sprintf("cannot delete %s, which has ", prefix)
+	var parts []string
+	for _, p := range []struct {
+		what  string
+		names map[string]bool
+	}{{"reservation", names}, {"unowned reservation", l.unmarked}, {"active lease", l.leased}} {
+		if len(p.names) > 0 {
+			parts = append(parts, fmt.Sprintf("%s (%s)", plural(len(p.names), p.what), few(p.names)))
+		}
+	}
+	namespace, name, _ := strings.Cut(me.Resource, "/")
+	text += strings.Join(parts, ", ") + ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
+		" and apply the KeaSubnet again, or the NetworkNamespace that generated it. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
+	if len(l.leased) > 0 {
+		text += ", but running devices renew their leases"
+	}
+	if len(l.marked) == 0 {
+		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
+	} else {
+		text += "; to release the addresses, delete the KeaReservations"
+	}
+	return &InUseError{text}
+}
+
+// few lists up to three names.
+func few(all map[string]bool) string {
+	const most = 3
+	names := make([]string, 0, len(all))
+	for name := range all {
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	if len(names) > most {
+		names = append(names[:most], "…")
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+)
+
+// TestReleaseAfterRestart: a resource is deleted when Kea has been restarted, and the provider has not noticed yet. The subnet
+// neither comes back later, nor is it taken for deleted while devices have leases in it.
+func TestReleaseAfterRestart(t *testing.T) {
+	for name, tc := range map[string]struct {
+		reason, mode     string
+		leased, provider bool
+		restarted        []int
+		want             string
+	}{
+		"Both":     {"Neither server restores it.", hotStandby, false, false, []int{0, 1}, "none none"},
+		"Sharing":  {"Of two that share the load, none has a subnet to close.", loadBalancing, false, false, []int{0, 1}, "none none"},
+		"Primary":  {"A primary that alone restores it ends high availability.", hotStandby, false, false, []int{0}, "none none"},
+		"Leased":   {"It is restored, and deleted when the lease is gone.", hotStandby, true, false, []int{0, 1}, "a a"},
+		"Provider": {"So it is if the provider was restarted while the resource waited for its deletion.", hotStandby, true, true, []int{0, 1}, "a a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, tc.mode)
+				defer stop()
+				p.boots("a")
+				p.reconcile()
+				if tc.leased {
+					p.keas[0].AddLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
+					if tc.provider {
+						p.desired.Last.ID = id
+						apply.Forget(p.set, p.desired) // A new provider knows nothing.
+					}
+					if err := apply.Release(t.Context(), p.set, p.desired, false); err == nil {
+						t.Error("Release(...): no error for a subnet with a lease")
+					}
+					p.plan.State = ""
+					p.pass(2 * interval)
+				}
+				for _, i := range tc.restarted {
+					p.keas[i].Restart()
+				}
+				if err := apply.Release(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
+					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
+				}
+				p.plan.State = "" // Nobody reconciles it any more.
+				p.pass(2 * interval)
+				if got := p.has(); got != tc.want {
+					t.Errorf("%s\nthe servers have %q, want %q", tc.reason, got, tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestReleaseWhileRestored: a resource is deleted while the provider restores its subnet, before Kea has it.
+func TestReleaseWhileRestored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, stop := newPair(t, hotStandby)
+		defer stop()
+		p.boots("a")
+		p.reconcile()
+		p.mu.Lock()
+		p.before = func(n int, command string) {
+			if n == 0 && command == add {
+				p.before = nil
+				p.mu.Unlock()
+				defer p.mu.Lock()
+				if err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
+					t.Errorf("Release(...): %v", err)
+				}
+			}
+		}
+		p.mu.Unlock()
+		p.plan.State = ""
+		p.keas[0].Restart()
+		p.pass(2 * interval)
+		if got := p.has(); got != "none none" {
+			t.Errorf("the servers have %q, want none none", got)
+		}
+	})
+}
+
+// TestReleaseLeasesUnknown: leases that cannot be read keep the subnet until a user accepts their loss.
+func TestReleaseLeasesUnknown(t *testing.T) {
+	for name, unknown := range map[string]func(*keatest.Server){
+		"Hook": func(k *keatest.Server) {
+			k.Configure(func(o *keatest.Options) { o.MissingHooks = []string{keatest.HookLeaseCmds} })
+		},
+		"Unreadable": func(k *keatest.Server) {
+			k.AddUnreadableLease(kea.Lease{IPAddress: prefix.Addr().Next(), SubnetID: id, HWAddress: kea.HWAddress("02:00:00:00:00:01"), ValidLifetime: time.Hour, CLTT: time.Now()})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				p.boots("a")
+				p.reconcile()
+				unknown(p.keas[0])
+				p.pass(2 * interval)
+				err := apply.Release(t.Context(), p.set, p.desired, false)
+				if got := p.has(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
+					t.Errorf("the servers have %q, want a a and an error that names the annotation: %v", got, err)
+				}
+				err = apply.Release(t.Context(), p.set, p.desired, true)
+				if got := p.has(); got != "none none" || err != nil {
+					t.Errorf("confirmed, the servers have %q, want none none: %v", got, err)
+				}
+			})
+		})
+	}
+}
+
+// TestRemains checks that a subnet remains until every server confirms that the resource owns none.
+func TestRemains(t *testing.T) {
+	for name, tc := range map[string]struct {
+		prepare func(*pair)
+		want    bool
+	}{
+		"NeverCreated":      {prepare: func(*pair) {}},
+		"Created":           {prepare: (*pair).reconcile, want: true},
+		"OwnedByAnother":    {prepare: func(p *pair) { p.reconcile(); p.desired.Resource = "web/other" }},
+		"AboutToBeRestored": {prepare: func(p *pair) { p.reconcile(); p.keas[0].Restart(); p.keas[1].Restart() }, want: true},
+		"Unreachable":       {prepare: func(p *pair) { p.keas[1].Fail(keatest.Fault{Kind: keatest.Refuse}) }, want: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p, stop := newPair(t, hotStandby)
+				defer stop()
+				tc.prepare(p)
+				if got := apply.Remains(t.Context(), p.set, p.desired); got != tc.want {
+					t.Errorf("Remains(...): %t, want %t", got, tc.want)
+				}
+			})
+		})
+	}
+}

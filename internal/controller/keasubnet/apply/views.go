@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// views returns the view of each server. If fresh is true, it lists the subnets in Kea instead of
+// using the mirror. If no server can be reached, it returns an error, and the resource is enqueued
+// when a server returns.
+func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error) {
+	all := e.set.All()
+	views := make([]decide.View, len(all))
+	at := map[*servers.Server]*decide.View{}
+	for i, s := range all {
+		at[s] = &views[i]
+	}
+	results := servers.Each(all, func(s *servers.Server) error { return e.look(ctx, s, at[s], fresh) })
+	network := decide.SharedNetwork(views, e.desired)
+	for i, r := range results {
+		if r.Err == nil {
+			results[i].Err = e.addContext(ctx, r.Server, &views[i], network, fresh)
+		}
+	}
+	if err := servers.Outcome(results, e.topic()); err != nil {
+		return nil, err
+	}
+	id := decide.ID(views, e.desired)
+	for i := range views {
+		v := &views[i]
+		if servers.IsUnavailable(results[i].Err) {
+			v.Unavailable = results[i].Err
+		}
+		v.ReservedOutsideClassPools = e.set.Mirror.ReservedOutsideClassPools(v.Server, id)
+		if v.Config == nil {
+			v.Left = describe(e.set.Mirror.Content(v.Server, id, time.Now()), e.owner, e.desired)
+		}
+	}
+	return views, nil
+}
+
+// look fills the view of a server.
+func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, fresh bool) error {
+	v.Server, v.HA, v.HookMissing, v.Subnets = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds), e.set.Mirror.Subnets(s.Name)
+	v.Configuration = e.set.Mirror.Settings(s.Name).Configuration
+	if err := s.CheckAnswers(); err != nil || v.HookMissing {
+		return err
+	}
+	if fresh {
+		listed, err := s.Client().Subnets(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot list the subnets of server %s: %w", s.Name, err)
+		}
+		v.Subnets = listed
+	}
+	own, found := decide.Find(v.Subnets, e.desired)
+	if found {
+		c, err := dryrun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
+		switch {
+		case errors.Is(err, kea.ErrNotFound):
+			v.Subnets = slices.DeleteFunc(slices.Clone(v.Subnets), func(s kea.Subnet) bool { return s.ID == own.ID })
+		case err != nil:
+			return fmt.Errorf("cannot read %s from server %s: %w", own.Prefix, s.Name, err)
+		default:
+			v.Config = &c
+			withRestorer(s, func(r *restorer) {
+				_, saved := r.saved[own.ID]
+				v.Unsaved = !saved
+			})
+		}
+	}
+	return nil
+}
+
+// addContext adds the subnet's current and desired shared network to a view, and a sample of the
+// other subnets if the server's configuration in the mirror is missing or may be out of date.
+func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.View, network string, fresh bool) error {
+	if v.HookMissing {
+		return nil
+	}
+	own, _ := decide.Find(v.Subnets, e.desired)
+	v.Networks = map[string]kea.SharedNetwork{}
+	networks := []string{own.SharedNetwork, network, e.desired.Last.SharedNetwork}
+	other := slices.IndexFunc(v.Subnets, func(sub kea.Subnet) bool { return sub.ID != own.ID })
+	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
+	if sampled {
+		networks = append(networks, v.Subnets[other].SharedNetwork)
+	}
+	for _, name := range networks {
+		if _, read := v.Networks[name]; read || name == "" || name == kea.TemporaryNetwork {
+			continue
+		}
+		switch n, err := sharedNetwork(ctx, e.set, s, name); {
+		case err == nil:
+			v.Networks[name] = n
+		case !errors.Is(err, kea.ErrNotFound):
+			return err
+		}
+	}
+	if !sampled {
+		return nil
+	}
+	sub := v.Subnets[other]
+	switch c, err := s.Client().SubnetConfig(ctx, sub.ID); {
+	case err == nil:
+		v.Sample = decide.Sample{ID: sub.ID, HAServerName: v.HAName(c, sub.SharedNetwork)}
+	case !errors.Is(err, kea.ErrNotFound):
+		return fmt.Errorf("cannot read %s from server %s: %w", sub.Prefix, s.Name, err)
+	}
+	return nil
+}
+
+// sharedNetwork reads a shared network, and fills in the global value of authoritative if the
+// network does not set its own.
+func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, name string) (kea.SharedNetwork, error) {
+	n, err := s.Client().SharedNetwork(ctx, name)
+	if err != nil {
+		return n, fmt.Errorf("cannot read shared network %q from server %s: %w", name, s.Name, err)
+	}
+	if c := set.Mirror.Settings(s.Name).Configuration; c != nil && n.Authoritative == nil {
+		n.Authoritative = &c.Globals.Authoritative
+	}
+	return n, nil
+}
+
+// describe counts the reservations and leases that would harm a new subnet under their ID, or
+// returns "". Leases inside the prefix are harmless, and so are this cluster's reservations there.
+func describe(c mirror.Content, me ownership.Owner, desired decide.Desired) string {
+	hosts, leases := 0, 0
+	for _, h := range c.Hosts {
+		if !h.Marked || !desired.Grant.SameCluster(h.Owner, me) || h.Address.IsValid() && !desired.Prefix.Contains(h.Address) {
+			hosts++
+		}
+	}
+	for _, l := range c.Leases {
+		if !desired.Prefix.Contains(l.IPAddress) {
+			leases++
+		}
+	}
+	return count(hosts, leases)
+}
+
+// count describes numbers of reservations and leases, or returns "" if both are zero.
+func count(hosts, leases int) string {
+	switch {
+	case hosts == 0 && leases == 0:
+		return ""
+	case leases == 0:
+		return plural(hosts, "reservation")
+	case hosts == 0:
+		return plural(leases, "active lease")
+	default:
+		return plural(hosts, "reservation") + " and " + plural(leases, "active lease")
+	}
+}
+
+func plural(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// A finding is an obstacle that prevents every write.
+type finding struct {
+	state   State
+	message string
+}
+
+// situation is the input of the checks.
+type situation struct {
+	desired Desired
+	owner   ownership.Owner
+	views   []View
+	// available contains the servers that can be reached.
+	available []*View
+	// id and network are the subnet's current or future ID and shared network.
+	id      uint32
+	network string
+	// wants contains the desired configuration for each server.
+	wants map[string]kea.SubnetConfig
+}
+
+// checks are listed in the order in which a user should learn about their findings.
+var checks = []func(*situation) *finding{
+	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkIDInUse, checkLeft,
+	checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
+}
+
+func (s *situation) check() *finding {
+	for _, check := range checks {
+		if f := check(s); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// before returns the configuration and the shared network that the subnet had before this plan: on
+// the given server, or else on another server, or else according to the resource's status. Checks
+// refuse only what a plan would add to it, so that a working subnet can always be restored.
+func (s *situation) before(v *View) (config kea.SubnetConfig, network string, existed bool) {
+	if v = s.source(v); v.Config != nil {
+		return *v.Config, v.network(s.desired), true
+	}
+	return s.desired.LastConfig, s.desired.Last.SharedNetwork, s.desired.Last.ID != 0
+}
+
+// source returns the server whose configuration of the subnet is the basis for the given server.
+func (s *situation) source(v *View) *View {
+	if i := slices.IndexFunc(s.available, func(o *View) bool { return o.Config != nil }); v.Config == nil && i >= 0 {
+		return s.available[i]
+	}
+	return v
+}
+
+func checkHook(s *situation) *finding {
+	for _, v := range s.available {
+		if v.HookMissing {
+			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its kea-dhcp4", v.Server, kea.HookSubnetCmds)}
+		}
+	}
+	return nil
+}
+
+// checkIDs finds a subnet whose ID differs between servers, or from the spec. Leases refer to the
+// ID, so servers with different IDs refuse each other's leases.
+func checkIDs(s *situation) *finding {
+	first := ""
+	for _, v := range s.views {
+		has, ok := Find(v.Subnets, s.desired)
+		switch {
+		case !ok:
+		case has.ID != s.id:
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s and ID %d on server %s: give it the same ID in both configurations", s.id, first, has.ID, v.Server)}
+		case s.desired.ID != 0 && has.ID != s.desired.ID:
+			return &finding{IDsDiffer, fmt.Sprintf("the subnet has ID %d on server %s: set spec.forProvider.subnetId to that ID, or omit it", has.ID, v.Server)}
+		case first == "":
+			first = v.Server
+		}
+	}
+	return nil
+}
+
+// checkOverlaps refuses a new overlap with another subnet. Kea accepts both subnets, and serves
+// their common addresses from the one with the lower ID. Nested subnets that Kea already has, or
+// had before it lost this subnet, are the administrator's choice.
+func checkOverlaps(s *situation) *finding {
+	accepted := s.overlaps()
+	for _, v := range s.views {
+		own, _ := Find(v.Subnets, s.desired)
+		for _, other := range v.Subnets {
+			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
+				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)}
+			}
+		}
+	}
+	return nil
+}
+
+// overlaps returns the sorted prefixes that are nested with the subnet on the servers that have it,
+// or, if no server has it, those in the resource's status. A second subnet with the same prefix is
+// not nested: reservations could not tell the two apart.
+func (s *situation) overlaps() []netip.Prefix {
+	var out []netip.Prefix
+	exists := false
+	for _, v := range s.views {
+		own, found := Find(v.Subnets, s.desired)
+		exists = exists || found
+		for _, other := range v.Subnets {
+			if found && other.Prefix != own.Prefix && other.Prefix != s.desired.Prefix && other.Prefix.Overlaps(own.Prefix) {
+				out = append(out, other.Prefix)
+			}
+		}
+	}
+	if !exists {
+		return s.desired.LastOverlaps
+	}
+	slices.SortFunc(out, netip.Prefix.Compare)
+	return slices.Compact(out)
+}
+
+func checkIDInUse(s *situation) *finding {
+	for _, v := range s.views {
+		own, _ := Find(v.Subnets, s.desired)
+		for _, other := range v.Subnets {
+			if other.ID == s.id && own.ID != s.id {
+				return &finding{IDInUse, fmt.Sprintf("server %s has %s under subnet-id %d: set another spec.forProvider.subnetId", v.Server, s.name(other), s.id)}
+			}
+		}
+	}
+	return nil
+}
+
+// checkLeft finds reservations and leases that a deleted subnet left under the ID. Their clients
+// would get their old addresses in the new network. Leftovers under the ID that the resource
+// already had are its own.
+func checkLeft(s *situation) *finding {
+	for _, v := range s.available {
+		if v.Config == nil && v.Left != "" && s.desired.Last.ID != s.id {
+			return &finding{IDInUse, fmt.Sprintf("server %s still has %s under subnet-id %d, left by a deleted subnet: remove them, or set another spec.forProvider.subnetId", v.Server, v.Left, s.id)}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"encoding/binary"
+	"net/netip"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Desired is the state of a subnet that a resource asks for.
+type Desired struct {
+	Prefix netip.Prefix
+	// ID is the requested subnet ID. If it is 0, the subnet keeps its ID in Kea or gets IDOf(Prefix).
+	ID uint32
+
+	// Want contains the values of the fields that Manages names. All other fields keep their values in
+	// Kea. Each option in Want is managed as a whole, whether or not Manages names it.
+	Want    kea.SubnetConfig
+	Manages []string
+	// SharedNetwork is the shared network to join, "" for none, or nil if membership is not managed.
+	SharedNetwork *string
+
+	// Last identifies the subnet at the last observation. It is the zero value before the first one.
+	Last kea.Subnet
+	// LastConfig is the configuration at the last observation, without opaque options. If no server
+	// has the subnet, it is the only source of the fields that Want does not manage.
+	LastConfig kea.SubnetConfig
+	// LastOpaque contains only the opaque options of the last observation, in the subnet and its pools.
+	LastOpaque kea.SubnetConfig
+	// LastInherited, LastOverlaps and LostOptions are the results of the last observation's Plan.
+	LastInherited []string
+	LastOverlaps  []netip.Prefix
+	LostOptions   []string
+	// LastMarked is Plan.Marked of the last observation.
+	LastMarked bool
+	// SettingsInKea describes the settings that the subnet had and Want lacks, or is "" if there are none.
+	SettingsInKea string
+	// History selects the fields in the marker that are reset if Manages does not name them.
+	History ownership.History
+	// Refusals are the configurations that the servers have rejected.
+	Refusals []Refusal
+
+	// Resource is the resource's "namespace/name".
+	Resource string
+	// Grant, Adopt, Spare and Held are described in ownership.Claimant.
+	Grant ownership.Grant
+	Adopt bool
+	Spare []string
+	Held  bool
+	// IsGone reports whether another resource of the namespace, given as "namespace/name", has given up
+	// the subnet, so that this resource inherits it. nil means that none has.
+	IsGone func(resource string) bool
+	// Abandon lists the servers that a deletion does not wait for.
+	Abandon []string
+	// ObserveOnly means that the management policies allow no change in Kea.
+	ObserveOnly bool
+	// NoCreate means that the management policies do not allow creating or restoring the subnet.
+	NoCreate bool
+}
+
+// Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
+func (desired Desired) Cause() string { return "KeaSubnet " + desired.Resource }
+
+// IDOf derives a subnet ID from a prefix: the network address with the first host bit set. The ID is
+// the same on all servers without a counter, and only a prefix inside this one can have the same ID.
+func IDOf(p netip.Prefix) uint32 {
+	address := p.Masked().Addr().As4()
+	return binary.BigEndian.Uint32(address[:]) | uint32(1<<31)>>p.Bits()
+}
+
+// Find returns the desired subnet among the subnets of a server: the subnet with the desired
+// prefix, or the subnet as it was before it was widened. A restart of Kea brings the narrower
+// subnet back if it is in its configuration file.
+func Find(subnets []kea.Subnet, desired Desired) (kea.Subnet, bool) {
+	var former kea.Subnet
+	for _, s := range subnets {
+		if s.Prefix == desired.Prefix {
+			return s, true
+		}
+		isPart := s.Prefix.Bits() > desired.Prefix.Bits()
+		if s.ID == desired.Last.ID && (isPart || s.Prefix == desired.Last.Prefix) && desired.Prefix.Overlaps(s.Prefix) {
+			former = s
+		}
+	}
+	return former, former.ID != 0
+}
+
+// ID returns the ID that the subnet has or will get.
+func ID(views []View, desired Desired) uint32 {
+	for _, v := range views {
+		if s, ok := Find(v.Subnets, desired); ok {
+			return s.ID
+		}
+	}
+	switch {
+	case desired.ID != 0:
+		return desired.ID
+	case desired.Last.ID != 0:
+		return desired.Last.ID
+	default:
+		return IDOf(desired.Prefix)
+	}
+}
+
+// SharedNetwork returns the subnet's intended shared network, or "" for none. If membership is not
+// managed, it is the subnet's current shared network on a server, or else its last known one.
+func SharedNetwork(views []View, desired Desired) string {
+	if desired.SharedNetwork != nil {
+		return *desired.SharedNetwork
+	}
+	for _, v := range views {
+		if own, _ := Find(v.Subnets, desired); v.Config != nil && own.SharedNetwork != kea.TemporaryNetwork {
+			return own.SharedNetwork
+		}
+	}
+	return desired.Last.SharedNetwork
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// A Difference is a setting that a step changes. Observed or Want is empty if the setting is absent.
+type Difference struct{ Field, Observed, Want string }
+
+// NetStep combines the steps of one server. It returns false if the server has no step.
+func NetStep(steps []Step, server string) (net Step, found bool) {
+	for _, step := range steps {
+		switch {
+		case step.Server != server:
+		case found:
+			net.Want, net.To = step.Want, step.To
+		default:
+			net, found = step, true
+		}
+	}
+	return net, found
+}
+
+// FieldDifferences lists the settings that a step changes, except for the ownership marker. Options
+// and pools are compared one by one.
+func FieldDifferences(step Step) (out []Difference) {
+	var observed kea.SubnetConfig
+	if step.Old != nil {
+		observed = step.Old.AsKept()
+	}
+	want := step.Want.AsKept()
+	observed.UserContext, want.UserContext = ownership.WithMarkOf(observed.UserContext, nil), ownership.WithMarkOf(want.UserContext, nil)
+	from, to := observed.Members(), want.Members()
+	if step.Old == nil {
+		from = kea.Members{"subnet": to["subnet"]}
+	}
+	for _, bound := range []string{"min-valid-lifetime", "max-valid-lifetime"} {
+		if bytes.Equal(from[bound], from[fieldValidLifetime]) && bytes.Equal(to[bound], to[fieldValidLifetime]) {
+			delete(from, bound) // The bound only follows valid-lifetime.
+			delete(to, bound)
+		}
+	}
+	out = memberDifferences("", from, to)
+	if step.From != step.To {
+		out = append(out, Difference{"shared-network-name", step.From, step.To})
+	}
+	out = append(out, optionDifferences("", observed.OptionData, want.OptionData)...)
+	return append(out, poolDifferences(observed.Pools, want.Pools)...)
+}
+
+// poolDifferences compares a resized or moved pool with the pool whose settings it keeps.
+func poolDifferences(observed, want []kea.PoolConfig) (out []Difference) {
+	removed := slices.DeleteFunc(slices.Clone(observed), func(p kea.PoolConfig) bool { return indexOfRange(want, p.Range) >= 0 })
+	for _, p := range want {
+		var before kea.PoolConfig
+		if i := indexOfRange(observed, p.Range); i >= 0 {
+			before = observed[i]
+		} else {
+			d := Difference{Field: "pool", Want: p.Range.String()}
+			if sources := predecessors(p.Range, observed, want); len(sources) > 0 {
+				if j := indexOfRange(removed, sources[0].Range); j >= 0 {
+					before, d.Observed = sources[0], sources[0].Range.String()
+					removed = slices.Delete(removed, j, j+1)
+				}
+			}
+			out = append(out, d)
+		}
+		before.Range = p.Range
+		prefix := "pool " + p.Range.String() + " "
+		out = slices.Concat(out, memberDifferences(prefix, before.Members(), p.Members()), optionDifferences(prefix, before.OptionData, p.OptionData))
+	}
+	for _, p := range removed {
+		out = append(out, Difference{Field: "pool", Observed: p.Range.String()})
+	}
+	return out
+}
+
+func optionDifferences(prefix string, observed, want []kea.OptionData) (out []Difference) {
+	for _, d := range option.Differences(observed, want) {
+		out = append(out, Difference{prefix + d.Option, d.Observed, d.Want})
+	}
+	return out
+}
+
+// memberDifferences compares all members except for pools and options.
+func memberDifferences(prefix string, observed, want kea.Members) (out []Difference) {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(observed)), maps.Keys(want))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if from, to := memberText(observed[name]), memberText(want[name]); from != to && name != fieldPools && name != "option-data" {
+			out = append(out, Difference{prefix + name, from, to})
+		}
+	}
+	return out
+}
+
+// memberText returns a string without its quotes, and any other value as JSON.
+func memberText(value json.RawMessage) string {
+	var text string
+	if json.Unmarshal(value, &text) != nil && string(value) != "{}" {
+		return string(value)
+	}
+	return text
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// The high-availability hook uses a subnet's ha-server-name in two ways (ha_impl.cc and
+// lease_sync_filter.cc in Kea's source):
+//   - A server with several relationships drops the clients of a subnet that names none of them.
+//   - Once any subnet names a relationship, a returning server fetches the leases of those subnets
+//     only, and then offers addresses that are already leased in the other subnets.
+
+func haNameIn(c kea.SubnetConfig) string {
+	name, _ := c.UserContext[FieldHAServer].(string)
+	return name
+}
+
+// haServerOf returns the ha-server-name that applies to the desired subnet: its own, or else that
+// of its shared network.
+func haServerOf(views []View, observed kea.SubnetConfig, desired Desired) string {
+	if slices.Contains(desired.Manages, FieldHAServer) {
+		observed = desired.Want
+	}
+	name, network := haNameIn(observed), SharedNetwork(views, desired)
+	for _, v := range views {
+		name = cmp.Or(name, v.Networks[network].HAServerName)
+	}
+	return name
+}
+
+// HAName returns the ha-server-name that applies to a subnet in a shared network on the server.
+func (v *View) HAName(c kea.SubnetConfig, network string) string {
+	return cmp.Or(haNameIn(c), v.Networks[network].HAServerName)
+}
+
+// knows reports whether a name belongs to one of the server's relationships.
+func (v *View) knows(name string) bool {
+	return name != "" && slices.ContainsFunc(v.HA, func(r kea.HAStatus) bool { return r.ServerName == name || r.PeerName == name })
+}
+
+// InOnePair reports whether the server has exactly one relationship, and a partner in it. Such a
+// server needs no ha-server-name, but must have it on all subnets or on none.
+func (v *View) InOnePair() bool { return len(v.HA) == 1 && v.HA[0].PeerName != "" }
+
+// otherHANames returns a name by which other subnets on the server refer to its relationship, if
+// any does, and whether any other subnet does not refer to it. Both matter only in a single pair.
+func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
+	if !v.InOnePair() {
+		return "", false
+	}
+	for _, other := range v.Subnets {
+		otherName, known := v.Sample.HAServerName, other.ID == v.Sample.ID
+		if !known && v.Configuration != nil {
+			var policy kea.SubnetPolicy
+			policy, known = v.Configuration.Subnets[other.ID]
+			otherName = policy.HAServerName
+		}
+		switch {
+		case !known || other.ID == ownID:
+		case v.knows(otherName):
+			name = cmp.Or(name, otherName)
+		default:
+			unnamed = true
+		}
+	}
+	return name, unnamed
+}
+
+// alignHAName adds or removes ha-server-name where the desired configuration would otherwise
+// create a mix of subnets with and without the name. In a single pair the name has no other
+// effect. An existing mix is left as it is, and reported.
+func (s *situation) alignHAName(v *View, want kea.SubnetConfig) kea.SubnetConfig {
+	name := v.HAName(want, s.networkOn(v))
+	if !v.InOnePair() || v.Config != nil && v.knows(name) == v.knows(v.HAName(*v.Config, v.network(s.desired))) {
+		return want
+	}
+	otherName, unnamed := v.otherHANames(s.id)
+	want.UserContext = maps.Clone(want.UserContext)
+	switch {
+	case otherName != "" && name == "":
+		want.UserContext[FieldHAServer] = otherName
+	case otherName == "" && unnamed && v.knows(name):
+		delete(want.UserContext, FieldHAServer)
+	}
+	return want
+}
+
+// haNameProblem explains why Kea cannot use the name on a server, or returns "".
+func (s *situation) haNameProblem(v *View, name string) string {
+	known := slices.ContainsFunc(s.views, func(o View) bool { return o.knows(name) })
+	if len(v.HA) > 1 && v.knows(name) || len(v.HA) <= 1 && (name == "" || known || !v.InOnePair()) {
+		return ""
+	}
+	var names []string
+	for _, r := range v.HA {
+		names = append(names, r.ServerName, r.PeerName)
+	}
+	names = slices.DeleteFunc(names, func(n string) bool { return n == "" })
+	remedy := "set spec.forProvider.haServerName to one of " + strings.Join(names, ", ")
+	if name == "" {
+		return fmt.Sprintf("server %s has several high-availability relationships and serves no client in a subnet that names none: %s", v.Server, remedy)
+	}
+	return fmt.Sprintf("ha-server-name %q is not a server in any high-availability relationship of server %s: %s", name, v.Server, remedy)
+}
+
+// checkHAName refuses to introduce a name that Kea cannot use, or a mix that alignHAName could not
+// prevent because the name comes from the shared network.
+func checkHAName(s *situation) *finding {
+	for _, v := range s.available {
+		network := s.networkOn(v)
+		name := v.HAName(s.wants[v.Server], network)
+		before, formerNetwork, existed := s.before(v)
+		if existed && name == v.HAName(before, formerNetwork) {
+			continue
+		}
+		if problem := s.haNameProblem(v, name); problem != "" {
+			return &finding{Refused, problem}
+		}
+		wasNamed := existed && v.knows(v.HAName(before, formerNetwork))
+		if otherName, unnamed := v.otherHANames(s.id); v.knows(name) && !wasNamed && otherName == "" && unnamed {
+			return &finding{Refused, fmt.Sprintf("shared network %q has an ha-server-name, but the other subnets of server %s have none, %s", network, v.Server, mixAdvice)}
+		}
+	}
+	return nil
+}
+
+const mixAdvice = "so a returning server would not fetch all leases from its partner: in Kea, set ha-server-name on all subnets or on none"
+
+// haWarnings returns the problems with ha-server-name on a server that has the subnet.
+func (s *situation) haWarnings(v *View) []Warning {
+	name := v.HAName(*v.Config, v.network(s.desired))
+	otherName, unnamed := v.otherHANames(s.id)
+	warn := func(format string, args ...any) []Warning {
+		return []Warning{{Reason: reasonHAServerName, Message: fmt.Sprintf(format, args...)}}
+	}
+	inSpec := haNameIn(s.desired.Want)
+	switch problem := s.haNameProblem(v, name); {
+	case problem != "":
+		return []Warning{{Reason: reasonHAServerName, Message: problem, Ineffective: len(v.HA) > 1}}
+	case inSpec != "" && !slices.ContainsFunc(s.views, func(o View) bool { return len(o.HA) > 0 || o.Unavailable != nil }):
+		return warn("haServerName has no effect because no server uses high availability: remove the field")
+	case !v.InOnePair():
+		return nil
+	case v.knows(name) && unnamed, !v.knows(name) && otherName != "":
+		return warn("only some subnets of server %s have an ha-server-name, %s", v.Server, mixAdvice)
+	case slices.Contains(s.desired.Manages, FieldHAServer) && haNameIn(s.wants[v.Server]) != inSpec:
+		return warn("haServerName is not applied on server %s, because Kea needs ha-server-name on all subnets or on none, "+
+			"and a single pair does not need it: remove the field", v.Server)
+	default:
+		return nil
+	}
+}

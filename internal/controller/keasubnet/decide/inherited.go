@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Kea copies lifetimes and a few other settings into a subnet, and then returns them as the
+// subnet's own (see kea.Defaults). Writing them back unchanged would freeze them, so the plan
+// works out which values are inherited and keeps those in step with their source.
+
+// parentOf returns the values that a subnet in the given shared network ("" for none) inherits on
+// the server, or nil if they are unknown.
+func (v *View) parentOf(network string) kea.Defaults {
+	switch {
+	case network != "":
+		return v.Networks[network].Defaults
+	case v.Configuration != nil:
+		return v.Configuration.Globals.Defaults
+	default:
+		return nil
+	}
+}
+
+// inherited returns the sorted names of the settings that the subnet inherits on a server. If the
+// server lacks the subnet, they are those of the subnet that it is about to be copied from.
+//
+// A value is inherited if it equals the parent's, or if it was inherited and has not changed
+// since. The second rule applies only to a subnet that the provider added. An adopted subnet may
+// come from a hand-written file, where a value that happened to equal the parent's is its own.
+func (s *situation) inherited(v *View) []string {
+	v = s.source(v)
+	last := s.desired.LastConfig.Defaults()
+	values, network, created := last, s.desired.Last.SharedNetwork, true
+	if v.Config != nil {
+		values, network = v.Config.Defaults(), v.network(s.desired)
+		created = ownership.IsCreated(v.Config.UserContext)
+	}
+	parent := v.parentOf(network)
+	var names []string
+	for name, value := range values {
+		unchanged := created && value == last[name] && slices.Contains(s.desired.LastInherited, name)
+		if !slices.Contains(s.desired.Manages, name) && (value == parent[name] || unchanged) {
+			names = append(names, name)
+		}
+	}
+	if s.inheritsRelays(v) {
+		names = append(names, FieldRelay)
+	}
+	slices.Sort(names)
+	return withoutOwnBounds(names)
+}
+
+// inheritsRelays reports whether the subnet's relays are those of its shared network. Kea copies them
+// into the members in its file, but not the interface. Outside the network, the relays would attract
+// the network's clients, and a member does not need them. Once no server has the subnet, the network
+// may be gone or changed too, so the last observation also applies.
+func (s *situation) inheritsRelays(v *View) bool {
+	v = s.source(v)
+	config, network, _ := s.before(v)
+	equal := len(config.RelayAddresses) > 0 && slices.Equal(config.RelayAddresses, v.Networks[network].Selector.Relays)
+	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.LastInherited, FieldRelay))
+}
+
+// withoutOwnBounds removes the bounds of the lifetime unless the lifetime itself is listed. Kea
+// refuses a lifetime outside its bounds, so a subnet with its own lifetime keeps them too.
+func withoutOwnBounds(names []string) []string {
+	if slices.Contains(names, kea.MemberValidLifetime) {
+		return names
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
+		return name == kea.MemberMinValidLifetime || name == kea.MemberMaxValidLifetime
+	})
+}
+
+// inherit updates the inherited values in the desired configuration of a server. It returns the
+// configuration to write now, and the configuration to restore after a restart of Kea, which may
+// have other global values by then.
+func (s *situation) inherit(v *View, want kea.SubnetConfig) (now, restored kea.SubnetConfig) {
+	if v.Config == nil && v.Unavailable == nil {
+		want.UserContext = ownership.AsCreated(want.UserContext)
+	}
+	network := s.networkOn(v)
+	if _, former, _ := s.before(v); (former != network || v.Config == nil) && s.inheritsRelays(v) {
+		want.RelayAddresses = nil
+	}
+	values, parent := want.Defaults(), v.parentOf(network)
+	names := s.inherited(v)
+	for name := range parent {
+		// A setting that the server does not return stays unset until the subnet moves.
+		changes := v.Config == nil || network != v.network(s.desired) || v.Config.Defaults()[name] != ""
+		if changes && values[name] == "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	names = withoutOwnBounds(names)
+
+	own := maps.Clone(values)
+	for _, name := range names {
+		delete(own, name)
+	}
+	current := maps.Clone(own)
+	for _, name := range names {
+		if value, set := parent[name]; set {
+			current[name] = value
+		}
+	}
+	switch {
+	case parent == nil && network != "":
+		return want, want
+	case network != "":
+		// The subnet commands would copy the global values, not the shared network's.
+		now = want.WithDefaults(current)
+		return now, now
+	case v.Config == nil, parent == nil && v.network(s.desired) != "":
+		now = want.WithDefaults(own)
+		return now, now
+	case parent == nil:
+		return want, want.WithDefaults(own)
+	default:
+		return want.WithDefaults(current), want.WithDefaults(own)
+	}
+}

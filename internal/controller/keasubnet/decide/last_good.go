@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// lastGoodChecks find the obstacles that also apply to a configuration that Kea has served before.
+var lastGoodChecks = []func(*situation) *finding{checkAllowed, checkHook, checkOwner, checkIDs, checkOverlaps, checkIDInUse}
+
+// lastGoodSteps returns the steps that restore the last observed subnet on the servers that lost it.
+// They apply while the spec is blocked, so that a mistake in the spec does not become an outage at
+// the next restart.
+func (s *situation) lastGoodSteps() []Step {
+	last := *s
+	last.id, last.desired.ID, last.desired.Prefix = s.desired.Last.ID, s.desired.Last.ID, s.desired.Last.Prefix
+	last.desired.SharedNetwork = nil
+	if last.id == 0 || !last.desired.Prefix.IsValid() || s.desired.NoCreate {
+		return nil
+	}
+	if slices.ContainsFunc(lastGoodChecks, func(check func(*situation) *finding) bool { return check(&last) != nil }) {
+		return nil
+	}
+	if steps := last.reapplySteps(s.desired.SharedNetwork != nil); len(steps) > 0 && s.refused(steps) == nil {
+		return steps
+	}
+	for _, config := range s.lastGoodConfigs() {
+		if steps := last.addSteps(config); s.refused(steps) == nil {
+			return steps
+		}
+	}
+	return nil
+}
+
+// reapplySteps returns the steps that repair an adopted subnet after Kea has reloaded it from a
+// hand-written file. Only the settings that the spec names get their last observed values, because
+// the administrator may have changed the others in the file.
+func (s *situation) reapplySteps(managesNetwork bool) (steps []Step) {
+	d := s.desired
+	good := Desired{Prefix: d.Prefix, Want: d.LastConfig.Clone(), Manages: slices.DeleteFunc(slices.Clone(d.Manages), func(name string) bool { return name == fieldPools })}
+	good.Want.OptionData = slices.DeleteFunc(good.Want.OptionData, func(o kea.OptionData) bool {
+		return !slices.ContainsFunc(d.Want.OptionData, func(w kea.OptionData) bool { return option.Same(o, w) })
+	})
+	for _, v := range inOrder(s.available, haServerOf(s.views, d.LastConfig, good)) {
+		if v.Config == nil || !d.LastMarked || len(opaque(*v.Config, Desired{})) > 0 {
+			continue
+		}
+		if _, marked := ownership.MarkOf(v.Config.UserContext); marked {
+			continue
+		}
+		step := Step{Server: v.Server, Old: v.Config, Want: merged(*v.Config, s.id, good, s.owner, nil), From: v.network(d), To: v.network(d)}
+		if slices.Contains(d.Manages, fieldPools) {
+			// The pools stay out of the marker, or their hand-made settings would count as managed.
+			step.Want.Pools = good.Want.Pools
+		}
+		if _, found := v.Networks[d.Last.SharedNetwork]; managesNetwork && (found || d.Last.SharedNetwork == "") {
+			step.To = d.Last.SharedNetwork
+		}
+		if step.To != step.From {
+			step.Want.RelayAddresses = good.Want.RelayAddresses
+		}
+		if v.conflict(step.Want, step.To) == "" {
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
+// lastGoodConfigs returns the configurations to restore, best first. The first one takes the content
+// of opaque options from the spec. The second one omits them, in case Kea rejects that content.
+func (s *situation) lastGoodConfigs() []kea.SubnetConfig {
+	d := s.desired
+	var config kea.SubnetConfig
+	if v := s.firstWithSubnet(); v == nil {
+		config = d.LastConfig.Clone()
+		config.ID, config.Prefix = d.Last.ID, cmp.Or(config.Prefix, d.Last.Prefix)
+		config.OptionData = append(config.OptionData, d.LastOpaque.OptionData...)
+		for _, p := range d.LastOpaque.Pools {
+			if i := indexOfRange(config.Pools, p.Range); i >= 0 {
+				config.Pools[i].OptionData = append(config.Pools[i].OptionData, p.OptionData...)
+			}
+		}
+		// The previous marker is lost. The fields that the spec names now are the closest match.
+		config.UserContext = ownership.WithMark(config.UserContext, s.owner, slices.Concat(d.Manages, option.Marks(config.OptionData, d.Want.OptionData)))
+		config = withLost(config, d.LostOptions...)
+	} else if config = Reopened(*v.Config); d.Verdict(s.owner, config) != ownership.Own {
+		return nil // The resource has not adopted the subnet yet.
+	}
+	return []kea.SubnetConfig{Restorable(config, d), Restorable(config, Desired{})}
+}
+
+// addSteps returns the steps that add a subnet to the available servers that lack it, and that open
+// it where an interrupted restore has left it closed.
+func (s *situation) addSteps(config kea.SubnetConfig) []Step {
+	s.network = SharedNetwork(s.views, s.desired)
+	for _, v := range s.available {
+		if _, found := v.Networks[s.network]; v.Config == nil && (!found || v.conflict(config, s.network) != "") {
+			s.network = "" // Serving the clients outside the shared network is better than not at all.
+		}
+	}
+	haServer := haServerOf(s.views, config, Desired{Prefix: s.desired.Prefix, SharedNetwork: &s.network})
+	if missingPartner(s.available, haServer) != "" {
+		return nil
+	}
+	var steps []Step
+	for _, v := range inOrder(s.available, haServer) {
+		switch {
+		case hasClosed(v):
+			steps = append(steps, Step{Server: v.Server, Old: v.Config, Want: config, From: v.network(s.desired), To: v.network(s.desired)})
+		case v.Config == nil:
+			want, _ := s.inherit(v, s.alignHAName(v, config))
+			steps = append(steps, Step{Server: v.Server, Want: want, To: s.network})
+		}
+	}
+	if len(loadBalancingPeers(s.available, haServer)) > 0 {
+		return openTogether(steps, s.owner)
+	}
+	return steps
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// optionProblems checks the options that the spec sets on the subnet and on each pool.
+func (s *situation) optionProblems(v *View) option.Problems {
+	var observed kea.SubnetConfig
+	if v.Config != nil {
+		observed = *v.Config
+	}
+	var definitions []kea.OptionDefinition
+	if v.Configuration != nil {
+		definitions = v.Configuration.Globals.OptionDefinitions
+	}
+	out := option.Check(s.desired.Want.OptionData, observed.OptionData, definitions)
+	for _, pool := range s.desired.Want.Pools {
+		var options []kea.OptionData
+		for _, p := range observed.Pools {
+			if p.Range.Contains(pool.Range.First) { // The halves of a divided pool have the same options.
+				options = p.OptionData
+			}
+		}
+		for _, problem := range option.Check(pool.OptionData, options, definitions) {
+			problem.Message = fmt.Sprintf("in pool %s, %s", pool.Range, problem.Message)
+			out = append(out, problem)
+		}
+	}
+	return out
+}
+
+// checkOptions refuses options that would reach clients damaged.
+func checkOptions(s *situation) *finding {
+	for _, v := range s.available {
+		if messages := s.optionProblems(v).Messages(option.Refused); len(messages) > 0 {
+			return &finding{Refused, strings.Join(messages, "; ")}
+		}
+	}
+	return nil
+}
+
+// optionWarnings reports options that Kea does not send as specified. The checks compare the spec
+// with Kea's options, so they apply only after the server has been updated.
+func (s *situation) optionWarnings(v *View) []Warning {
+	problems := s.optionProblems(v)
+	if len(problems) == 0 || len(differences(*v.Config, s.wants[v.Server])) > 0 {
+		return nil
+	}
+	var out []Warning
+	for _, problem := range problems {
+		out = append(out, Warning{Reason: reasonOptionProblem, Message: problem.Message, Ineffective: problem.Severity != option.Warning})
+	}
+	return out
+}

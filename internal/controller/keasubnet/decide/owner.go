@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Verdict decides whether the resource, whose marker is owner, may manage an existing subnet.
+func (desired Desired) Verdict(owner ownership.Owner, existing kea.SubnetConfig) ownership.Verdict {
+	c := ownership.Claimant{Owner: owner, Grant: desired.Grant, Adopt: desired.Adopt, Spare: desired.Spare, Held: desired.Held}
+	c.Takeover, _ = desired.Grant.Allows(desired.Prefix)
+	marked, _ := ownership.MarkOf(existing.UserContext)
+	if desired.Grant.SameNamespace(marked, owner) && desired.IsGone != nil && desired.IsGone(marked.Resource) {
+		c.Grant.Inherits = []string{marked.Resource}
+	}
+	return c.Decide(existing.UserContext)
+}
+
+// foreign returns the first available server whose subnet the resource may not manage, or nil.
+func (s *situation) foreign() *View {
+	i := slices.IndexFunc(s.available, func(v *View) bool {
+		return v.Config != nil && !s.desired.Verdict(s.owner, *v.Config).Allowed()
+	})
+	if i < 0 {
+		return nil
+	}
+	return s.available[i]
+}
+
+// checkOwner finds an existing subnet that the resource may not manage. Observing it is allowed.
+func checkOwner(s *situation) *finding {
+	v := s.foreign()
+	if v == nil || s.desired.ObserveOnly {
+		return nil
+	}
+	const askAdmin = "ask the administrator of the provider configuration to allow it in spec.access"
+	owner, marked := ownership.MarkOf(v.Config.UserContext)
+	if !marked {
+		return &finding{NotAllowed, fmt.Sprintf("the subnet already exists on server %s, and this namespace may not adopt it", v.Server)}
+	}
+	var remedy string
+	switch s.desired.Verdict(s.owner, *v.Config) {
+	case ownership.OwnedBySibling:
+		remedy = "if this KeaSubnet replaces that one, delete the old one; the subnet stays in Kea and this KeaSubnet inherits it"
+	case ownership.OwnedByAnother:
+		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
+	default:
+		remedy = "this namespace may not take it over; choose another prefix, or " + askAdmin
+	}
+	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, "KeaSubnet"), remedy)}
+}
+
+// retained returns the fields that only a predecessor has managed. base is the observed subnet.
+func (s *situation) retained(base kea.SubnetConfig) []string {
+	history := s.desired.History
+	for _, v := range s.available {
+		if v.Config != nil {
+			history = history.Observing(v.Config.UserContext, s.owner)
+		}
+	}
+	if len(history.Retained) == 0 {
+		return nil
+	}
+	return history.RetainedBeside(ownership.ManagedIn(merged(base, s.id, s.desired, s.owner, nil).UserContext))
+}
+
+// keepsMarker reports whether the marker on a server stays as it is, even if it is missing or out of
+// date. That is the case for an observed subnet, and for a subnet that cannot be written without
+// erasing an opaque option.
+func (s *situation) keepsMarker(v *View, want kea.SubnetConfig) bool {
+	if v.Config == nil || s.desired.ObserveOnly {
+		return v.Config != nil
+	}
+	// If the spec sets another opaque option, only the marker can tell whether Kea has its content.
+	unknown := len(opaque(want, s.desired))
+	return unknown > 0 && unknown == len(opaque(*v.Config, Desired{})) && s.desired.Verdict(s.owner, *v.Config) != ownership.TakenOver
+}

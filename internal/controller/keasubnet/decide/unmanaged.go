@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// unmanagedSettings names the settings of a subnet that select its clients or their addresses and boot
+// parameters, and that a subnet created from the desired state alone would lack. Fields have the
+// names that they have in the spec.
+func (s *situation) unmanagedSettings(config kea.SubnetConfig) []string {
+	d := s.desired
+	var names []string
+	if d.ID == 0 && s.id != IDOf(d.Prefix) {
+		names = append(names, fmt.Sprintf("subnetId %d", s.id))
+	}
+	for _, f := range []struct {
+		field, member string
+		isSet         bool
+	}{
+		{"pools", fieldPools, len(config.Pools) > 0},
+		{"relay", "relay", len(config.RelayAddresses) > 0},
+		{"interface", "interface", config.Interface != ""},
+		{"clientClasses", fieldClientClasses, len(config.ClientClasses) > 0},
+		{"evaluateAdditionalClasses", fieldAdditionalClasses, len(config.AdditionalClasses) > 0},
+		{"nextServer", "next-server", config.NextServer != ""},
+		{"serverHostname", "server-hostname", config.ServerHostname != ""},
+		{"bootFileName", "boot-file-name", config.BootFileName != ""},
+	} {
+		if f.isSet && !slices.Contains(d.Manages, f.member) {
+			names = append(names, f.field)
+		}
+	}
+	if d.SharedNetwork == nil && s.network != "" {
+		names = append(names, "sharedNetworkName")
+	}
+	for _, o := range option.Unnamed(config.OptionData, d.Want.OptionData) {
+		names = append(names, kea.OptionName(o))
+	}
+	return names
+}
+
+// checkSettingsKnown finds a lost subnet whose resource has lost its status too, as in a restore from a
+// backup. Creating the subnet from the spec could give its clients no pool and no router.
+func checkSettingsKnown(s *situation) *finding {
+	if s.desired.SettingsInKea == "" || s.desired.Last.ID != 0 || s.desired.ObserveOnly || s.firstWithSubnet() != nil {
+		return nil
+	}
+	return &finding{SettingsUnknown, fmt.Sprintf("Kea has lost the subnet, and neither the spec nor the status contains these settings (%s)", s.desired.SettingsInKea)}
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// A View contains what is known about one server, as far as it affects one desired subnet.
+type View struct {
+	Server string
+	// Unavailable is the reason why the server cannot be reached. The other fields then describe
+	// the server as it was last read.
+	Unavailable error
+	// HookMissing means that the server cannot change its subnets.
+	HookMissing bool
+	// HA lists the server's high-availability relationships.
+	HA      []kea.HAStatus
+	Subnets []kea.Subnet
+	// Networks contains the subnet's current and desired shared network, if the server has them.
+	Networks map[string]kea.SharedNetwork
+	// Config is the server's configuration of the subnet, or nil if the server lacks the subnet.
+	Config *kea.SubnetConfig
+	// Unsaved means that the provider has not saved the subnet to the server's configuration file.
+	Unsaved bool
+	// Configuration is the server's configuration at the last snapshot, or nil if it is unknown.
+	Configuration *kea.Configuration
+	// Sample is one other subnet that was read just now. It covers the time since the snapshot.
+	Sample Sample
+	// ReservedOutsideClassPools means that a reservation lies outside the pools that have
+	// additional classes.
+	ReservedOutsideClassPools bool
+	// Left describes the reservations and leases under the ID that the subnet will get, or is "".
+	Left string
+}
+
+// A Sample is the ha-server-name of a subnet. The zero value is no sample.
+type Sample struct {
+	ID           uint32
+	HAServerName string
+}
+
+// relation returns the relationship that serves a subnet with the given ha-server-name. Kea
+// ignores the name if the server has only one relationship.
+func (v *View) relation(haServer string) (kea.HAStatus, bool) {
+	for _, r := range v.HA {
+		if len(v.HA) == 1 || haServer == "" || r.ServerName == haServer || r.PeerName == haServer {
+			return r, true
+		}
+	}
+	return kea.HAStatus{}, false
+}
+
+// loadBalancingPeers returns the sorted names of the two servers that balance the load of a subnet,
+// or nil if there is no such pair.
+func loadBalancingPeers(views []*View, haServer string) []string {
+	const loadBalancing = "load-balancing"
+	for _, v := range views {
+		if r, ok := v.relation(haServer); ok && r.Mode == loadBalancing && r.PeerName != "" {
+			return slices.Sorted(slices.Values([]string{r.ServerName, r.PeerName}))
+		}
+	}
+	return nil
+}
+
+// inOrder sorts the servers for adding a subnet. A server that answers clients comes after the
+// servers that must accept its leases.
+func inOrder(views []*View, haServer string) []*View {
+	rank := func(v *View) int {
+		r, _ := v.relation(haServer)
+		return slices.Index([]string{"backup", "standby", "secondary", "primary"}, r.Role)
+	}
+	out := slices.Clone(views)
+	slices.SortStableFunc(out, func(a, b *View) int { return cmp.Compare(rank(a), rank(b)) })
+	return out
+}
+
+// InOrder returns the views in the order in which the subnet is added to the servers.
+func InOrder(views []View, desired Desired) []*View {
+	return inOrder(pointers(views), haServerOf(views, configOf(views), desired))
+}
+
+// ShareLoad reports whether a load-balancing pair serves the desired subnet.
+func ShareLoad(views []View, desired Desired) bool {
+	return len(loadBalancingPeers(pointers(views), haServerOf(views, configOf(views), desired))) > 0
+}
+
+// configOf returns the subnet's configuration on the first server that has it, or the zero value.
+func configOf(views []View) kea.SubnetConfig {
+	for _, v := range views {
+		if v.Config != nil {
+			return *v.Config
+		}
+	}
+	return kea.SubnetConfig{}
+}
+
+func pointers(views []View) []*View {
+	out := make([]*View, len(views))
+	for i := range views {
+		out[i] = &views[i]
+	}
+	return out
+}
+
+// missingPartner returns the name of a partner that an available server depends on but that the
+// provider cannot reach, or "".
+func missingPartner(available []*View, haServer string) string {
+	for _, v := range available {
+		r, ok := v.relation(haServer)
+		if !ok || r.PeerName == "" || !worksWithPartner(r) {
+			continue
+		}
+		known := slices.ContainsFunc(available, func(o *View) bool {
+			return slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
+		})
+		if !known {
+			return r.PeerName
+		}
+	}
+	return ""
+}
+
+// isHalfServed reports whether only one server of a working pair has the subnet. The partner
+// refuses its leases, so no client is served.
+func isHalfServed(available []*View, haServer string) bool {
+	return slices.ContainsFunc(available, func(v *View) bool {
+		r, ok := v.relation(haServer)
+		return ok && v.Config != nil && r.PeerName != "" && worksWithPartner(r) && slices.ContainsFunc(available, func(o *View) bool {
+			return o.Config == nil && slices.ContainsFunc(o.HA, func(other kea.HAStatus) bool { return other.ServerName == r.PeerName })
+		})
+	})
+}
+
+// worksWithPartner reports whether a server sends each lease to its partner before it answers.
+func worksWithPartner(r kea.HAStatus) bool {
+	return !slices.Contains([]string{"partner-down", "terminated", "passive-backup"}, r.State)
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+)
+
+// A Warning describes a setting that Kea has accepted but that is unlikely to work as intended.
+type Warning struct {
+	// Reason is a reason of the Warning condition (apis/v1alpha1).
+	Reason  string
+	Message string
+	// Ineffective means that the subnet does not work as specified, so the resource is not Ready.
+	Ineffective bool
+}
+
+const (
+	reasonBootClasses    = "BootClassesOnPool"
+	reasonHAServerName   = "HAServerName"
+	reasonLeasesLost     = "LeasesLostAtRestart"
+	reasonNestedSubnet   = "NestedSubnet"
+	reasonNetwork        = "SharedNetworkConflict"
+	reasonOptionProblem  = "OptionProblem"
+	reasonOutsideAccess  = "OutsideAccess"
+	reasonPoolAddresses  = "PoolAddresses"
+	reasonRouterAddress  = "RouterAddress"
+	reasonUndefinedClass = "UndefinedClass"
+)
+
+// warnings returns the warnings about the subnet as the servers have it, without duplicates and
+// with the ineffective ones first.
+func (s *situation) warnings() []Warning {
+	var severe, others []Warning
+	for _, v := range s.available {
+		if v.Config == nil {
+			continue
+		}
+		for _, w := range slices.Concat(
+			leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
+			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
+		) {
+			switch {
+			case slices.Contains(severe, w) || slices.Contains(others, w):
+			case w.Ineffective:
+				severe = append(severe, w)
+			default:
+				others = append(others, w)
+			}
+		}
+	}
+	return append(severe, others...)
+}
+
+// leaseWarnings reports a server that would delete the subnet's leases before the subnet is restored.
+func leaseWarnings(v *View) []Warning {
+	if !v.Unsaved || v.Configuration == nil || !v.Configuration.DropsLeases {
+		return nil
+	}
+	return []Warning{{Reason: reasonLeasesLost, Message: fmt.Sprintf(
+		"server %s has lease-checks: fix-del or del, so unless its configuration file contains the subnet, a restart or reload deletes the subnet's leases "+
+			"and Kea assigns addresses that are in use: set lease-checks to warn in Kea's sanity-checks, "+
+			"or set spec.hosts.persist to ConfigWrite in the provider configuration", v.Server)}}
+}
+
+// classWarnings reports client classes that no client can be a member of.
+func (s *situation) classWarnings(v *View) []Warning {
+	if v.Configuration == nil || IsClosed(*v.Config) {
+		return nil
+	}
+	outline := v.Config.Outline()
+	outline.SharedNetwork = v.network(s.desired)
+	var out []Warning
+	for _, c := range findings.UnusableClasses(v.Configuration.Globals, outline, v.Networks[outline.SharedNetwork].ClientClasses) {
+		message := fmt.Sprintf("client class %q %s on server %s, so %s: correct the name, or the class in Kea", c.Class, c.Problem, v.Server, c.Effect)
+		if c.Late {
+			message = fmt.Sprintf("Kea assigns client class %s only after it has selected a subnet, so the class admits no client to the subnet: "+
+				"set the class on the pools instead", c.Class)
+		}
+		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message, Ineffective: c.ServesNobody})
+	}
+	options := s.desired.Want.OptionData
+	for _, p := range s.desired.Want.Pools {
+		options = slices.Concat(options, p.OptionData)
+	}
+	for _, message := range option.UndefinedClasses(options, v.Configuration.Globals, nil) {
+		out = append(out, Warning{Reason: reasonUndefinedClass, Message: message})
+	}
+	return out
+}
+
+// networkWarnings reports existing settings that checkConflict and checkReach would refuse.
+func (s *situation) networkWarnings(v *View) []Warning {
+	var out []Warning
+	network := v.network(s.desired)
+	if conflict := v.conflict(*v.Config, network); conflict != "" {
+		out = append(out, Warning{Reason: reasonNetwork, Message: fmt.Sprintf("on server %s, %s", v.Server, conflict)})
+	}
+	for _, problem := range s.overreach(v, *v.Config, network) {
+		out = append(out, Warning{Reason: reasonOutsideAccess, Message: problem + ": remove the setting, or ask the administrator to list it"})
+	}
+	return out
+}
+
+// routerWarnings reports routers that clients cannot reach, or whose address Kea may lease.
+func (s *situation) routerWarnings(v *View) []Warning {
+	routers := kea.Routers(v.Config.OptionData)
+	if routers == nil && v.Configuration != nil && !slices.ContainsFunc(v.Config.Pools, hasRouters) {
+		routers = s.inheritedRouters(v)
+	}
+	for _, p := range v.Config.Pools {
+		routers = append(routers, kea.Routers(p.OptionData)...)
+	}
+	var out []Warning
+	for _, router := range routers {
+		message := ""
+		if i := slices.IndexFunc(v.Config.Pools, func(p kea.PoolConfig) bool { return p.Range.Contains(router) }); i >= 0 {
+			message = fmt.Sprintf("router %s is inside pool %s, so Kea can lease its address to a client: exclude the address from the pool", router, v.Config.Pools[i].Range)
+		} else if !v.Config.Prefix.Contains(router) {
+			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet", router, v.Config.Prefix.Masked())
+		}
+		if message != "" {
+			out = append(out, Warning{Reason: reasonRouterAddress, Message: message})
+		}
+	}
+	return out
+}
+
+func hasRouters(p kea.PoolConfig) bool { return kea.Routers(p.OptionData) != nil }
+
+// inheritedRouters returns the routers of the shared network or the global level.
+func (s *situation) inheritedRouters(v *View) (out []netip.Addr) {
+	for _, router := range v.Configuration.Subnets[v.Config.ID].Options.Routers {
+		out = append(out, netip.AddrFrom4(router))
+	}
+	return out
+}
+
+// poolWarnings reports pools from which Kea can lease an unusable address, or one address twice.
+func (s *situation) poolWarnings(v *View) []Warning {
+	var out []Warning
+	warn := func(format string, args ...any) {
+		out = append(out, Warning{Reason: reasonPoolAddresses, Message: fmt.Sprintf(format, args...)})
+	}
+	prefix := v.Config.Prefix.Masked()
+	peers := loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))
+	for _, p := range v.Config.Pools {
+		// RFC 3021: a /31 has neither a network address nor a broadcast address.
+		if prefix.Bits() < 31 && (p.Range.Contains(prefix.Addr()) || p.Range.Contains(kea.LastAddress(prefix))) {
+			warn("pool %s contains the network or broadcast address, which clients cannot use: exclude the address from the pool", p.Range)
+		}
+		// A class that the administrator defines may test for an HA_ class, so it gets no warning.
+		unscoped := func(class string) bool {
+			return slices.Contains([]string{"ALL", "KNOWN", "UNKNOWN"}, class) || strings.HasPrefix(class, "VENDOR_CLASS_")
+		}
+		if len(peers) > 0 && (len(p.ClientClasses) == 0 || slices.ContainsFunc(p.ClientClasses, unscoped)) {
+			warn("both load-balancing servers lease from pool %s and can give one address to two clients: "+
+				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
+		}
+	}
+	return out
+}
+
+// bootWarnings reports boot classes that reserved clients miss: Kea evaluates the additional
+// classes of a pool only for addresses inside that pool.
+func (s *situation) bootWarnings(v *View) []Warning {
+	if !v.ReservedOutsideClassPools || v.Configuration == nil {
+		return nil
+	}
+	for _, p := range v.Config.Pools {
+		for _, name := range p.AdditionalClasses {
+			class := v.Configuration.Globals.Classes[name]
+			// Kea evaluates an ordinary class for every client anyway.
+			if class.Boots && class.OnlyAdditional && !slices.Contains(v.Config.AdditionalClasses, name) {
+				return []Warning{{Reason: reasonBootClasses, Message: fmt.Sprintf(
+					"boot class %q is evaluated only for a pool, so clients with a reservation outside that pool get no boot file from it: "+
+						"list the class in spec.forProvider.evaluateAdditionalClasses", name)}}
+			}
+		}
+	}
+	return nil
+}
+
+// nestingWarnings reports an enclosing subnet that receives this subnet's clients.
+func (s *situation) nestingWarnings(v *View) []Warning {
+	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix, SharedNetwork: v.network(s.desired)}
+	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface}
+	for _, other := range v.Subnets {
+		if findings.Hides(other, own, selector) {
+			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(
+				"on server %s, %s contains this subnet and has a lower ID, so Kea selects it for every client that it admits: "+
+					"set spec.forProvider.relay, or remove one of the subnets", v.Server, s.name(other))}}
+		}
+	}
+	return nil
+}

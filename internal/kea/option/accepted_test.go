@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package option_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+func gold(o *kea.OptionData) { o.ClientClasses = []string{"gold"} }
+
+// raw is an entry of option 43 as a spec has it. Kea answers it without its data.
+func raw(data string, classes ...string) kea.OptionData {
+	return kea.OptionData{Code: 43, Data: data, CSVFormat: new(false), ClientClasses: classes}
+}
+
+// TestWithAcceptedSpelling: what Kea has made of the wanted options is no difference.
+func TestWithAcceptedSpelling(t *testing.T) {
+	t.Parallel()
+	never := kea.OptionData{Name: "ntp-servers", Code: 42, Space: "dhcp4", NeverSend: new(true)}
+	other := change(change(keaRouters, gold), func(o *kea.OptionData) { o.Data = "10.123.0.7" })
+	otherWant := kea.OptionData{Code: 3, Data: "10.123.0.8", ClientClasses: []string{"gold"}}
+	cases := map[string]struct {
+		reason                   string
+		want, observed, accepted []kea.OptionData
+		// unknown is how many differ while nothing is known of a write, and differs how many do then.
+		unknown, differs int
+	}{
+		"Hex": {
+			reason: "Hexadecimal data is the same in every spelling.",
+			want:   []kea.OptionData{{Code: 222, Data: "0xcafe", CSVFormat: new(false)}}, observed: []kea.OptionData{{Code: 222, Space: "dhcp4", Data: "CAFE", CSVFormat: new(false)}},
+		},
+		"Blanks": {reason: "Kea writes a blank after a comma.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2,10.0.0.3"}}, observed: []kea.OptionData{keaDNS}},
+		"NeverSend": {
+			reason: "Kea answers an option that it never sends without its data.",
+			want:   []kea.OptionData{{Code: 42, Data: "10.123.0.1", NeverSend: new(true)}}, observed: []kea.OptionData{never}, accepted: []kea.OptionData{never}, unknown: 1,
+		},
+		"OneOfTwo": {
+			reason: "Of two entries each is judged by the one that Kea made of it.",
+			want:   []kea.OptionData{{Code: 3, Data: "10.123.0.1"}, otherWant}, observed: []kea.OptionData{keaRouters, other}, accepted: []kea.OptionData{keaRouters, other}, unknown: 1,
+		},
+		"TwoHidden": {
+			reason: "So are two entries whose data Kea does not return.", want: []kea.OptionData{raw("0104"), raw("0105", "gold")},
+			observed: []kea.OptionData{opaque(), change(opaque(), gold)}, accepted: []kea.OptionData{opaque(), change(opaque(), gold)}, unknown: 2,
+		},
+		"Drifted": {
+			reason: "What differs from both has drifted.", want: []kea.OptionData{{Code: 3, Data: "10.123.0.9"}},
+			observed: []kea.OptionData{keaRouters}, accepted: []kea.OptionData{change(keaRouters, func(o *kea.OptionData) { o.Data = "10.123.0.8" })}, unknown: 1, differs: 1,
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			merged := option.Merge(tc.observed, tc.want, option.Marks(tc.observed, tc.want))
+			if all := option.Differences(tc.observed, merged); len(all) != tc.unknown {
+				t.Errorf("%s\nDifferences(...): %v, want %d", tc.reason, all, tc.unknown)
+			}
+			if all := option.Differences(tc.observed, option.WithAcceptedSpelling(merged, tc.want, tc.observed, tc.accepted)); len(all) != tc.differs {
+				t.Errorf("%s\nDifferences(...) from what was accepted: %v, want %d", tc.reason, all, tc.differs)
+			}
+		})
+	}
+}
+
+func TestNotKept(t *testing.T) {
+	t.Parallel()
+	guarded := kea.OptionData{Code: 6, Data: "10.0.0.2,10.0.0.3", ClientClasses: []string{"gold"}}
+	cases := map[string]struct {
+		reason    string
+		want, got []kea.OptionData
+		names     string
+	}{
+		"Missing": {reason: "The option is not there.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2"}}, got: []kea.OptionData{keaRouters}, names: "option 6"},
+		"ByName":  {reason: "It is named by what the spec has.", want: []kea.OptionData{{Name: "routers", Data: "10.0.0.2"}}, got: []kea.OptionData{keaDNS}, names: "option routers"},
+		"Hidden":  {reason: "An option whose data Kea does not return is there.", want: []kea.OptionData{raw("0104")}, got: []kea.OptionData{opaque()}},
+		"Guard": {
+			reason: "PostgreSQL does not keep the client classes of an option.", want: []kea.OptionData{guarded}, got: []kea.OptionData{keaDNS},
+			names: "the flags and client classes of option 6 (domain-name-servers)",
+		},
+		"Flag": {
+			reason: "A flag is not there.", want: []kea.OptionData{{Code: 6, Data: "10.0.0.2", AlwaysSend: new(true)}}, got: []kea.OptionData{keaDNS},
+			names: "the flags and client classes of option 6 (domain-name-servers)",
+		},
+		"OneOfTwo":   {reason: "Two entries of one option are two.", want: []kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}}, got: []kea.OptionData{vendor("2234")}, names: "option 125"},
+		"TwoEntries": {reason: "Each entry has its own.", want: []kea.OptionData{guarded, {Code: 6, Data: "10.0.0.2"}}, got: []kea.OptionData{keaDNS, change(keaDNS, gold)}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if got := option.NotKept(tc.want, tc.got); got != tc.names {
+				t.Errorf("%s\nNotKept(...): %q, want %q", tc.reason, got, tc.names)
+			}
+		})
+	}
+}
+
+// TestDifferences: an entry that is there twice is not the same as one.
+func TestDifferences(t *testing.T) {
+	t.Parallel()
+	want := []option.Difference{{Option: "option 6 (domain-name-servers)", Want: "10.0.0.2,10.0.0.3"}}
+	if diff := cmp.Diff(want, option.Differences([]kea.OptionData{keaDNS}, []kea.OptionData{keaDNS, keaDNS})); diff != "" {
+		t.Errorf("Differences(...): -want, +got:\n%s", diff)
+	}
+}
+
+// TestPutBack: each entry has the content of the one for the same client classes.
+func TestPutBack(t *testing.T) {
+	t.Parallel()
+	old := []kea.OptionData{change(opaque(), gold), opaque(), keaDNS}
+	got := option.PutBack(old, []kea.OptionData{raw("0104"), raw("0105", "gold"), keaRouters})
+	if diff := cmp.Diff([]kea.OptionData{raw("0105", "gold"), raw("0104"), keaDNS}, got); diff != "" {
+		t.Errorf("PutBack(...): -want, +got:\n%s", diff)
+	}
+}
+
+// TestLost: options whose content Kea does not return are erased by a write, unless the wanted ones have it.
+func TestLost(t *testing.T) {
+	t.Parallel()
+	other := change(opaque(), func(o *kea.OptionData) { o.Name, o.Code = "", 224 })
+	want := []kea.OptionData{raw("0104")}
+	all := option.Merge([]kea.OptionData{keaDNS, opaque(), other}, want, nil)
+	if diff := cmp.Diff([]kea.OptionData{other}, option.Lost(all, want)); diff != "" {
+		t.Errorf("Lost(...): -want, +got:\n%s", diff)
+	}
+	if got := option.WithoutLost(all, want); len(got) != 2 || option.Lost(got, want) != nil {
+		t.Errorf("WithoutLost(...): %v", got)
+	}
+}

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror_test
+
+import (
+	"fmt"
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+func TestPutHost(t *testing.T) {
+	t.Parallel()
+	const cause = "ns/writer"
+	caused := func(devices []kea.Identifier, addresses ...netip.Addr) changes {
+		c := enqueued(devices, addresses...)
+		for hw := range c.Devices {
+			c.Devices[hw] = cause
+		}
+		for a := range c.Addresses {
+			c.Addresses[a] = cause
+		}
+		return c
+	}
+	mine := func(change ...func(*kea.Reservation)) *kea.Reservation {
+		return new(host(mac1, ip(1), append([]func(*kea.Reservation){ownedBy(me)}, change...)...))
+	}
+	cases := map[string]struct {
+		reason    string
+		known     *kea.Reservation
+		read      *kea.Reservation
+		cause     string
+		want      changes
+		tombstone bool
+	}{
+		"Same":         {reason: "A read that confirms what is known concerns nothing.", known: mine(), read: mine()},
+		"Found":        {reason: "A host that was not known concerns none but the reader.", read: mine(), cause: cause},
+		"Field":        {reason: "So does another field of it.", known: mine(), read: mine(named("a")), cause: cause},
+		"Moved":        {reason: "An address that is free now concerns those that wait for it.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1))},
+		"TakenOver":    {reason: "Another owner concerns those that share the device.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
+		"Adopted":      {reason: "The first owner as well.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
+		"Removed":      {reason: "A host that was removed concerns both, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
+		"Gone":         {reason: "A host that disappears without a cause gets a tombstone.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
+		"GoneUnmarked": {reason: "One without a mark is not missed.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
+		"GoneAbroad":   {reason: "Nor is one of another cluster.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
+		"NeverThere":   {reason: "One that was not there is not missed.", want: changes{}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			c := content{subnets: []kea.Subnet{subnet1}}
+			if tc.known != nil {
+				c.memory = []kea.Reservation{*tc.known}
+			}
+			m := withSnapshot(c, inMemory)
+			checkChanges(t, tc.reason, tc.want, m.PutHost(memory, key(mac1), tc.read, tc.cause))
+			v := viewOf(t, m, mac1, noon)
+			if diff := cmp.Diff(tc.read, v.Host, equate()); diff != "" {
+				t.Errorf("%s\nViews(...): -want, +got:\n%s", tc.reason, diff)
+			}
+			if (v.Tombstone != nil) != tc.tombstone {
+				t.Errorf("%s\nViews(...): tombstone: %+v, want one: %t", tc.reason, v.Tombstone, tc.tombstone)
+			}
+			after := content{subnets: c.subnets}
+			if tc.read != nil {
+				after.memory = []kea.Reservation{*tc.read}
+			}
+			if next := takeSnapshot(m, after, inMemory, noon.Add(time.Minute)); !next.Empty() {
+				t.Errorf("%s\nCommit(...): %+v, want no changes, as the read has reported them", tc.reason, next)
+			}
+		})
+	}
+	if got := mirror.New(cluster).PutHost(memory, key(mac1), mine(), ""); !got.Empty() {
+		t.Errorf("PutHost(...) before the first snapshot: %+v, want no changes", got)
+	}
+}
+
+func TestPutHolders(t *testing.T) {
+	t.Parallel()
+	client := kea.Reservation{SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)}
+	cases := map[string]struct {
+		reason  string
+		known   []kea.Reservation
+		found   []kea.Reservation
+		want    changes
+		holders []string
+		next    content
+		later   changes
+	}{
+		"Same": {
+			reason: "A read that confirms what is known concerns nothing.",
+			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
+			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+		},
+		"Found": {
+			reason: "A host that was not known concerns its device, and those that wait for the address.",
+			found:  []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value}, want: enqueued([]kea.Identifier{mac1}, ip(1)),
+			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+		},
+		"Moved": {
+			reason: "One that has moved here leaves its former address.",
+			known:  []kea.Reservation{host(mac1, ip(2))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
+			want: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
+		},
+		"MovedAway": {
+			reason: "The next snapshot finds the new address of a host that has moved.",
+			known:  []kea.Reservation{host(mac1, ip(1))},
+			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
+		},
+		"Gone": {
+			reason: "Also where it is gone.",
+			known:  []kea.Reservation{host(mac1, ip(1))}, later: enqueued([]kea.Identifier{mac1}, ip(1)),
+		},
+		"Two": {
+			reason: "Kea can have two hosts with one address (ip-reservations-unique false).",
+			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1)), client}, holders: []string{mac1.Value, "01AA"},
+			want: enqueued([]kea.Identifier{client.Identifier}, ip(1)), next: content{memory: []kea.Reservation{host(mac1, ip(1)), client}},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: tc.known}, inMemory)
+			checkChanges(t, tc.reason, tc.want, m.PutHolders(memory, 1, ip(1), tc.found))
+			asks := about(mac3)
+			asks.Addresses = []netip.Addr{ip(1)}
+			views, _ := m.Views([]string{"kea1"}, asks, noon)
+			var holders []string
+			for _, r := range views[0].Holders {
+				holders = append(holders, r.Identifier.Value)
+			}
+			if diff := cmp.Diff(tc.holders, holders); diff != "" {
+				t.Errorf("%s\nViews(...): holders: -want, +got:\n%s", tc.reason, diff)
+			}
+			tc.next.subnets = []kea.Subnet{subnet1}
+			checkChanges(t, tc.reason, tc.later, takeSnapshot(m, tc.next, inMemory, noon.Add(time.Minute)))
+		})
+	}
+	if got := mirror.New(cluster).PutHolders(memory, 1, ip(1), []kea.Reservation{client}); !got.Empty() {
+		t.Errorf("PutHolders(...) before the first snapshot: %+v, want no changes", got)
+	}
+}
+
+// TestHoldersLeft: the others of several hosts with one address still have it when one of them has
+// gone.
+func TestHoldersLeft(t *testing.T) {
+	t.Parallel()
+	all := []kea.Identifier{mac1, mac2, kea.HWAddress("00:00:00:00:00:04")}
+	for n := 1; n <= len(all); n++ {
+		for gone := range n {
+			t.Run(fmt.Sprintf("%dOf%d", gone+1, n), func(t *testing.T) {
+				var known []kea.Reservation
+				var want []kea.Identifier
+				for i, hw := range all[:n] {
+					known = append(known, host(hw, ip(1)))
+					if i != gone {
+						want = append(want, hw)
+					}
+				}
+				m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: known}, inMemory)
+				m.PutHost(memory, key(all[gone]), nil, "")
+				asks := about(mac3)
+				asks.Addresses = []netip.Addr{ip(1)}
+				views, _ := m.Views([]string{"kea1"}, asks, noon)
+				var got []kea.Identifier
+				for _, r := range views[0].Holders {
+					got = append(got, r.Identifier)
+				}
+				if diff := cmp.Diff(want, got); diff != "" {
+					t.Errorf("Views(...): holders: -want, +got:\n%s", diff)
+				}
+			})
+		}
+	}
+}
+
+// TestCanary is about another host that shows that a store is there.
+func TestCanary(t *testing.T) {
+	t.Parallel()
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, database: []kea.Reservation{host(mac1, ip(1))}}, inDatabase)
+	if k, ok := m.Canary(database, key(mac2)); !ok || k != key(mac1) {
+		t.Errorf("Canary(...): %v, %t, want %v", k, ok, key(mac1))
+	}
+	if k, ok := m.Canary(database, key(mac1)); ok {
+		t.Errorf("Canary(...): %v, want none beside the host itself", k)
+	}
+	if k, ok := m.Canary(memory, key(mac2)); ok {
+		t.Errorf("Canary(...): %v, want none in memory", k)
+	}
+	sc := m.BeginSnapshot("kea1", noon)
+	fill(sc, content{database: []kea.Reservation{host(mac2, ip(2)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}}}}, noon)
+	if inDB, inMem := sc.Count(kea.TargetDatabase), sc.Count(kea.TargetMemory); inDB != 2 || inMem != 0 {
+		t.Errorf("Count(...): %d in the database and %d in memory, want 2 and 0", inDB, inMem)
+	}
+}

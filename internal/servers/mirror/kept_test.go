@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+type answer string
+
+// RoundTrip answers any command.
+func (a answer) RoundTrip(r *http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(string(a))), Request: r}, nil
+}
+
+// listed returns a host as a page has it.
+func listed(t *testing.T, host string) []kea.Host {
+	t.Helper()
+	c, err := kea.NewClient(kea.Config{URL: "http://kea.test", Transport: answer(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [%s], "next": {"from": 1, "source-index": 0}}}]`, host))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for page, err := range c.MemoryPages(t.Context(), 1) {
+		if err != nil || len(page.Hosts) != 1 {
+			t.Fatalf("got %+v, %v", page, err)
+		}
+		return page.Hosts
+	}
+	return nil
+}
+
+// TestWrittenDifferently: a host that is written in another way than before has not changed; it is known
+// as it was written last.
+func TestWrittenDifferently(t *testing.T) {
+	t.Parallel()
+	const first = `{"hostname": "", "hw-address": "00:00:00:00:00:01", "ip-address": "10.1.0.1", "subnet-id": 1, "user-context": {"a": "\u00e9", "b": 1}}`
+	for name, tc := range map[string]struct {
+		reason, host string
+		enqueued     bool
+	}{
+		"Layout":   {"Layout does not matter.", strings.ReplaceAll(first, " ", "\n"), false},
+		"Order":    {"Nor does the order of members.", `{"subnet-id": 1, "user-context": {"b": 1, "a": "\u00e9"}, "ip-address": "10.1.0.1", "hw-address": "00:00:00:00:00:01"}`, false},
+		"Defaults": {"Nor do defaults.", strings.Replace(first, `"hostname"`, `"client-classes": [ ], "boot-file-name": "", "hostname"`, 1), false},
+		"Upper":    {"Nor does how an address is spelled.", strings.Replace(first, "00:00:00:00:00:01", `00:00:00:00:00:0\u0031`, 1), false},
+		"Escapes":  {"Nor do escapes.", strings.Replace(first, `"b"`, `"\u0062"`, 1), false},
+		"Number":   {"A number that is written differently is another one.", strings.Replace(first, "1}", "1.0}", 1), true},
+		"Member":   {"What this client does not know counts, too.", strings.Replace(first, `{"hostname"`, `{"a": 1, "hostname"`, 1), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := mirror.New(cluster)
+			at := noon
+			read := func(host string) mirror.Changes {
+				at = at.Add(time.Second)
+				sc := m.BeginSnapshot("kea1", at)
+				sc.SetSubnets([]kea.Subnet{subnet1})
+				sc.AddHosts(kea.TargetMemory, listed(t, host))
+				return m.Commit(sc, inMemory, at)
+			}
+			read(first)
+			want := changes{}
+			if tc.enqueued {
+				want = enqueued([]kea.Identifier{mac1}, ip(1))
+			}
+			checkChanges(t, tc.reason, want, read(tc.host))
+			checkChanges(t, "And again.", changes{}, read(tc.host))
+			checkChanges(t, tc.reason, want, read(first))
+			r := viewOf(t, m, mac1, at).Host
+			checkChanges(t, "A read of it by itself finds it as it was.", changes{}, m.PutHost(memory, key(mac1), r, ""))
+			checkChanges(t, "So does the next snapshot.", changes{}, read(first))
+		})
+	}
+}

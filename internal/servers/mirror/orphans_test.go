@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// TestOrphans: each reservation of a resource that does not exist is an orphan.
+func TestOrphans(t *testing.T) {
+	t.Parallel()
+	mine := host(mac1, ip(1), ownedBy(me))
+	elsewhere := host(mac1, ip(1), ownedBy(me))
+	elsewhere.SubnetID = subnet2.ID
+	type device struct {
+		resource string
+		hw       kea.Identifier
+	}
+	cases := map[string]struct {
+		reason   string
+		there    []device
+		memory   []kea.Reservation
+		database []kea.Reservation
+		kea2     []kea.Reservation
+		want     []string
+	}{
+		"Exists":     {reason: "What a resource has is none.", there: []device{{"ns/a", mac1}}, memory: []kea.Reservation{mine}},
+		"Gone":       {reason: "Without the resource it is one.", memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
+		"OtherName":  {reason: "A resource of another name is not its own.", there: []device{{"ns/b", mac1}}, memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
+		"OtherMAC":   {reason: "Nor is one of its name with another device.", there: []device{{"ns/a", mac2}}, memory: []kea.Reservation{mine}, want: []string{"memory@kea1 1"}},
+		"Abroad":     {reason: "What is another cluster's is not this one's to count.", memory: []kea.Reservation{host(mac1, ip(1), ownedBy(abroad))}},
+		"Unmarked":   {reason: "What has no mark has no owner.", memory: []kea.Reservation{host(mac1, ip(1))}},
+		"Unreadable": {reason: "So is what has a mark without a resource.", memory: []kea.Reservation{host(mac1, ip(1), ownedBy(ownership.Owner{Cluster: cluster}))}},
+		"TwoStores":  {reason: "It is listed for each store.", memory: []kea.Reservation{mine}, database: []kea.Reservation{mine}, want: []string{"database@kea1 1", "memory@kea1 1"}},
+		"TwoServers": {reason: "And for each server.", memory: []kea.Reservation{mine}, kea2: []kea.Reservation{mine}, want: []string{"memory@kea1 1", "memory@kea2 1"}},
+		"TwoSubnets": {reason: "And for each subnet.", memory: []kea.Reservation{mine, elsewhere}, want: []string{"memory@kea1 1", "memory@kea1 2"}},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			subnets := []kea.Subnet{subnet1, subnet2}
+			m := withSnapshot(content{subnets: subnets, memory: tc.memory, database: tc.database}, inDatabase)
+			second := m.BeginSnapshot("kea2", noon)
+			fill(second, content{subnets: subnets, memory: tc.kea2}, noon)
+			m.Commit(second, inMemory, noon)
+			got, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
+				m.Drop("kea3") // It may use the mirror.
+				return slices.Contains(tc.there, device{resource, hw}), nil
+			})
+			var stores []string
+			for _, o := range got {
+				if o.Resource != me.Resource || o.Device != mac1 || o.IPAddress != ip(1) {
+					t.Errorf("%s\nOrphans(...): %v", tc.reason, o)
+				}
+				stores = append(stores, fmt.Sprintf("%s %d", o.Store, o.SubnetID))
+			}
+			slices.Sort(stores)
+			if diff := cmp.Diff(tc.want, stores); diff != "" || err != nil {
+				t.Errorf("%s\nOrphans(...): %v; -want, +got:\n%s", tc.reason, err, diff)
+			}
+		})
+	}
+}
+
+// TestOrphansUnknown: nothing is returned if it is unknown whether a resource exists.
+func TestOrphansUnknown(t *testing.T) {
+	t.Parallel()
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}, inMemory)
+	unknown := errors.New("unknown")
+	if _, err := m.Orphans(func(string, kea.Identifier) (bool, error) { return false, unknown }); !errors.Is(err, unknown) {
+		t.Errorf("Orphans(...): error %v, want %v", err, unknown)
+	}
+	none := mirror.New(cluster)
+	if got, err := none.Orphans(func(string, kea.Identifier) (bool, error) { return false, unknown }); got != nil || err != nil {
+		t.Errorf("Orphans(...) of a mirror that has read nothing: %v, %v, want none", got, err)
+	}
+}
+
+// TestOrphansForgetsTombstones: the address of a reservation that has gone is kept for its resource alone.
+func TestOrphansForgetsTombstones(t *testing.T) {
+	t.Parallel()
+	for _, exists := range []bool{true, false} {
+		full := content{subnets: []kea.Subnet{subnet1}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}}
+		m := withSnapshot(full, inMemory)
+		takeSnapshot(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
+		if viewOf(t, m, mac1, noon).Tombstone == nil {
+			t.Fatal("what has gone is not known")
+		}
+		if _, err := m.Orphans(func(resource string, hw kea.Identifier) (bool, error) {
+			return exists && resource == me.Resource && hw == mac1, nil
+		}); err != nil {
+			t.Fatal(err)
+		}
+		if got := viewOf(t, m, mac1, noon).Tombstone != nil; got != exists {
+			t.Errorf("Orphans(...) of a resource that exists %t: kept %t", exists, got)
+		}
+	}
+}

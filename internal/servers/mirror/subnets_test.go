@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// TestSubnetOptions is about what the devices of a subnet get.
+func TestSubnetOptions(t *testing.T) {
+	t.Parallel()
+	full := content{subnets: []kea.Subnet{subnet1, subnet2}}
+	router, other, none := [][4]byte{{10, 1, 0, 1}}, [][4]byte{{10, 1, 0, 254}}, [][4]byte{}
+	m := withSnapshot(full, inMemory)
+	check := func(reason string, want kea.SubnetOptions, wantAsked bool) {
+		t.Helper()
+		if got, asked := m.SubnetOptions("kea1", 1); !cmp.Equal(want, got) || asked != wantAsked {
+			t.Errorf("%s\nSubnetOptions(...): %v, %t, want %v, %t", reason, got, asked, want, wantAsked)
+		}
+	}
+	check("It has not been asked for.", kea.SubnetOptions{}, false)
+	concerned := changes{Subnets: []string{"1:10.1.0.0/24"}}
+	for _, step := range []struct {
+		reason    string
+		put, want kea.SubnetOptions
+		changes   changes
+	}{
+		{"What could not be read concerns nothing.", kea.SubnetOptions{}, kea.SubnetOptions{}, changes{}},
+		{"What is known for the first time concerns the subnet.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, concerned},
+		{"The same again concerns nothing.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, changes{}},
+		{"Another router does.", kea.SubnetOptions{Routers: other}, kea.SubnetOptions{Routers: other}, concerned},
+		{"What is removed goes.", kea.SubnetOptions{DNSServers: router}, kea.SubnetOptions{Routers: none, DNSServers: router}, concerned},
+	} {
+		checkChanges(t, step.reason, step.changes, m.PutSubnetOptions("kea1", 1, step.put))
+		check(step.reason, step.want, true)
+	}
+	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
+	if one, all := m.SubnetsToReread("kea1", 1), m.SubnetsToReread("kea1", 10); len(one) != 1 || len(all) != 2 {
+		t.Errorf("SubnetsToReread(...): %v and %v, want one and two", one, all)
+	}
+
+	takeSnapshot(m, content{subnets: []kea.Subnet{subnet1}}, inMemory, noon.Add(time.Minute))
+	check("A snapshot changes nothing.", kea.SubnetOptions{Routers: none, DNSServers: router}, true)
+	if left := m.SubnetsToReread("kea1", 10); len(left) != 1 {
+		t.Errorf("SubnetsToReread(...) without a subnet: %v, want the other one", left)
+	}
+	known := inMemory
+	known.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, Options: kea.SubnetOptions{Routers: router}}}
+	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
+	takeSnapshot(m, full, known, noon.Add(2*time.Minute))
+	check("The configuration says more.", kea.SubnetOptions{Routers: router}, true)
+	if left := m.SubnetsToReread("kea1", 10); !slices.Equal(left, []uint32{2}) {
+		t.Errorf("SubnetsToReread(...) with the configuration of subnet 1: %v, want subnet 2", left)
+	}
+
+	never := mirror.New(cluster)
+	c := never.PutSubnetOptions("kea1", 1, kea.SubnetOptions{Routers: router})
+	if _, asked := never.SubnetOptions("kea1", 1); asked || !c.Empty() || never.SubnetsToReread("kea1", 1) != nil || never.Missing("kea1") != nil {
+		t.Error("a server that was never read has options")
+	}
+}

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mirror_test
+
+import (
+	"errors"
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// seen is what is compared of a View: hosts by their hostname, holders by their identifier.
+type seen struct {
+	Store       string
+	Primary     bool
+	SubnetFound bool
+	SubnetID    uint32
+	Host        string
+	Holders     []string
+}
+
+func seenOf(views []mirror.View) []seen {
+	var out []seen
+	for _, v := range views {
+		s := seen{Store: v.Store.String(), Primary: v.Primary, SubnetFound: v.SubnetFound, SubnetID: v.Subnet.ID}
+		if v.Host != nil {
+			s.Host = v.Host.Hostname
+		}
+		for _, r := range v.Holders {
+			s.Holders = append(s.Holders, r.Identifier.Value)
+		}
+		slices.Sort(s.Holders)
+		out = append(out, s)
+	}
+	return out
+}
+
+func TestViews(t *testing.T) {
+	t.Parallel()
+	subnets := []kea.Subnet{subnet1, subnet2}
+	global := func(on bool) func(*mirror.Settings) {
+		return func(s *mirror.Settings) {
+			s.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, ReservationsGlobal: on}}
+		}
+	}
+	holders := []kea.Reservation{
+		host(mac1, ip(1), named("vm01")), host(mac2, ip(9)), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(9)},
+		{SubnetID: 2, Identifier: mac3, IPAddress: ip(9)}, {SubnetID: 0, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "02BB"}, IPAddress: ip(9)},
+	}
+	wants := func(last byte) func(*mirror.Query) {
+		return func(i *mirror.Query) { i.Addresses = []netip.Addr{ip(last)} }
+	}
+	cases := map[string]struct {
+		reason   string
+		content  content
+		settings mirror.Settings
+		set      func(*mirror.Settings)
+		change   func(*mirror.Query)
+		want     []seen
+	}{
+		"Memory": {
+			reason: "A server without a database has one view.", settings: inMemory,
+			content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+		},
+		"Database": {
+			reason: "With one it has two, and the store that is written to comes first.", settings: inDatabase,
+			content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("copy"))}, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want: []seen{
+				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"},
+				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Host: "copy"},
+			},
+		},
+		"DatabaseNotWritten": {
+			reason: "Also where memory is the one.", settings: inDatabase, set: func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
+			content: content{subnets: subnets, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want: []seen{
+				{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1},
+				{Store: "database@kea1", SubnetFound: true, SubnetID: 1, Host: "vm01"},
+			},
+		},
+		"NoSubnet": {
+			reason: "Without the subnet there is nothing in the view.", settings: inMemory,
+			content: content{subnets: []kea.Subnet{subnet2}, memory: []kea.Reservation{{SubnetID: 0, Identifier: mac1}}},
+			want:    []seen{{Store: "memory@kea1", Primary: true}},
+		},
+		"SubnetID": {
+			reason: "A subnet-id that the server lists.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
+			content: content{subnets: subnets},
+			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
+		},
+		"SubnetIDUnknown": {
+			reason: "One that it does not list.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
+			content: content{subnets: subnets},
+			want:    []seen{{Store: "memory@kea1", Primary: true}},
+		},
+		"SubnetsUnknown": {
+			reason: "Where the server cannot list its subnets, a subnet-id is taken as it is.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
+			change:  func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 1}) },
+			content: content{memory: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
+			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
+		},
+		"PrefixUnknown": {
+			reason: "A prefix cannot be looked up there.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
+			content: content{},
+			want:    []seen{{Store: "memory@kea1", Primary: true}},
+		},
+		"Holders": {
+			reason: "Holders are the other hosts of the subnet that have the address; global ones do not count as a rule.", settings: inMemory, set: global(false),
+			change: wants(9), content: content{subnets: subnets, memory: holders},
+			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA"}}},
+		},
+		"GlobalHolders": {
+			reason: "Where Kea looks for global reservations, they do.", settings: inMemory, set: global(true),
+			change: wants(9), content: content{subnets: subnets, memory: holders},
+			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA", "02BB"}}},
+		},
+		"OwnAddress": {
+			reason: "The device itself is no holder; those of its present address are looked up too.", settings: inMemory,
+			change: wants(9), content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)}}},
+			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{"01AA"}}},
+		},
+		"HoldersByPlace": {
+			reason: "Each view has the holders in its store.", settings: inDatabase,
+			change: wants(9), content: content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(9))}, database: []kea.Reservation{host(mac3, ip(9))}},
+			want: []seen{
+				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Holders: []string{mac3.Value}},
+				{Store: "memory@kea1", SubnetFound: true, SubnetID: 1, Holders: []string{mac2.Value}},
+			},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			settings := tc.settings
+			if tc.set != nil {
+				tc.set(&settings)
+			}
+			in := about(mac1)
+			if tc.change != nil {
+				tc.change(&in)
+			}
+			for i := range tc.want {
+				slices.Sort(tc.want[i].Holders)
+			}
+			views, errs := withSnapshot(tc.content, settings).Views([]string{"kea1"}, in, noon)
+			if diff := cmp.Diff(tc.want, seenOf(views), equate()); diff != "" || len(errs) > 0 {
+				t.Errorf("%s\nViews(...): %v, -want, +got:\n%s", tc.reason, errs, diff)
+			}
+		})
+	}
+}
+
+// TestViewsOfServers is about several servers, one of which was never read and one of which has
+// just stopped listing the subnet.
+func TestViewsOfServers(t *testing.T) {
+	t.Parallel()
+	m := withSnapshot(content{subnets: []kea.Subnet{subnet1}}, inMemory)
+	for _, c := range []struct {
+		server  string
+		at      time.Time
+		content content
+	}{
+		{"kea2", noon, content{subnets: []kea.Subnet{{ID: 20, Prefix: subnet1.Prefix}}, leases: []kea.Lease{lease(mac1, ip(7), noon, func(l *kea.Lease) { l.SubnetID = 20 })}}},
+		{"kea3", noon, content{subnets: []kea.Subnet{subnet1}}},
+		{"kea3", noon.Add(time.Second), content{}},
+	} {
+		sc := m.BeginSnapshot(c.server, c.at)
+		fill(sc, c.content, c.at)
+		m.Commit(sc, inMemory, c.at)
+	}
+	// The lease is on one server, so the host that has its address on the other is a holder.
+	m.PutHost(memory, key(mac2), new(host(mac2, ip(7))), "")
+	views, errs := m.Views([]string{"kea4", "kea3", "kea2", "kea1"}, about(mac1), noon)
+	want := []seen{
+		{Store: "memory@kea2", Primary: true, SubnetFound: true, SubnetID: 20},
+		{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Holders: []string{mac2.Value}},
+	}
+	if diff := cmp.Diff(want, seenOf(views), equate()); diff != "" {
+		t.Errorf("Views(...): in the order of the names: -want, +got:\n%s", diff)
+	}
+	if len(errs) != 2 || errs["kea4"] == nil || !errors.Is(errs["kea3"], mirror.ErrSubnetMissing) {
+		t.Errorf("Views(...): errors %v, want one of kea4, and that kea3 misses the subnet", errs)
+	}
+	if sub, ok := m.Resolve("kea2", kea.SubnetRef{Prefix: subnet1.Prefix}); !ok || sub.ID != 20 {
+		t.Errorf("Resolve(...): %v, %t, want subnet-id 20", sub, ok)
+	}
+	if _, ok := m.Resolve("kea4", kea.SubnetRef{Prefix: subnet1.Prefix}); ok {
+		t.Error("Resolve(...): a subnet of a server that was never read")
+	}
+}
+
+func TestStores(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		settings mirror.Settings
+		want     []kea.Store
+	}{
+		"Memory":   {inMemory, []kea.Store{memory}},
+		"Database": {inDatabase, []kea.Store{database, memory}},
+	} {
+		if diff := cmp.Diff(tc.want, withSnapshot(content{}, tc.settings).Stores("kea1")); diff != "" {
+			t.Errorf("Stores(...), %s: -want, +got:\n%s", name, diff)
+		}
+	}
+	if got := mirror.New(cluster).Stores("kea1"); got != nil {
+		t.Errorf("Stores(...) of a server that was never read: %v", got)
+	}
+}
+
+// TestCopies is about the reservations of a device under any subnet-id.
+func TestCopies(t *testing.T) {
+	t.Parallel()
+	m := withSnapshot(content{
+		subnets:  []kea.Subnet{subnet1},
+		memory:   []kea.Reservation{host(mac1, ip(1), named("copy")), host(mac2, ip(2), named("other device"))},
+		database: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 8, Identifier: mac1, Hostname: "in a subnet that is gone"}},
+	}, inDatabase)
+	var got []string
+	for _, c := range m.Copies("kea1", mac1) {
+		got = append(got, c.Store.String()+" "+c.Host.Hostname)
+	}
+	slices.Sort(got)
+	if diff := cmp.Diff([]string{"database@kea1 in a subnet that is gone", "database@kea1 vm01", "memory@kea1 copy"}, got); diff != "" {
+		t.Errorf("Copies(...): -want, +got:\n%s", diff)
+	}
+	if got := mirror.New(cluster).Copies("kea1", mac1); got != nil {
+		t.Errorf("Copies(...) of a server that was never read: %v", got)
+	}
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+func errTooManyToInspect(limit int) error {
+	return fmt.Errorf("config-get is skipped because Kea has more than %d reservations in memory, and would pause DHCP to list them", limit)
+}
+
+// inspection is the result of reading Kea's configuration.
+type inspection struct {
+	// due is set from a start or reload of Kea until the configuration has been read.
+	due bool
+	// subnets is the state of the subnets when the configuration was read.
+	subnets subnetsState
+	// configuration is nil if it could not be read, and err is the reason.
+	configuration *kea.Configuration
+	err           error
+}
+
+// subnetsState is compared between snapshots to detect that Kea's subnets have changed.
+type subnetsState struct {
+	list []kea.Subnet
+	// changed is the result of SubnetsChanged, or "" if Kea does not report it.
+	changed string
+}
+
+// subnetsStateOf returns the state of the listed subnets. It returns an error only if Kea does not
+// answer.
+func (r *Reader) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnetsState, error) {
+	if len(list) == 0 {
+		return subnetsState{}, nil
+	}
+	changed, err := r.client().SubnetsChanged(ctx, list[0].ID)
+	if _, unreachable := errors.AsType[*kea.UnreachableError](err); !unreachable {
+		err = nil
+	}
+	return subnetsState{list, changed}, err
+}
+
+// inspect reads Kea's configuration after each start or reload, and when the subnets have changed.
+// If the configuration cannot be read, the server gets a warning. If a subnet changes while Kea has
+// too many reservations in memory, the previous configuration is kept.
+func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
+	now, err := r.subnetsStateOf(ctx, draft.Subnets())
+	if err != nil || !r.inspection.due && now.changed == r.inspection.subnets.changed && slices.Equal(now.list, r.inspection.subnets.list) {
+		return err
+	}
+	r.notify(r.mirror.OutdateLayouts(r.name))
+	reloaded := r.inspection.due
+	var c kea.Configuration
+	limit := r.options().ConfigurationLimit
+	err = errTooManyToInspect(limit)
+	few := draft.Count(kea.TargetMemory) <= limit
+	if !few && !r.inspection.due && r.inspection.configuration != nil {
+		r.inspection.subnets, r.inspection.configuration = now, withSubnets(*r.inspection.configuration, now.list)
+		r.hooks.ConfigurationChanged(nil, reloaded)
+		return nil
+	}
+	if few {
+		c, err = r.client().Configuration(ctx)
+	}
+	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
+		return err // The server is down. The next snapshot tries again.
+	}
+	if errors.Is(err, kea.ErrOtherDaemon) {
+		return err // Probe misses this if the account sees only some commands in list-commands.
+	}
+	_, malformed := errors.AsType[*kea.MalformedError](err)
+	if malformed && !r.inspection.due {
+		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.
+	}
+	r.inspection.due, r.inspection.subnets = malformed, now
+	r.inspection.configuration, r.inspection.err = nil, Steady(r.inspection.err, err)
+	if err == nil {
+		r.inspection.configuration = &c
+	}
+	r.addressesUnique.Store(c.AddressesUnique)
+	r.hooks.ConfigurationChanged(r.inspection.configuration, reloaded)
+	return nil
+}
+
+// withSubnets returns a copy of c without the subnets that are no longer listed with the same
+// prefix.
+func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
+	known := c.Subnets
+	c.Subnets = make(map[uint32]kea.SubnetPolicy, len(list))
+	for _, sub := range list {
+		if p, ok := known[sub.ID]; ok && p.Prefix.Masked() == sub.Prefix {
+			c.Subnets[sub.ID] = p
+		}
+	}
+	return &c
+}
+
+// ReadConfiguration reads the configuration if a failed Read has not got that far. The
+// configuration of a server can be checked although the server is unusable, for example because a
+// hook library is missing. Result contains the configuration or the error.
+func (r *Reader) ReadConfiguration(ctx context.Context) {
+	if r.inspection.configuration != nil || r.inspection.err != nil {
+		return
+	}
+	c, err := r.client().Configuration(ctx)
+	if r.inspection.err = err; err == nil {
+		r.inspection.configuration = &c
+	}
+}

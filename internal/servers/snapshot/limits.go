@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package snapshot
+
+import (
+	"fmt"
+
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// Size limits of one server's mirror, in bytes. A reservation takes about 450 bytes with an
+// ownership marker and 300 without, and a lease takes 400. OwnMemory therefore holds 1.2 million
+// reservations with their leases, and TenantMemory 300,000. During a snapshot, the previous leases
+// and the changed reservations take as much again.
+//
+// Administrators set the pod's memory limit, and are trusted not to configure a server that exceeds
+// it. Tenants are not.
+const (
+	OwnMemory    = 1 << 30
+	TenantMemory = 256 << 20
+)
+
+// Values of Options.ConfigurationLimit. The answer to config-get contains all reservations in memory,
+// and DHCP waits while Kea builds it (about 0.3 s for 10,000 on Kea 3.0.3).
+const (
+	// RoutineConfigurationLimit is for snapshots that are repeated, or that can do without the
+	// configuration.
+	RoutineConfigurationLimit = 10000
+	// MaxConfigurationLimit is the number at which the answer reaches the client's limit of 64 MiB.
+	MaxConfigurationLimit = 200000
+)
+
+// LimitError reports that the content of a server is too large, or that its listing repeats.
+type LimitError struct{ reason string }
+
+// Error names the limit and the remedy.
+func (e *LimitError) Error() string { return e.reason }
+
+func errTooMuch(memory int) error {
+	remedy := "check that the URL points directly to a Kea server"
+	if memory < OwnMemory {
+		remedy = "use a ClusterProviderConfig, which has a higher limit, or delete unused reservations"
+	}
+	return &LimitError{fmt.Sprintf("the server's reservations and leases take more than %d MiB of memory, which is the limit for each server: %s", memory>>20, remedy)}
+}
+
+var errCircular = &LimitError{"the server lists the same host reservations repeatedly: check that the URL points to one Kea process, without a caching proxy"}
+
+// repeatsAllowed is the number of repeated reservations that a listing may contain, in addition to
+// one repetition of each. A reservation that is updated during the listing appears again.
+const repeatsAllowed = 10 * PageSize
+
+// checkSize returns an error if a snapshot has become too large, or repeats itself.
+func (r *Reader) checkSize(draft *mirror.Snapshot) error {
+	if limit := r.options().Memory; draft.Memory() > limit {
+		return errTooMuch(limit)
+	}
+	if draft.Repeated() > draft.Total()+repeatsAllowed {
+		return errCircular
+	}
+	return nil
+}

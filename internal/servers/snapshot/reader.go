@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+const (
+	// PageSize is the number of reservations or leases per command. DHCP waits while Kea answers: 8
+	// to 15 ms for a page of 1,000, but 0.4 s for 50,000 at once (Kea 3.0.3).
+	PageSize = 1000
+	// rereadsPerSnapshot limits the number of subnets whose options a snapshot reads again.
+	rereadsPerSnapshot = 10
+	// maxPause bounds the pause between pages.
+	maxPause = 50 * time.Millisecond
+)
+
+// ErrNoSubnets reports a Kea that may still be waiting for its configuration.
+var ErrNoSubnets = errors.New("Kea has just started and has no subnets: its configuration may not have arrived yet; an empty configuration is accepted a minute after the start")
+
+// Hooks connect a snapshot to the code that schedules it. An error of a hook fails the snapshot.
+type Hooks interface {
+	// SubnetsListed is called before reservations and leases are read, and returns the subnets that
+	// Kea has afterwards. restarted is true from Reader.Restarted until a snapshot succeeds.
+	SubnetsListed(ctx context.Context, listed []kea.Subnet, restarted bool) ([]kea.Subnet, error)
+	// SharedDatabase reports whether the server shares its hosts-database, and whether another
+	// server reads that database, so that this snapshot can skip it.
+	SharedDatabase() (shared, readElsewhere bool)
+	// PageRead is called after each page of reservations or leases.
+	PageRead(ctx context.Context, p Page) error
+	// ConfigurationChanged is called when Kea's subnets have changed. c is nil if the configuration
+	// could not be read. reloaded means that any setting may have changed.
+	ConfigurationChanged(c *kea.Configuration, reloaded bool)
+	// AfterRestart is called after Reader.Restarted, once the snapshot contains all reservations.
+	AfterRestart(ctx context.Context, draft *mirror.Snapshot) error
+}
+
+// Page describes the progress of a snapshot after a page.
+type Page struct {
+	// Took is the time from the page's command to its answer.
+	Took time.Duration
+	// Reservations and Leases count everything that the snapshot has read so far.
+	Reservations, Leases int
+}
+
+// Outcome describes a successful snapshot.
+type Outcome struct {
+	Settings mirror.Settings
+	// Changes are the differences from the mirror's previous content.
+	Changes mirror.Changes
+	// LeasePages is the number of pages of leases. It is 0 unless Settings.LeasesKnown is set.
+	LeasePages int
+}
+
+// Reader takes the snapshots of one server. Only the methods of its Source are safe for concurrent
+// use.
+type Reader struct {
+	*Source
+
+	hooks      Hooks
+	inspection inspection
+	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
+	memoryLost bool
+	// probedDatabase caches the result of ProbeDatabase. It is nil if the command has not been sent
+	// since Kea started.
+	probedDatabase *bool
+	// The remaining fields describe the latest snapshot. See Result.
+	databaseUnknown bool
+	unparsable      int
+	unreadableRows  []*kea.UnreadableError
+}
+
+// NewReader returns a reader. It sends no command.
+func NewReader(s *Source, hooks Hooks) *Reader {
+	return &Reader{Source: s, hooks: hooks, inspection: inspection{due: true}}
+}
+
+// Restarted records that Kea has started or reloaded, and so has lost its unsaved changes.
+func (r *Reader) Restarted() {
+	r.Reconfigured()
+	r.memoryLost = true
+	r.addressesUnique.Store(false) // The configuration may have changed.
+}
+
+// Reconfigured records that the account or the storage may have changed. The next snapshot reads
+// the configuration again.
+func (r *Reader) Reconfigured() { r.inspection.due, r.probedDatabase = true, nil }
+
+// Probe reads the server's version and hook libraries. Call it before the first Read, and after
+// Restarted.
+func (r *Reader) Probe(ctx context.Context) (kea.Capabilities, error) {
+	c, err := r.client().Probe(ctx)
+	if err != nil {
+		return c, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.capabilities = c
+	return c, nil
+}
+
+// Read reads the server's subnets, reservations and leases into the mirror. uptime is the time since
+// Kea loaded its configuration.
+func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error) {
+	if r.Lacks(kea.HookHostCmds) {
+		return Outcome{}, &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: r.Capabilities().Version, Family: r.client().Family()}
+	}
+	draft := r.mirror.BeginSnapshot(r.name, time.Now())
+	if r.memoryLost {
+		draft.SetMemoryLost()
+	}
+	out, err := r.fill(ctx, draft, uptime)
+	if err == nil {
+		err = ctx.Err() // A new server with the same name may have replaced this server.
+	}
+	if err != nil {
+		r.mirror.Abandon(draft)
+		return Outcome{}, err
+	}
+	out.Changes = r.mirror.Commit(draft, out.Settings, time.Now())
+	r.passedOver.Store(len(r.unreadableRows) > 0)
+	r.memoryLost = false
+	return out, nil
+}
+
+// fill performs the steps of a snapshot, except for the commit.
+func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) (Outcome, error) {
+	if err := r.readSubnets(ctx, draft, uptime); err != nil {
+		return Outcome{}, err
+	}
+	shared, elsewhere := r.hooks.SharedDatabase()
+	if err := r.readHosts(ctx, draft, elsewhere); err != nil {
+		return Outcome{}, err
+	}
+	if err := r.inspect(ctx, draft); err != nil {
+		return Outcome{}, err
+	}
+	settings, err := r.settings(ctx, draft)
+	if err != nil {
+		return Outcome{}, err
+	}
+	settings.Shared = settings.Database && shared
+	if err := r.confirm(ctx, draft, settings); err != nil {
+		return Outcome{}, err
+	}
+	if r.memoryLost {
+		if err := r.hooks.AfterRestart(ctx, draft); err != nil {
+			return Outcome{}, err
+		}
+	}
+	if r.client().Family() == kea.DHCPv4 { // Address usage is not reported for DHCPv6.
+		r.readLayouts(ctx, draft)
+	}
+	out := Outcome{Settings: settings}
+	if settings.LeasesKnown {
+		out.LeasePages, err = r.readLeases(ctx, draft)
+	}
+	return out, err
+}
+
+func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) error {
+	if r.Lacks(kea.HookSubnetCmds) {
+		return nil
+	}
+	subnets, err := r.client().Subnets(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot list subnets: %w", err)
+	}
+	if len(subnets) == 0 && r.mirror.LastSnapshot(r.name).IsZero() && uptime < mirror.SubnetGrace {
+		return ErrNoSubnets
+	}
+	if subnets, err = r.hooks.SubnetsListed(ctx, subnets, r.memoryLost); err != nil {
+		return err
+	}
+	draft.SetSubnets(subnets)
+	// Read the options of only a few subnets, so that the cost is constant. If Kea's configuration
+	// is readable, the mirror returns none.
+	for _, id := range r.mirror.SubnetsToReread(r.name, rereadsPerSnapshot) {
+		r.notify(r.readSubnetOptions(ctx, id))
+	}
+	return nil
+}
+
+// readHosts reads the server's reservations. If elsewhere is true, it skips the hosts-database,
+// which is read through another server.
+func (r *Reader) readHosts(ctx context.Context, draft *mirror.Snapshot, elsewhere bool) error {
+	pages := r.client().ReservationPages
+	r.unparsable, r.unreadableRows = 0, nil
+	if elsewhere {
+		r.mirror.SkipDatabase(draft)
+	}
+	if elsewhere || !r.Capabilities().HostBackend {
+		pages = r.client().MemoryPages
+	}
+	began := time.Now()
+	for page, err := range pages(ctx, PageSize) {
+		if err != nil {
+			return fmt.Errorf("cannot read host reservations: %w", err)
+		}
+		if elsewhere && page.Source != kea.TargetMemory {
+			// Kea continued with the database, which proves that it is connected.
+			return r.hooks.PageRead(ctx, Page{Took: page.Took, Reservations: draft.Total()})
+		}
+		r.noteUnreadable(page.Unreadable)
+		if len(page.Hosts) > 0 {
+			draft.AddHosts(page.Source, page.Hosts)
+		}
+		if err := r.checkSize(draft); err != nil {
+			return fmt.Errorf("cannot read host reservations: %w", err)
+		}
+		if err := r.hooks.PageRead(ctx, Page{Took: page.Took, Reservations: draft.Total()}); err != nil {
+			return err
+		}
+		if err := pause(ctx, time.Since(began)); err != nil {
+			return err
+		}
+		began = time.Now()
+	}
+	if elsewhere {
+		return r.checkCanary(ctx)
+	}
+	return nil
+}
+
+// noteUnreadable counts the unreadable hosts of a page.
+func (r *Reader) noteUnreadable(errs []error) {
+	for _, err := range errs {
+		if row, ok := errors.AsType[*kea.UnreadableError](err); ok {
+			r.unreadableRows = append(r.unreadableRows, row)
+		} else {
+			r.unparsable++
+		}
+	}
+}
+
+func (r *Reader) readLeases(ctx context.Context, draft *mirror.Snapshot) (pages int, err error) {
+	leases, count := draft.BeginLeases(time.Now()), 0
+	return r.pageLeases(ctx, func(page kea.LeasePage) error {
+		r.unparsable += len(page.Unreadable)
+		leases.Add(page.Leases)
+		count += len(page.Leases)
+		if err := r.hooks.PageRead(ctx, Page{Took: page.Took, Reservations: draft.Total(), Leases: count}); err != nil {
+			return err
+		}
+		return r.checkSize(draft)
+	})
+}
+
+// pause waits for as long as a command took, up to maxPause, so that Kea can serve DHCP.
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(min(d, maxPause)):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

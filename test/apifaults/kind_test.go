@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package apifaults
+
+import (
+	"context"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// A kind adapts one kind of managed resource to the fixture.
+type kind struct {
+	name    string
+	family  kea.Family
+	newList func() resource.ManagedList
+	// newController returns the parts of the kind's controller for one provider process.
+	newController func(client.Client, event.Recorder, lifecycle.Options) (controller, error)
+	// commands is the prefix of the kind's Kea commands.
+	commands string
+	// owned describes each object on the server with an index that carries this cluster's marker. A
+	// description begins with the owner's namespace and name.
+	owned   func(fx *fixture, server int) []string
+	scripts []script
+}
+
+// A controller is a kind's reconciler, with the parts that a watch would drive.
+type controller struct {
+	reconcile.Reconciler
+
+	// cache is the store behind the kind's lister.
+	cache toolscache.Store
+	// forget is called after a resource has disappeared.
+	forget func(resource.Managed)
+}
+
+// controllerOf returns a kind.newController from the functions that a controller package exports.
+func controllerOf[T lifecycle.Resource](
+	empty T, kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
+) func(client.Client, event.Recorder, lifecycle.Options) (controller, error) {
+	return func(kube client.Client, recorder event.Recorder, o lifecycle.Options) (controller, error) {
+		informers := testenv.Informers()
+		informer, err := informers.GetInformer(context.Background(), empty)
+		if err != nil {
+			return controller{}, err
+		}
+		lister := lifecycle.NewLister(informers, empty, topics)
+		of := kindOf(o.Sets, lister)
+		return controller{
+			Reconciler: lifecycle.NewReconciler(kube, o, lister, of, recorder),
+			cache:      informer.(toolscache.SharedInformer).GetStore(),
+			forget: func(mg resource.Managed) {
+				if set, ok := o.Sets.Running(connection.DefaultRef); ok {
+					of.Forget(mg.(T), set)
+				}
+			},
+		}, lister.Fill(context.Background())
+	}
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/google/go-cmp/cmp"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestEnvironment configures the provider only with kea-operator's variables, and follows
+// ClusterProviderConfig/default through edits, restarts and a takeover by the user.
+func TestEnvironment(t *testing.T) {
+	t.Parallel()
+	const user, password = "operator", "s3cret-ooQu4ahy"
+	first, second, keaFiles, providerFiles := newPKI(t), newPKI(t), t.TempDir(), t.TempDir()
+	keaTLS := first.files(keaFiles)
+	keaTLS.RequireClientCertificate = false
+	server := testenv.StartKea(t, testenv.KeaOptions{Username: user, Password: password, TLS: keaTLS})
+
+	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
+	c.allow("provider-kea", append(clusterRole(t).Rules, rbacv1.PolicyRule{
+		APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"list", "watch", "create", "patch", "update"},
+	})...)
+	fx := c.newFixture(t, &testenv.Kea{URL: strings.Replace(server.URL, "://", "://"+user+":"+password+"@", 1)})
+	fx.http = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
+	restart := func(env ...string) {
+		t.Helper()
+		if c.provider != nil {
+			c.provider.stop()
+		}
+		c.env = env
+		c.start("--leader-election=false", "--zap-devel")
+	}
+	connection := []string{
+		"KEA_URL=" + server.URL, "KEA_BASIC_AUTH_USERNAME=" + user, "KEA_BASIC_AUTH_PASSWORD=" + password,
+		"KEA_TLS_ENABLED=true", "KEA_TLS_CA_FILE=" + first.files(providerFiles).CA,
+	}
+	config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	want := v1alpha1.ClusterProviderConfigSpec{
+		ProviderConfigSpec: v1alpha1.ProviderConfigSpec{
+			Servers:          []v1alpha1.Server{{Name: "kea1", URL: server.URL}},
+			Credentials:      v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment},
+			Hosts:            v1alpha1.Hosts{Storage: v1alpha1.HostStorageMemory, Persist: v1alpha1.HostPersistenceNever},
+			Timeout:          metav1.Duration{Duration: 90 * time.Second},
+			SnapshotInterval: metav1.Duration{Duration: 30 * time.Second},
+		},
+		SubnetTemplate: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"pxe"}},
+	}
+	awaitSpec := func(what string) {
+		t.Helper()
+		testenv.Eventually(t, what, func(ctx context.Context) error {
+			key := client.ObjectKeyFromObject(config)
+			*config = v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: key.Name}}
+			if err := fx.client.Get(ctx, key, config); err != nil {
+				return err
+			}
+			if diff := cmp.Diff(want, config.Spec); diff != "" {
+				return fmt.Errorf("-want, +got:\n%s", diff)
+			}
+			return nil
+		})
+	}
+
+	restart(append(connection, "KEA_TIMEOUT_SECONDS=90", "KEA_HOSTS_STORAGE=Memory", "KEA_REQUIRE_CLIENT_CLASSES=pxe", "KEA_PIN_RESERVATIONS=log")...)
+	awaitSpec("the creation of the provider configuration")
+	fx.await(config, isReady)
+	c.awaitLog(`"setting":"KEA_PIN_RESERVATIONS"`)
+	c.awaitLog(`"setting":"--zap-devel"`)
+
+	// The provider reverts edits to the fields that the variables set, and keeps other edits.
+	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Spec.Servers[0].URL += "/elsewhere"
+		pc.Spec.SnapshotInterval.Duration = time.Second
+	})
+	want.SnapshotInterval.Duration = time.Second
+	awaitSpec("the reversal of the edit")
+
+	// A NetworkConfiguration gets its reservation, and Kea gets the missing subnet.
+	network := fx.networkNamespace("10.124.0.0/24")
+	edit(fx, network, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
+	keaSubnet := &v1alpha1.KeaSubnet{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: network.Name}}
+	fx.await(keaSubnet, isReady)
+	if got := keaSubnet.Spec.ForProvider.EvaluateAdditionalClasses; !cmp.Equal(got, []string{"pxe"}) {
+		t.Errorf("the pool evaluates the classes %q, want pxe", got)
+	}
+	subnetID := *keaSubnet.Status.AtProvider.SubnetID
+	fx.command("lease4-add", object{"ip-address": "10.124.0.10", "hw-address": mac, "subnet-id": subnetID})
+	machine := fx.networkConfiguration("vm01", mac)
+	fx.create(machine)
+	fx.awaitPhase(machine, vitistack.PhaseReady)
+	awaitReservation := func() {
+		t.Helper()
+		testenv.Eventually(t, "the reservation", func(ctx context.Context) error {
+			got, err := fx.ask(ctx, "reservation-get", object{"subnet-id": subnetID, "ip-address": "10.124.0.10"})
+			if err == nil && !strings.Contains(string(got.Arguments), mac) {
+				err = fmt.Errorf("Kea answers %q", got.Text)
+			}
+			return err
+		})
+	}
+	awaitReservation()
+
+	// A renewed CA file takes effect without a restart.
+	server.Stop()
+	second.files(keaFiles)
+	server.Start(t)
+	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: "signed by an unknown CA"})
+	second.files(providerFiles)
+	fx.await(config, isReady)
+	awaitReservation()
+	fx.checkUntold(password)
+
+	// Without the variables, the object and the reservation remain.
+	restart()
+	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSecretUnusable, Message: "runs without KEA_URL"})
+	awaitSpec("the unchanged provider configuration")
+	awaitReservation()
+
+	// The field of a removed variable returns to its default.
+	restart(connection...)
+	want.Timeout.Duration, want.Hosts.Storage, want.SubnetTemplate = 10*time.Second, v1alpha1.HostStorageAuto, v1alpha1.SubnetTemplate{}
+	awaitSpec("the removal of the fields")
+	fx.await(config, isReady)
+
+	// An object without the provider's label belongs to the user.
+	edit(fx, config, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Labels, pc.Spec.Servers[0].Name = nil, "mine"
+	})
+	c.awaitLog("a user manages this object")
+	want.Servers[0].Name = "mine"
+	fx.await(config, isReady)
+	awaitSpec("the user's provider configuration")
+	if n := strings.Count(c.provider.log(), "a user manages this object"); n != 1 {
+		t.Errorf("the takeover was logged %d times", n)
+	}
+}

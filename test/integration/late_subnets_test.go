@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+const reasonNoSubnets = "NoSubnets"
+
+// losses watches the fixture's objects of a kind and records each state of an object that fails a
+// check. The function that is returned ends the watch and returns them.
+func losses[O client.Object](fx *fixture, list client.ObjectList, check func(O) error) func() []string {
+	fx.t.Helper()
+	w, err := fx.client.Watch(fx.t.Context(), list, client.InNamespace(fx.namespace))
+	if err != nil {
+		fx.t.Fatal(err)
+	}
+	var (
+		found   []string
+		done    sync.WaitGroup
+		stopped atomic.Bool
+	)
+	done.Go(func() {
+		for e := range w.ResultChan() {
+			o, ok := e.Object.(O)
+			switch {
+			case stopped.Load(): // the end of the watch is an event too
+			case !ok || e.Type == watch.Deleted:
+				found = append(found, fmt.Sprintf("event %s of a %T", e.Type, e.Object))
+			default:
+				if err := check(o); err != nil {
+					found = append(found, fmt.Sprintf("%s at resourceVersion %s: %v", o.GetName(), o.GetResourceVersion(), err))
+				}
+			}
+		}
+		if !stopped.Load() {
+			found = append(found, "the watch ended by itself")
+		}
+	})
+	return func() []string {
+		stopped.Store(true)
+		w.Stop()
+		done.Wait()
+		return found
+	}
+}
+
+// keaConfig returns Kea's running configuration, as config-set takes it.
+func (fx *fixture) keaConfig() object {
+	fx.t.Helper()
+	var c object
+	if err := json.Unmarshal(fx.mustAsk("config-get", nil), &c); err != nil {
+		fx.t.Fatal(err)
+	}
+	delete(c, "hash")
+	return c
+}
+
+// setConfig changes Kea's running configuration by config-set, which costs it its hosts in memory:
+// the configuration that is sent has none but those that stand in Kea's file.
+func (fx *fixture) setConfig(change func(dhcp4 object)) {
+	fx.t.Helper()
+	c := fx.keaConfig()
+	dhcp4, _ := c["Dhcp4"].(object)
+	for _, net := range list(dhcp4["subnet4"]) {
+		delete(net, "reservations")
+	}
+	change(dhcp4)
+	fx.mustAsk("config-set", c)
+}
+
+// list returns the objects of a JSON list.
+func list(v any) (out []object) {
+	all, _ := v.([]any)
+	for _, o := range all {
+		if o, ok := o.(object); ok {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// TestLateSubnets: a Kea that answers and has no subnets yet, because a sidecar sends config-set
+// later, takes no known address out of a status, not even for a moment.
+func TestLateSubnets(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("machine", "00:02:12:00:00:0a")
+	fx.lease("00:02:12:00:00:0a", "10.123.0.110")
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	r := fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.awaitSnapshots(2)
+
+	// After the grace period the provider rightly treats the subnets as removed. A busy machine can take
+	// that long, and such an attempt proves nothing.
+	testenv.Eventually(t, "an attempt within the grace period", func(context.Context) error {
+		absent, lost := fx.withdrawSubnets(r, nc)
+		if len(lost) > 0 && absent >= mirror.SubnetGrace {
+			return fmt.Errorf("the subnets were absent for %s", absent)
+		}
+		for _, found := range lost {
+			t.Error(found)
+		}
+		return nil
+	})
+}
+
+// withdrawSubnets removes Kea's subnets until every KeaReservation has been reconciled, and waits for
+// the recovery. It returns an upper limit for the time that the provider saw no subnets, and each status
+// that lacked its address.
+func (fx *fixture) withdrawSubnets(r *v1alpha1.KeaReservation, nc *vitistack.NetworkConfiguration) (absent time.Duration, lost []string) {
+	fx.t.Helper()
+	lostReservations := losses(fx, &v1alpha1.KeaReservationList{}, func(r *v1alpha1.KeaReservation) error {
+		if at := r.Status.AtProvider; at.IPAddress == "" || at.Subnet == "" || at.SubnetID == nil {
+			return fmt.Errorf("status.atProvider has %q in %q: %s", at.IPAddress, at.Subnet, words(r))
+		}
+		return nil
+	})
+	lostMachines := losses(fx, &vitistack.NetworkConfigurationList{}, func(nc *vitistack.NetworkConfiguration) error {
+		if i := nc.Status.NetworkInterfaces; len(i) != 1 || fmt.Sprint(i[0].IPv4Addresses) != "[10.123.0.110]" || nc.Status.Phase == vitistack.PhaseError {
+			return fmt.Errorf("it is %s with %+v: %s", nc.Status.Phase, i, nc.Status.Message)
+		}
+		return nil
+	})
+	var nets any
+	start := time.Now()
+	fx.setConfig(func(dhcp4 object) { nets, dhcp4["subnet4"] = dhcp4["subnet4"], []any{} })
+	pc := fx.config()
+	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	// Snapshots can be far apart, so request the reconciles instead of waiting for them.
+	all := &v1alpha1.KeaReservationList{}
+	if err := fx.client.List(fx.t.Context(), all, client.InNamespace(fx.namespace)); err != nil {
+		fx.t.Fatal(err)
+	}
+	for i := range all.Items {
+		fx.awaitFollowUps(&all.Items[i])
+	}
+	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = nets })
+	fx.await(pc, isReady)
+	absent = time.Since(start)
+	fx.awaitInKea(mac, "10.123.0.50")
+	fx.awaitInKea("00:02:12:00:00:0a", "10.123.0.110")
+	fx.await(r, isReady, isSynced)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitSnapshots(2)
+	return absent, append(lostReservations(), lostMachines()...)
+}
+
+// TestSubnetsThatComeLater: a reservation made while Kea has no subnets is no error and not lost.
+func TestSubnetsThatComeLater(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Extra: object{"subnet4": []any{}}})
+	r := fx.static("vm01", "10.123.0.50")
+	fx.create(r)
+	fx.kea.Restart(t) // It is for a minute after a start that no subnets are too few.
+	pc := fx.config()
+	fx.await(pc, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reasonNoSubnets})
+	fx.await(r, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Message: "no subnets"})
+	fx.setConfig(func(dhcp4 object) { dhcp4["subnet4"] = []any{object{"id": 1, "subnet": subnet}} })
+	fx.await(pc, isReady)
+	fx.await(r, isReady, isSynced)
+	fx.awaitInKea(mac, "10.123.0.50")
+}

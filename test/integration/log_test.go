@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// awaitLogLine waits for an info or warn line about the fixture that contains all parts.
+func (fx *fixture) awaitLogLine(parts ...string) {
+	fx.t.Helper()
+	parts = append(parts, fx.namespace)
+	testenv.Eventually(fx.t, fmt.Sprintf("a log line with %q", parts), func(context.Context) error {
+		for line := range strings.Lines(fx.provider.log()) {
+			if !strings.Contains(line, `"level":"debug"`) && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(line, part) }) {
+				return nil
+			}
+		}
+		return errors.New("not logged yet")
+	})
+}
+
+// awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
+func (fx *fixture) awaitAdoptionEvent(name string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
+		events := &corev1.EventList{}
+		err := fx.client.List(ctx, events, client.InNamespace(fx.namespace), client.MatchingFields{"reason": "AdoptedExternalResource", "involvedObject.name": name})
+		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
+			err = fmt.Errorf("the events are %v", events.Items)
+		}
+		return err
+	})
+}
+
+// TestLog checks that every source of log lines is connected to the provider's log.
+func TestLog(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	fx.awaitLogLine("Kea server is healthy")
+
+	fx.put(kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50")})
+	adopter := fx.created(fx.static("vm01", "10.123.0.50"))
+	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.50"`, `"providerConfig":"ClusterProviderConfig/`)
+	fx.awaitAdoptionEvent("vm01")
+
+	fx.create(fx.network("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"}))
+	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.0/24"`)
+	fx.awaitAdoptionEvent("net")
+
+	rival := fx.static("vm02", "10.123.0.50")
+	rival.Spec.ForProvider.HWAddress = macOf(2)
+	fx.create(rival)
+	fx.awaitLogLine("Resource failed", "/vm02", "AddressConflict")
+	fx.delete(adopter)
+	fx.awaitLogLine("Changed Kea", "/vm01", `"operation":"delete"`)
+	fx.awaitLogLine("Resource recovered", "/vm02")
+
+	machine := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: "vm03"}}
+	machine.Spec.Name, machine.Spec.Provider = "vm03", fx.namespace // Each value is logged only once.
+	fx.create(machine)
+	fx.awaitLogLine("spec.provider must be kea or empty")
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// networkNamespace is a NetworkNamespace whose reservations are created on the fixture's Kea.
+func (fx *fixture) networkNamespace(prefix string) *crds.NetworkNamespace {
+	fx.t.Helper()
+	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{
+		Namespace: fx.namespace, Name: "net", Annotations: map[string]string{v1alpha1.Group + "/provider-config": v1alpha1.ClusterProviderConfigKind + "/" + fx.namespace},
+	}}
+	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
+	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
+	fx.create(nn)
+	fx.setPrefix(nn, prefix)
+	return nn
+}
+
+func (fx *fixture) setPrefix(nn *crds.NetworkNamespace, prefix string) {
+	fx.t.Helper()
+	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now() // one that is not set would be written as null
+	if err := fx.client.Status().Update(fx.t.Context(), nn); err != nil {
+		fx.t.Fatal(err)
+	}
+}
+
+func (fx *fixture) networkConfiguration(name string, macs ...string) *vitistack.NetworkConfiguration {
+	nc := &vitistack.NetworkConfiguration{ObjectMeta: metav1.ObjectMeta{Namespace: fx.namespace, Name: name}}
+	nc.Spec.Name, nc.Spec.Provider = name, "kea"
+	for i, mac := range macs {
+		nc.Spec.NetworkInterfaces = append(nc.Spec.NetworkInterfaces, crds.NetworkConfigurationInterface{Name: fmt.Sprintf("eth%d", i), MacAddress: mac})
+	}
+	return nc
+}
+
+// awaitPhase waits for a NetworkConfiguration's phase.
+func (fx *fixture) awaitPhase(nc *vitistack.NetworkConfiguration, phase string) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, nc.Name+" to be "+phase, func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)
+		if err == nil && nc.Status.Phase != phase {
+			err = fmt.Errorf("it is %s: %s", nc.Status.Phase, nc.Status.Message)
+		}
+		return err
+	})
+}
+
+// reservedAt returns the address that Kea has reserved for a device in a subnet; ""
+// if it has none.
+func (fx *fixture) reservedAt(ctx context.Context, subnetID uint32, hw string) (string, error) {
+	r, err := fx.at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(hw))
+	switch {
+	case errors.Is(err, kea.ErrNotFound):
+		return "", nil
+	case err != nil:
+		return "", err
+	}
+	return r.IPAddress.String(), nil
+}
+
+// TestMachine is the life of a machine with two interfaces: it gets its leases, then its reservations,
+// loses an interface, moves to another network, and is deleted.
+func TestMachine(t *testing.T) {
+	t.Parallel()
+	const first, second = "00:02:12:00:00:0a", "00:02:12:00:00:0b"
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: "10.124.0.0/24"}}})
+	nn := fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("vm01", "00:02:12:00:00:0A", "00-02-12-00-00-0b")
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReconciling)
+	fx.lease(first, "10.123.0.110")
+	fx.lease(second, "10.123.0.111")
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.awaitInKea(first, "10.123.0.110")
+	fx.awaitInKea(second, "10.123.0.111")
+	type told struct {
+		MAC, IP, Subnet string
+		Reserved        bool
+	}
+	var got []told
+	for _, i := range nc.Status.NetworkInterfaces {
+		got = append(got, told{i.MacAddress, fmt.Sprint(i.IPv4Addresses), i.IPv4Subnet, i.DHCPReserved})
+	}
+	want := []told{{"00:02:12:00:00:0A", "[10.123.0.110]", subnet, true}, {"00-02-12-00-00-0b", "[10.123.0.111]", subnet, true}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("status.networkInterfaces: -want, +got:\n%s", diff)
+	}
+
+	edit(fx, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.NetworkInterfaces = nc.Spec.NetworkInterfaces[:1] })
+	fx.awaitNotInKea(second)
+
+	fx.command("lease4-add", map[string]any{"ip-address": "10.124.0.110", "hw-address": first, "subnet-id": 2, "valid-lft": 3600})
+	fx.setPrefix(nn, "10.124.0.0/24")
+	testenv.Eventually(t, "the move", func(ctx context.Context) error {
+		before, err := fx.reservedAt(ctx, 1, first)
+		if err != nil {
+			return err
+		}
+		now, err := fx.reservedAt(ctx, 2, first)
+		if err != nil {
+			return err
+		}
+		if before == "" && now == "" {
+			t.Error("during the move Kea had no reservation of the machine")
+		}
+		if before != "" || now != "10.124.0.110" {
+			return fmt.Errorf("Kea has %q in the old subnet and %q in the new one", before, now)
+		}
+		return nil
+	})
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+
+	fx.delete(nc)
+	fx.awaitEmpty()
+}
+
+// TestMachineOff: a machine that is switched off keeps its address when its network becomes wider, when a user
+// deletes its KeaReservation, when a backup is restored, and when its provider configuration gets another name.
+func TestMachineOff(t *testing.T) {
+	t.Parallel()
+	const hw, address, wider = "00:02:12:00:00:0a", "10.123.0.110", "10.123.0.0/23"
+	fx := newFixture(t, testenv.KeaOptions{})
+	nn := fx.networkNamespace(subnet)
+	nc := fx.networkConfiguration("vm01", hw)
+	fx.lease(hw, address)
+	fx.create(nc)
+	fx.awaitPhase(nc, vitistack.PhaseReady)
+	fx.command("lease4-del", map[string]any{"ip-address": address})
+
+	var r *v1alpha1.KeaReservation
+	awaitReserved := func(what string, is func() bool) {
+		t.Helper()
+		testenv.Eventually(t, "the machine's address "+what, func(ctx context.Context) error {
+			all := &v1alpha1.KeaReservationList{}
+			if err := errors.Join(fx.client.List(ctx, all, client.InNamespace(fx.namespace)), fx.client.Get(ctx, client.ObjectKeyFromObject(nc), nc)); err != nil {
+				return err
+			}
+			if len(all.Items) != 1 {
+				return fmt.Errorf("there are %d KeaReservations", len(all.Items))
+			}
+			r = &all.Items[0]
+			i := nc.Status.NetworkInterfaces
+			if nc.Status.Phase != vitistack.PhaseReady || len(i) != 1 || !i[0].DHCPReserved || fmt.Sprint(i[0].IPv4Addresses) != "["+address+"]" || !is() {
+				return fmt.Errorf("%s has %+v: %s", words(r), i, nc.Status.Message)
+			}
+			return nil
+		})
+		fx.awaitInKea(hw, address)
+	}
+	awaitReserved("while it is off", func() bool { return true })
+	before := r.UID
+	fx.setConfig(func(dhcp4 object) { list(dhcp4["subnet4"])[0]["subnet"] = wider })
+	fx.setPrefix(nn, wider)
+	awaitReserved("in the wider network", func() bool {
+		return r.UID == before && r.Spec.ForProvider.Subnet == wider && nc.Status.NetworkInterfaces[0].IPv4Subnet == wider
+	})
+	fx.delete(r)
+	awaitReserved("with its next KeaReservation", func() bool { return r.UID != before })
+
+	// A backup has the KeaReservation before the NetworkConfiguration. Kubernetes deletes it, as its owner is missing.
+	backup := r.DeepCopy()
+	fx.delete(nc)
+	fx.awaitGone(r)
+	if has := fx.observed(hw); has != nil {
+		t.Errorf("Kea still has %+v of a machine that is gone", has)
+	}
+	backup.ResourceVersion, backup.UID = "", ""
+	fx.create(backup)
+	testenv.Eventually(t, "Kubernetes to collect the KeaReservation", func(ctx context.Context) error {
+		err := fx.client.Get(ctx, client.ObjectKeyFromObject(backup), backup)
+		if err == nil && backup.DeletionTimestamp == nil {
+			err = errors.New("it is not deleted yet")
+		}
+		return err
+	})
+	nc = fx.networkConfiguration(nc.Name, hw)
+	fx.create(nc)
+	awaitReserved("after a backup was restored", func() bool { return r.UID != backup.UID })
+
+	// Kea keeps one reservation for each device: the second KeaReservation gets it when the first one goes.
+	renamed := fx.config()
+	renamed.Name += "-renamed"
+	fx.create(renamed)
+	t.Cleanup(func() { fx.abandon(renamed) })
+	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+		nn.Annotations[v1alpha1.Group+"/provider-config"] = v1alpha1.ClusterProviderConfigKind + "/" + renamed.Name
+	})
+	awaitReserved("with another provider configuration", func() bool { return r.Spec.ProviderConfigReference.Name == renamed.Name })
+}
+
+// TestMachineAllocates checks that the annotation gives machines an address while they are off.
+func TestMachineAllocates(t *testing.T) {
+	t.Parallel()
+	var o testenv.KeaOptions
+	relay := testenv.NewRelay(t, 1)
+	relay.Configure(0, &o)
+	fx := newFixture(t, o)
+	nn := fx.networkNamespace(subnet)
+	waiting, added := fx.networkConfiguration("waiting", "52:54:00:41:00:01"), fx.networkConfiguration("added", "52:54:00:41:00:02")
+	fx.create(waiting)
+	fx.awaitPhase(waiting, vitistack.PhaseReconciling)
+	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations[v1alpha1.AnnotationKeyAllocate] = "true" })
+	fx.create(added)
+	for _, nc := range []*vitistack.NetworkConfiguration{waiting, added} {
+		fx.awaitPhase(nc, vitistack.PhaseReady)
+		in := nc.Status.NetworkInterfaces[0]
+		leased, err := relay.Lease(in.MacAddress, addr("10.123.0.1"), testenv.Patience)
+		if err != nil {
+			t.Fatal(err)
+		}
+		equal(t, "ipv4Addresses of "+nc.Name+" before its first boot", fmt.Sprint(in.IPv4Addresses), "["+leased.String()+"]")
+	}
+}

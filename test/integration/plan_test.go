@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli/plan"
+	"github.com/vitistack/provider-kea/internal/cli/plan/plantest"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// kubeconfigOf returns the flag that gives a command the administrator's access to a cluster.
+func kubeconfigOf(t *testing.T, plane *testenv.ControlPlane) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(file, plane.Kubeconfig, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return "--kubeconfig=" + file
+}
+
+// planReport runs provider plan, checks its exit status and returns its report.
+func planReport(t *testing.T, status int, stdin string, args ...string) *plan.Report {
+	t.Helper()
+	var report plan.Report
+	out := runFor(t, status, stdin, append([]string{"plan", "-o", "json", "--allowed-kea-hosts=127.0.0.1"}, args...)...)
+	if err := json.Unmarshal([]byte(out.stdout), &report); err != nil {
+		t.Fatalf("%v:\n%s%s", err, out.stdout, out.stderr)
+	}
+	return &report
+}
+
+// actionsOf returns a line for each entry of a report.
+func actionsOf(report *plan.Report) (lines []string) {
+	for _, e := range report.Entries {
+		line := fmt.Sprint(e.Action, " ", e.Kind, " ", e.Name, " ", e.Reason)
+		for _, f := range e.Changes {
+			if f.Name == "ip-address" {
+				line += f.Old + "->" + f.New
+			}
+		}
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines
+}
+
+// TestPlanThenApply checks that the real provider does to the real Kea what a plan said, for a
+// random scenario. Package plan runs more scenarios against keatest.
+func TestPlanThenApply(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{})
+	var system corev1.Namespace
+	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
+		t.Fatal(err)
+	}
+	scenario := plantest.New(plantest.Options{Seed: 1, Cluster: string(system.UID), Namespace: fx.namespace, Config: fx.namespace})
+	scenario.Fill(t, fx.at, kea.TargetMemory)
+	for _, l := range scenario.Leases {
+		lease := map[string]any{"ip-address": l.IPAddress.String(), "hw-address": l.HWAddress.Value, "subnet-id": l.SubnetID, "valid-lft": 3600}
+		if l.ClientID != "" {
+			lease["client-id"] = l.ClientID
+		}
+		fx.command("lease4-add", lease)
+	}
+	before, manifests := plantest.Read(t, fx.at), string(scenario.Manifests(t))
+	args := []string{kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/" + fx.namespace, "-f", "-"}
+	report := planReport(t, 1, manifests, args...)
+	for _, action := range []plan.Action{plan.Create, plan.Adopt, plan.Change, plan.Blocked} {
+		if report.Summary[action] == 0 {
+			t.Errorf("the scenario has no resource with the action %s", action)
+		}
+	}
+
+	// The provider's mirror must contain the scenario before its first decision.
+	testenv.Eventually(t, "a snapshot with the scenario", func(ctx context.Context) error {
+		probe := fx.clusterConfig()
+		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(probe), probe); err != nil {
+			return err
+		}
+		if servers := probe.Status.Servers; len(servers) == 0 || ptr.Deref(servers[0].Reservations, 0) != int64(len(scenario.Hosts)) {
+			return fmt.Errorf("the servers are %+v", servers)
+		}
+		return nil
+	})
+	for _, r := range scenario.Resources {
+		fx.create(r)
+	}
+	testenv.Eventually(t, "the provider to follow the plan", func(ctx context.Context) error {
+		var errs []error
+		for _, e := range report.Entries {
+			r := scenario.Resources[e.Source.Document-1]
+			errs = append(errs, fx.client.Get(ctx, client.ObjectKeyFromObject(r), r), plantest.CheckStatus(e, r))
+		}
+		return errors.Join(append(errs, plantest.CheckContent(report, "kea1", before, plantest.Read(t, fx.at)))...)
+	})
+
+	// The same manifests are now updates of stored resources. Only the blocked ones remain.
+	for i, e := range planReport(t, 1, manifests, args...).Entries {
+		if first := report.Entries[i]; len(e.Servers) > 0 || (e.Action == plan.Blocked) != (first.Action == plan.Blocked) {
+			t.Errorf("%s: the first plan said %s, and the second says %s %s %v", e.Name, first.Action, e.Action, e.Reason, e.Changes)
+		}
+	}
+}
+
+// TestPlanCluster plans a migration from kea-operator before the provider's CRDs exist, and then
+// plans the stored resources with spec.access. No provider runs in the cluster.
+func TestPlanCluster(t *testing.T) {
+	t.Parallel()
+	c := newEmptyCluster(t)
+	fx := c.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
+	fx.look(fx.kea, "", "")
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(1)), IPAddress: addr("10.123.0.11")})
+	fx.put(kea.Reservation{Identifier: kea.HWAddress(macOf(2))})
+	fx.lease(macOf(2), "10.123.0.112")
+	fx.lease(macOf(3), "10.123.0.113")
+
+	nn := fx.networkNamespace(subnet)
+	fresh := nn.DeepCopy()
+	edit(fx, nn, func(nn *crds.NetworkNamespace) { nn.Annotations = nil })
+	fresh.ObjectMeta = metav1.ObjectMeta{Namespace: fx.namespace, Name: "other"}
+	fx.create(fresh)
+	fx.setPrefix(fresh, "10.124.0.0/24")
+	for i, mac := range []string{macOf(1), macOf(2), macOf(3), macOf(4), macOf(1), "ff:ff:ff:ff:ff:ff"} {
+		fx.create(fx.networkConfiguration(fmt.Sprint("vm", i+1), mac))
+	}
+	args := []string{kubeconfigOf(t, c.plane), "--kea-url=" + fx.kea.URL}
+	check := func(what string, report *plan.Report, want ...string) {
+		t.Helper()
+		if diff := cmp.Diff(want, actionsOf(report)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", what, diff)
+		}
+	}
+	machines := func(report *plan.Report) *plan.Report {
+		// Each machine warns that it had to choose between the two networks.
+		report.Entries = slices.DeleteFunc(report.Entries, func(e *plan.Entry) bool {
+			return e.Kind == "NetworkConfiguration" && len(e.Warnings) > 0
+		})
+		return report
+	}
+	check("without CRDs", machines(planReport(t, 1, "", args...)),
+		"adopt KeaSubnet net", "create KeaSubnet other", "blocked NetworkConfiguration vm5", "blocked NetworkConfiguration vm6",
+		"adopt KeaReservation vm1-000212345701", "adopt KeaReservation vm2-000212345702 ->10.123.0.112",
+		"create KeaReservation vm3-000212345703 ->10.123.0.113", "waiting KeaReservation vm4-000212345704 AwaitingLease")
+	check("in another namespace", planReport(t, 0, "", append(args, "-n", "default")...))
+
+	// In a dual-stack network, the DHCPv6 leases decide the identifier of each KeaReservation6.
+	kea6 := &fixture{t: t, kea: testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})}
+	bothDaemons := append(slices.Clone(args), "--kea-dhcp6-url="+kea6.kea.URL)
+	setIPv6Prefix := func(prefix string) {
+		nn.Status.IPv6Prefix = prefix
+		fx.setPrefix(nn, subnet)
+	}
+	setIPv6Prefix("2001:db8:999::/64")
+	contains(t, "the plan for an unknown IPv6 subnet", strings.Join(actionsOf(planReport(t, 1, "", bothDaemons...)), "\n"), "waiting NetworkConfiguration vm1")
+	setIPv6Prefix("2001:db8:123::/64")
+	const duid = "00:02:00:00:ab:11:00:00:00:02"
+	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::101", "duid": "00:03:00:01:" + macOf(1), "iaid": 1, "hw-address": macOf(1)})
+	kea6.command("lease6-add", object{"ip-address": "2001:db8:123::102", "duid": duid, "iaid": 1})
+	fx.command("lease4-update", object{"ip-address": "10.123.0.112", "hw-address": macOf(2), "client-id": "ff:00:00:00:01:" + duid})
+	var planned []string
+	for _, e := range planReport(t, 1, "", bothDaemons...).Entries {
+		if e.Kind == v1alpha1.KeaReservation6Kind {
+			planned = append(planned, fmt.Sprint(e.Action, " ", strings.TrimSuffix(e.Object, " in 2001:db8:123::/64")))
+		}
+	}
+	equal(t, "the KeaReservation6s", strings.Join(planned, ", "), fmt.Sprintf("create %s, create duid=%s, waiting %s, waiting %s", macOf(1), duid, macOf(3), macOf(4)))
+	kea6.kea.Stop()
+	contains(t, "the plan without kea-dhcp6", strings.Join(actionsOf(planReport(t, 2, "", bothDaemons...)), "\n"),
+		"unknown NetworkConfiguration vm1", "create KeaReservation vm3-000212345703")
+
+	// The annotation affects new KeaReservations, and stored KeaReservations that wait for a lease.
+	edit(fx, nn, func(nn *crds.NetworkNamespace) {
+		nn.Annotations = map[string]string{v1alpha1.AnnotationKeyAllocate: "true"}
+	})
+	checkAllocation := func(what string) {
+		t.Helper()
+		contains(t, what, strings.Join(actionsOf(planReport(t, 1, "", args...)), "\n"),
+			"vm3-000212345703 ->10.123.0.113", "create KeaReservation vm4-000212345704 ->(allocated)")
+	}
+	checkAllocation("the plan for a new KeaReservation")
+
+	c.install(append([]string{keaReservations}, packaged...)...)
+	var vm4 vitistack.NetworkConfiguration
+	if err := fx.client.Get(t.Context(), client.ObjectKey{Namespace: fx.namespace, Name: "vm4"}, &vm4); err != nil {
+		t.Fatal(err)
+	}
+	mac4 := kea.HWAddress(macOf(4))
+	child := expand.Application{MAC: mac4, Identifier: mac4, Name: "vm4-000212345704"}.Manifest(&vm4, &expand.Target{Network: nn.Name, Subnet: subnet, Config: connection.DefaultRef})
+	testenv.Eventually(t, "the CRD to be served", func(ctx context.Context) error { return fx.client.Create(ctx, child) })
+	checkAllocation("the plan for a stored KeaReservation")
+	if err := fx.client.Delete(t.Context(), child); err != nil {
+		t.Fatal(err)
+	}
+
+	config := fx.config()
+	config.Name, config.Spec.Access = "default", []v1alpha1.Access{{Subnets: []string{"10.124.0.0/16"}}}
+	stored := fx.numbered(7)
+	stored.Spec.ProviderConfigReference = nil
+	testenv.Eventually(t, "the CRDs to be served", func(ctx context.Context) error {
+		return errors.Join(client.IgnoreAlreadyExists(fx.client.Create(ctx, config.DeepCopy())), client.IgnoreAlreadyExists(fx.client.Create(ctx, stored.DeepCopy())))
+	})
+	fx.create(fx.numbered(8))
+	if err := fx.client.DeleteAllOf(t.Context(), &vitistack.NetworkConfiguration{}, client.InNamespace(fx.namespace)); err != nil {
+		t.Fatal(err)
+	}
+	check("with spec.access", planReport(t, 1, "", append(args, "--manage-subnets=false")...),
+		"blocked KeaReservation vm7 NotAllowed", "skipped KeaReservation vm8")
+}
+
+// TestPlanFiles covers the command's handling of files and of a server that is down.
+func TestPlanFiles(t *testing.T) {
+	t.Parallel()
+	k, dir := testenv.StartKea(t, testenv.KeaOptions{}), t.TempDir()
+	write := func(name, field string, n int) {
+		text := fmt.Sprintf("{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaReservation, metadata: {name: %s}, spec: {forProvider: {subnet: %s, hwAddress: '%s', %s}}}",
+			name, subnet, macOf(n), field)
+		if err := os.WriteFile(filepath.Join(dir, name+".yaml"), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("a", "ipAddress: 10.123.0.50", 1)
+	write("b", "ipAddress: 10.123.0.50", 2)
+	args := []string{"plan", "--kea-url", k.URL, "-f", dir}
+	contains(t, "the plan for two claims of one address", strings.ReplaceAll(runFor(t, 1, "", args...).stdout, dir, "DIR"),
+		"blocked KeaReservation default/b in DIR/b.yaml:1", "conflicts with KeaReservation default/a in DIR/a.yaml:1", "Plan: 1 to create, 1 blocked.")
+
+	write("b", "address: 10.123.0.51", 2)
+	contains(t, "the errors for invalid input", runFor(t, 2, "", args...).stderr, "b.yaml:1 (document 1): KeaReservation b: spec.forProvider.address: unknown field")
+
+	write("b", "", 2)
+	k.Stop()
+	contains(t, "the plan for a stopped server", runFor(t, 2, "", args...).stdout, "Server kea1 could not be read", "Incomplete plan: 2 unknown.")
+}

@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// The procedures in this file stop the provider, or replace the cluster or its content.
+
+var allCRDs = append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)
+
+// siteKinds are the kinds of a site's objects, in the alphabetical order in which a backup is restored.
+var siteKinds = []schema.GroupVersionKind{
+	v1alpha1.ClusterProviderConfigGroupVersionKind, v1alpha1.KeaReservationGroupVersionKind, v1alpha1.KeaSubnetGroupVersionKind,
+	vitistack.NetworkConfigurationGroupVersionKind, vitistack.GroupVersion.WithKind(vitistack.NetworkNamespaceKind),
+}
+
+// objects returns the cluster's objects of siteKinds.
+func (c *cluster) objects() (out []unstructured.Unstructured) {
+	c.t.Helper()
+	for _, gvk := range siteKinds {
+		l := &unstructured.UnstructuredList{}
+		l.SetGroupVersionKind(gvk)
+		if err := c.client.List(context.Background(), l); client.IgnoreNotFound(err) != nil && !apimeta.IsNoMatchError(err) {
+			c.t.Fatal(err)
+		}
+		out = append(out, l.Items...)
+	}
+	return out
+}
+
+// deleteAll deletes the cluster's objects while no provider runs, and so leaves Kea unchanged.
+func (c *cluster) deleteAll() {
+	c.t.Helper()
+	for _, o := range c.objects() {
+		err := c.client.Patch(context.Background(), &o, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+		if err := errors.Join(client.IgnoreNotFound(err), client.IgnoreNotFound(c.client.Delete(context.Background(), &o))); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+func (s *site) startProvider(flags ...string) {
+	s.t.Helper()
+	s.own.start(append(flags, "--leader-election=false")...)
+}
+
+// enterNewCluster continues the site in the shared cluster, with an empty namespace of the same name.
+// It returns the site in the old cluster.
+func (s *site) enterNewCluster() (old *site) {
+	s.t.Helper()
+	old, moved := new(*s), new(*s.fixture)
+	moved.environment = &shared.environment
+	s.fixture, s.plane, s.own = moved, shared.plane, nil
+	s.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})
+	s.t.Cleanup(func() { moved.abandon(moved.clusterConfig()) })
+	return old
+}
+
+// reclaim applies the manifests to a new cluster, and reclaims the objects of the old cluster.
+func (s *site) reclaim() (old *site) {
+	s.t.Helper()
+	s.provider.stop()
+	old = s.enterNewCluster()
+	s.applyManifests()
+	s.await(s.reservationOf(printer), ownedByAnother...)
+	system := &corev1.Namespace{}
+	if err := old.client.Get(s.t.Context(), client.ObjectKey{Name: metav1.NamespaceSystem}, system); err != nil {
+		s.t.Fatal(err)
+	}
+	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(system.UID)} })
+	s.awaitManaged()
+	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
+	s.awaitSnapshots(2)
+	return old
+}
+
+func rebuild(s *site) { s.reclaim() }
+
+// rebuildAfterReplacements rebuilds a cluster whose generated resources have a hash in their names.
+func rebuildAfterReplacements(s *site) {
+	s.delete(s.keaSubnet())
+	deleteGeneratedReservations(s)
+	s.awaitManaged()
+	s.reclaim()
+}
+
+func moveToAnotherCluster(s *site) {
+	old := s.reclaim()
+	old.startProvider()
+	old.run("kubectl delete networkconfigurations,networknamespaces --all && kubectl delete keareservations,keasubnets --all")
+}
+
+func moveOneMachine(s *site) {
+	old := s.enterNewCluster()
+	s.create(s.config())
+	s.networkNamespace(sitePrefix)
+	s.create(s.networkConfiguration("vm1", vm1))
+	r := s.reservationOf(vm1)
+	edit(s.fixture, r, func(r *v1alpha1.KeaReservation) {
+		meta.AddAnnotations(r, map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
+	})
+	s.await(r, isReady, isSynced)
+	left := old.reservationOf(vm1)
+	old.delete(old.networkConfiguration("vm1"))
+	old.awaitGone(left)
+	*s = *old
+}
+
+func moveToAnotherShard(s *site) {
+	s.provider.stop()
+	s.startProvider("--provider-config-selector=shard notin (a)")
+	s.awaitSnapshots(1)
+	s.startProvider("--provider-config-selector=shard=a")
+	s.run(fmt.Sprintf("kubectl label clusterproviderconfigs.kea.crossplane.io %s shard=a", s.namespace))
+	s.awaitSnapshots(2)
+}
+
+// etcd sends a request to the JSON gateway of the cluster's etcd, and returns the key-value pairs in the response.
+func (s *site) etcd(method string, request map[string][]byte) []struct{ Key, Value []byte } {
+	s.t.Helper()
+	body, _ := json.Marshal(request)
+	resp, err := http.Post(s.plane.Env.ControlPlane.Etcd.URL.JoinPath("v3/kv", method).String(), "application/json", bytes.NewReader(body))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	var response struct{ KVs []struct{ Key, Value []byte } }
+	if err := json.NewDecoder(resp.Body).Decode(&response); err != nil || resp.StatusCode != http.StatusOK {
+		s.t.Fatalf("etcd answers %s: %v", resp.Status, err)
+	}
+	return response.KVs
+}
+
+// restoreEtcd restores the stored objects with their UIDs, after a deletion and two edits.
+func restoreEtcd(s *site) {
+	backup := s.etcd("range", map[string][]byte{"key": []byte("/registry/kea.crossplane.io/"), "range_end": []byte("/registry/kea.crossplane.io0")})
+	s.delete(s.reservationOf(printer))
+	edit(s.fixture, s.reservationOf(vm2), withAddress("10.70.0.3"))
+	edit(s.fixture, s.keaSubnet(), func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider.BootFileName = new("later.0") })
+	s.awaitManaged()
+	s.provider.stop()
+	for _, kv := range backup {
+		s.etcd("put", map[string][]byte{"key": kv.Key, "value": kv.Value})
+	}
+	s.startProvider()
+}
+
+// loseResources deletes the site's objects while the provider is stopped, and returns a backup of them.
+func (s *site) loseResources() []unstructured.Unstructured {
+	s.t.Helper()
+	s.provider.stop()
+	backup := s.own.objects()
+	s.own.deleteAll()
+	for _, o := range backup {
+		o.SetUID("")
+		o.SetResourceVersion("")
+		o.SetManagedFields(nil)
+	}
+	return backup
+}
+
+// restore starts the provider and creates the objects of a backup.
+func (s *site) restore(backup []unstructured.Unstructured) {
+	s.t.Helper()
+	s.startProvider()
+	for _, o := range backup {
+		s.create(&o) // The API server drops the status.
+	}
+	s.setPrefix(s.vitistackNetwork(), sitePrefix) // VitiStack's operator does this.
+}
+
+func withoutOwnerReferences(backup []unstructured.Unstructured) []unstructured.Unstructured {
+	for _, o := range backup {
+		o.SetOwnerReferences(nil)
+	}
+	return backup
+}
+
+func restoreWithOwnerReferences(s *site) {
+	s.restore(s.loseResources())
+	s.awaitSubnetOwner()
+}
+
+func restoreWithoutOwnerReferences(s *site) {
+	s.restore(withoutOwnerReferences(s.loseResources()))
+	s.awaitSubnetOwner()
+}
+
+// awaitSubnetOwner waits until the NetworkNamespace controls the only KeaSubnet, which has the user's edit.
+func (s *site) awaitSubnetOwner() {
+	s.t.Helper()
+	nn := s.vitistackNetwork()
+	testenv.Eventually(s.t, "the NetworkNamespace to control its KeaSubnet", func(ctx context.Context) error {
+		all := &v1alpha1.KeaSubnetList{}
+		err := s.client.List(ctx, all, client.InNamespace(s.namespace))
+		if err == nil && (len(all.Items) != 1 || !metav1.IsControlledBy(&all.Items[0], nn) || len(all.Items[0].Spec.ForProvider.OptionData) != 2) {
+			err = fmt.Errorf("the KeaSubnets are %+v", all.Items)
+		}
+		return err
+	})
+}
+
+// restoreLostAdoptedSubnet restores a KeaSubnet whose settings were only in Kea and in its status.
+func restoreLostAdoptedSubnet(s *site) {
+	settings := s.keaSubnet().Spec.ForProvider
+	removeSubnetFinalizer(s)
+	s.awaitManaged()
+	backup := withoutOwnerReferences(s.loseResources())
+	s.kea.Restart(s.t)
+	s.restore(backup)
+	n := s.network("net", subnetParams{})
+	s.await(n, is{
+		Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonSettingsUnknown,
+		Message: "(pools, evaluateAdditionalClasses, option 3 (routers), option 6 (domain-name-servers))",
+	})
+	subnets, err := s.at.Subnets(s.t.Context())
+	if err != nil || len(subnets) != 1 {
+		s.t.Errorf("Kea has the subnets %v, want only the hand-made subnet: %v", subnets, err)
+	}
+	edit(s.fixture, n, func(n *v1alpha1.KeaSubnet) { n.Spec.ForProvider = settings })
+	s.run("kubectl annotate keasubnets net " + v1alpha1.AnnotationKeySettingsInKea + "-")
+}
+
+// migrateFromKeaOperator starts from the state that kea-operator leaves: Kea has the network's subnet and
+// reservations without ownership markers, and the cluster has only VitiStack's objects.
+func migrateFromKeaOperator(s *site) {
+	ctx, id := s.t.Context(), uint32(*s.keaSubnet().Status.AtProvider.SubnetID)
+	s.loseResources()
+	config, err := s.at.SubnetConfig(ctx, id)
+	hosts, hostsErr := s.at.ReservationsIn(ctx, id)
+	config.UserContext = nil
+	errs := []error{err, hostsErr, s.at.UpdateSubnet(ctx, config)}
+	for _, h := range hosts {
+		h.UserContext = nil
+		errs = append(errs, s.at.UpdateReservation(ctx, kea.TargetMemory, h))
+	}
+	if err := errors.Join(errs...); err != nil {
+		s.t.Fatal(err)
+	}
+	s.applyManifests()
+	plan := "provider plan --provider-config=ClusterProviderConfig/" + s.namespace
+	s.run(fmt.Sprintf("KEA_URL=%s provider doctor\n%s || [ $? = 1 ]", s.kea.URL, plan)) // Status 1 means pending changes.
+	s.startProvider()
+	s.awaitManaged()
+	s.run(plan + " | grep 'No changes'")
+}
+
+// removeSubnetFinalizer ends the deletion of the generated KeaSubnet before the provider can replace it.
+func removeSubnetFinalizer(s *site) {
+	s.provider.stop()
+	s.run("kubectl delete keasubnets net --wait=false\n" + s.quoted("subnets.md", `"finalizers"`, "web", "net"))
+	s.startProvider()
+}
+
+func removeHelmRelease(s *site) {
+	s.provider.stop()
+	s.run("provider remove-finalizers --namespace=provider-kea") // The chart's hook runs this command.
+	s.startProvider()
+	r := s.reservationOf(vm1)
+	testenv.Eventually(s.t, "the finalizer to return", func(ctx context.Context) error {
+		if err := s.client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil || len(r.Finalizers) > 0 {
+			return err
+		}
+		return errors.New("the KeaReservation has no finalizer")
+	})
+	s.awaitSnapshots(2)
+}
+
+// installAgain installs the CRDs and the provider, and applies the manifests that were deleted with the CRDs.
+func (s *site) installAgain() {
+	s.t.Helper()
+	s.run("kubectl wait --for=delete --timeout=5m -f package/crds")
+	s.own.install(allCRDs...)
+	s.startProvider()
+	s.applyOwnKinds()
+}
+
+func rollBackAndInstall(s *site) {
+	s.provider.stop()
+	s.run(s.quoted("install.md", "kubectl patch --filename=-"))
+	s.installAgain()
+}
+
+func providerDeletedByMistake(s *site) {
+	s.provider.stop()
+	s.run("kubectl delete -f package/crds --wait=false") // Kubernetes deletes the CRDs with the Provider.
+	s.run(s.quoted("install.md", "provider remove-finalizers"))
+	s.installAgain()
+}
+
+// uninstall runs the commands that apply without Crossplane.
+func uninstall(s *site) {
+	s.expireLeases()
+	lines := strings.Split(s.quoted("install.md", "kubectl annotate mrds"), "\n")
+	s.run(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
+		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")
+	}), "\n"))
+}
+
+// restartEverything restarts Kea while the provider is stopped, so that only the resources can restore Kea's content.
+func (s *site) restartEverything() {
+	s.t.Helper()
+	s.provider.stop()
+	s.kea.Restart(s.t)
+	s.startProvider()
+}
+
+// undoSubnetDeletionAfterRestart undoes a deletion that was blocked while Kea lost the subnet.
+func undoSubnetDeletionAfterRestart(s *site) {
+	written := renameSubnet(s)
+	s.delete(written)
+	s.awaitBlockedDeletion(written, "To undo the deletion")
+	s.restartEverything()
+	testenv.Eventually(s.t, "the subnet to be restored", func(ctx context.Context) error {
+		_, err := s.at.SubnetConfig(ctx, uint32(*written.Status.AtProvider.SubnetID))
+		return err
+	})
+	s.run(s.quoted("subnets.md", `"finalizers"`))
+}
+
+// reinstallAndRestart leaves the edits to generated resources only in their status.
+func reinstallAndRestart(s *site) {
+	s.loseResources()
+	s.applyManifests()
+	s.startProvider()
+	s.awaitManaged()
+	subnet, pause := s.keaSubnet(), "kubectl annotate keasubnets --all "+meta.AnnotationKeyReconciliationPaused
+	s.run(pause + "=true") // The reservations are reconciled before their subnet is back.
+	s.await(subnet, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	s.restartEverything()
+	s.await(s.reservationOf(vm1), notReady(v1alpha1.ReasonSubnetNotFound, "")...)
+	s.run(pause + "-")
+}

@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	reservation "github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// A resource in any namespace keeps the leases of its device, so each test of expireLease has its own machines.
+
+func releasing(delay time.Duration, expireLease bool) func(*v1alpha1.ClusterProviderConfig) {
+	return func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Release = v1alpha1.Release{Delay: metav1.Duration{Duration: delay}, ExpireLease: expireLease}
+	}
+}
+
+// poolOfThree has the addresses 100 to 102. Without the lease cache, every renewal changes the lease.
+func poolOfThree() testenv.KeaOptions {
+	return testenv.KeaOptions{
+		Subnets: []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressOf(100) + " - " + addressOf(102)}}},
+		Extra:   object{"cache-threshold": json.Number("0.0")},
+	}
+}
+
+// relayedSite starts a Kea with a relay for the cluster, and creates no provider configuration.
+func (c *cluster) relayedSite(o testenv.KeaOptions) relayedSite {
+	relay := testenv.NewRelay(c.t, 1)
+	relay.Configure(0, &o)
+	s := relayedSite{c.newFixture(c.t, testenv.StartKea(c.t, o)), relay}
+	s.look(s.kea, "", "")
+	return s
+}
+
+// prune deletes resources and waits until they are gone.
+func (fx *fixture) prune(rs ...*v1alpha1.KeaReservation) {
+	fx.t.Helper()
+	for _, r := range rs {
+		fx.delete(r)
+		fx.awaitGone(r)
+	}
+}
+
+// awaitHold waits until Kea has the reservation of the n-th machine, with or without a hold.
+func (fx *fixture) awaitHold(n int, held bool) {
+	fx.t.Helper()
+	testenv.Eventually(fx.t, fmt.Sprintf("a reservation of %s with hold=%t", macOf(n), held), func(ctx context.Context) error {
+		r, err := fx.at.Reservation(ctx, kea.TargetMemory, 1, kea.HWAddress(macOf(n)))
+		if err == nil && reservation.IsHeld(&r) != held {
+			err = fmt.Errorf("its user-context is %v", r.UserContext)
+		}
+		return err
+	})
+}
+
+func awaitReleased(t testing.TB, at *kea.Client, subnetID uint32, n int) {
+	t.Helper()
+	testenv.Eventually(t, "the release of "+macOf(n), func(ctx context.Context) error {
+		_, err := at.Reservation(ctx, kea.TargetMemory, subnetID, kea.HWAddress(macOf(n)))
+		if errors.Is(err, kea.ErrNotFound) {
+			return nil
+		}
+		return errors.Join(err, errors.New("Kea still has the reservation"))
+	})
+}
+
+func isLeased(t testing.TB, at *kea.Client, address string) bool {
+	t.Helper()
+	l, err := at.LeaseOfAddress(t.Context(), addr(address))
+	if err != nil && !errors.Is(err, kea.ErrNotFound) {
+		t.Fatal(err)
+	}
+	return err == nil && l.Active(time.Now())
+}
+
+// A prune that is undone within the delay changes no machine's address, even if Kea and the provider
+// restart meanwhile, one after the other.
+func TestUndoPrune(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	s := c.relayedSite(testenv.KeaOptions{})
+	relay, config := s.relay, s.config()
+	releasing(time.Hour, true)(config)
+	s.create(config)
+
+	running, off := awaitLease(t, relay, macOf(1)), awaitLease(t, relay, macOf(2))
+	specs := []params{{}, {BootFileName: new("own.efi")}, {Allocate: &v1alpha1.Allocation{}}}
+	var rs []*v1alpha1.KeaReservation
+	for i, p := range specs {
+		rs = append(rs, s.apply(i+1, p))
+	}
+	before := s.awaitDistinct(rs...)
+	s.command("lease4-del", object{"ip-address": off})
+	s.prune(rs...)
+	if err := relay.Renew(macOf(1), addr(running), testenv.Patience); err != nil {
+		t.Errorf("the renewal during the delay: %v", err)
+	}
+	c.provider.stop()
+	c.start()
+	s.awaitSnapshots(2)
+	s.kea.Restart(t)
+	s.awaitOffer(macOf(2), off, "own.efi")
+
+	for i, p := range specs {
+		p.HWAddress = macOf(i + 1)
+		name := []string{"vm1", "renamed", "vm3"}[i]
+		r := s.reservation(name, p)
+		s.create(r)
+		s.awaitAddress(r, before[rs[i].Name])
+		s.awaitHold(i+1, false)
+		equal(t, "the lease of "+name, awaitLease(t, relay, p.HWAddress), before[rs[i].Name])
+	}
+}
+
+// A restart loads the file's version of an adopted reservation, which has no hold and another address.
+func TestHoldOfReservationFromFile(t *testing.T) {
+	t.Parallel()
+	o := subnetWithID(1)
+	o.Subnets[0].Reservations = []map[string]any{{"hw-address": macOf(1), "ip-address": addressOf(40), "boot-file-name": "file.pxe"}}
+	s := newRelayedSite(t, o, releasing(time.Hour, false))
+	r := s.apply(1, params{})
+	s.awaitAddress(r, addressOf(40))
+	edit(s.fixture, r, withAddress(addressOf(50)))
+	s.awaitAddress(r, addressOf(50))
+	s.prune(r)
+
+	s.kea.Restart(t)
+	s.awaitHold(1, true)
+	s.awaitOffer(macOf(1), addressOf(50), "file.pxe")
+	s.awaitAddress(s.apply(1, params{}), addressOf(50))
+}
+
+// Deleting the CRD deletes every KeaReservation. That can be undone like a prune.
+func TestUndoCRDDeletion(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	s := c.relayedSite(testenv.KeaOptions{})
+	config := s.config()
+	releasing(time.Hour, true)(config)
+	s.create(config)
+	address := awaitLease(t, s.relay, macOf(1))
+	s.awaitAddress(s.apply(1, params{}), address)
+
+	c.uninstall(keaReservations)
+	s.awaitHold(1, true)
+	if err := s.relay.Renew(macOf(1), addr(address), testenv.Patience); err != nil {
+		t.Errorf("the renewal during the delay: %v", err)
+	}
+	s.command("lease4-del", object{"ip-address": address})
+
+	c.install(keaReservations)
+	s.awaitAddress(s.apply(1, params{}), address)
+	s.awaitHold(1, false)
+	equal(t, "the lease after the undo", awaitLease(t, s.relay, macOf(1)), address)
+}
+
+// A provider that is killed during a release leaves the rest of it to its successor.
+func TestProviderDiesDuringRelease(t *testing.T) {
+	t.Parallel()
+	c := newEmptyCluster(t, append([]string{keaReservations}, packaged...)...)
+	c.allow("provider-kea", clusterRole(t).Rules...)
+	c.start("--leader-election=false")
+	s := c.relayedSite(poolOfThree())
+	proxy, config := newInterceptor(t, s.kea), s.config()
+	releasing(time.Second, true)(config)
+	config.Spec.Servers[0].URL = proxy.URL
+	s.create(config)
+
+	for i, command := range []string{"lease4-update", "reservation-del"} {
+		n := i + 1
+		address, r := awaitLease(t, s.relay, macOf(n)), s.apply(n, params{})
+		s.awaitAddress(r, address)
+		running, killed := c.provider, make(chan struct{})
+		proxy.before(command, macOf(n), func() bool {
+			running.kill()
+			close(killed)
+			return false
+		})
+		s.delete(r)
+		select {
+		case <-killed:
+		case <-time.After(testenv.Patience):
+			t.Fatalf("the provider sent no %s", command)
+		}
+		c.start("--leader-election=false")
+		awaitReleased(t, s.at, 1, n)
+		equal(t, "the lease is active after a death before "+command, isLeased(t, s.at, address), false)
+	}
+}
+
+// A held reservation is deleted on time, and only then do the leases of a machine that is gone end.
+func TestReleaseOnTime(t *testing.T) {
+	t.Parallel()
+	s := newRelayedSite(t, poolOfThree(), releasing(15*time.Second, true))
+	gone, renewing := awaitLease(t, s.relay, macOf(1011)), awaitLease(t, s.relay, macOf(1012))
+	stranger := awaitLease(t, s.relay, macOf(1019))
+	rs := []*v1alpha1.KeaReservation{s.apply(1011, params{}), s.apply(1012, params{}), s.apply(1013, params{IPAddress: stranger})}
+	s.awaitDistinct(rs...)
+	s.prune(rs[1])
+	hold, _ := ownership.HoldOf(s.observed(macOf(1012)).UserContext)
+	testenv.Eventually(t, "a renewal after the deletion", func(ctx context.Context) error {
+		renewed := s.relay.Renew(macOf(1012), addr(renewing), time.Second)
+		l, err := s.at.LeaseOfAddress(ctx, addr(renewing))
+		if err == nil && !l.CLTT.After(hold.Since) {
+			err = errors.New("the lease is not newer")
+		}
+		return errors.Join(renewed, err)
+	})
+	s.prune(rs[0], rs[2])
+	for n := 1011; n <= 1013; n++ {
+		awaitReleased(t, s.at, 1, n)
+	}
+	if time.Now().Before(hold.Until) {
+		t.Errorf("the reservation was deleted before %s", hold.Until)
+	}
+	equal(t, "the renewed lease is active", isLeased(t, s.at, renewing), true)
+	equal(t, "the other client's lease is active", isLeased(t, s.at, stranger), true)
+	equal(t, "the next machine's lease", awaitLease(t, s.relay, macOf(1014)), gone)
+}
+
+func TestMachinesPassThroughPool(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		delay       time.Duration
+		first, last int
+	}{"NoDelay": {0, 1101, 1110}, "Delay": {time.Hour, 1201, 1205}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newRelayedSite(t, poolOfThree(), releasing(tc.delay, true))
+			for n := tc.first; n <= tc.last; n++ {
+				r := s.apply(n, params{})
+				s.awaitAddress(r, awaitLease(t, s.relay, macOf(n)))
+				s.prune(r)
+			}
+		})
+	}
+}
+
+func TestHeldAddressIsWanted(t *testing.T) {
+	t.Parallel()
+	s := newRelayedSite(t, poolOfThree(), releasing(time.Hour, true))
+	address := awaitLease(t, s.relay, macOf(1021))
+	old := s.apply(1021, params{})
+	s.awaitAddress(old, address)
+	s.prune(old)
+
+	t.Log("Another namespace gets neither the address nor the device.")
+	other := relayedSite{s.newFixture(t, s.kea), s.relay}
+	for n, want := range map[int]xpv2.ConditionReason{1021: v1alpha1.ReasonOwnedByAnother, 1022: v1alpha1.ReasonAddressConflict} {
+		r := other.reservation(fmt.Sprintf("vm%d", n), params{HWAddress: macOf(n), IPAddress: address})
+		r.Spec.ProviderConfigReference.Name = s.namespace
+		other.create(r)
+		other.await(r, notReady(want, "is released at 20")...)
+		other.prune(r)
+	}
+	s.awaitHold(1021, true)
+
+	t.Log("A new network card in the same namespace gets the address at once.")
+	s.await(s.apply(1023, params{IPAddress: address}), isReady)
+	s.awaitOffer(macOf(1023), address, "")
+
+	t.Log("The remedy for another namespace works: the adopt annotation takes a held reservation over.")
+	s.prune(s.created(s.reservation("vm1024", params{HWAddress: macOf(1024), IPAddress: addressOf(24)})))
+	r := other.reservation("vm1024", params{HWAddress: macOf(1024)})
+	r.Spec.ProviderConfigReference.Name = s.namespace
+	other.create(r)
+	other.await(r, notReady(v1alpha1.ReasonOwnedByAnother, "wait until then; to take over")...)
+	edit(other.fixture, r, func(r *v1alpha1.KeaReservation) {
+		r.SetAnnotations(map[string]string{v1alpha1.AnnotationKeyAdopt: "true"})
+	})
+	other.awaitAddress(r, addressOf(24))
+	s.awaitHold(1024, false)
+}
+
+func TestEarlyReleaseKeepsLeaseOfNamedDevice(t *testing.T) {
+	t.Parallel()
+	elsewhere := testenv.Subnet{ID: 2, Prefix: "10.124.0.0/24"}
+	s := newRelayedSite(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), elsewhere}}, releasing(time.Hour, true))
+	address := awaitLease(t, s.relay, macOf(1025))
+	s.prune(s.created(s.reservation("old", params{HWAddress: macOf(1025), IPAddress: address})))
+	s.created(s.reservation("moved", params{Subnet: elsewhere.Prefix, HWAddress: macOf(1025), IPAddress: "10.124.0.25"}))
+
+	s.await(s.apply(1026, params{IPAddress: address}), isReady)
+	equal(t, "the lease of the moved device is active", isLeased(t, s.at, address), true)
+}
+
+func TestFullRangeReleasesOldest(t *testing.T) {
+	t.Parallel()
+	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(time.Hour, false))
+	from := new(between(10, 11))
+	first, second := s.apply(1, params{Allocate: from}), s.apply(2, params{Allocate: from})
+	before := s.awaitDistinct(first, second)
+	s.prune(second)
+	s.awaitSnapshots(2) // The marker records whole seconds.
+	s.prune(first)
+	s.awaitAddress(s.apply(3, params{Allocate: from}), before["vm2"])
+	s.awaitOffer(macOf(3), before["vm2"], "")
+	s.awaitHold(1, true)
+
+	t.Log("Without expireLease, a leased address is not free, and the message says until when.")
+	equal(t, "the lease", awaitLease(t, s.relay, macOf(1)), before["vm1"])
+	s.awaitSnapshots(2)
+	s.await(s.apply(4, params{Allocate: from}), notReady(v1alpha1.ReasonNoFreeAddress, "")...)
+	s.awaitHold(1, true)
+	s.await(s.apply(5, params{IPAddress: before["vm1"]}), isReady, confirmed(corev1.ConditionUnknown, v1alpha1.ReasonAddressInUse, "ends at 20"))
+}
+
+// expireLease touches no lease of a machine that remains, or of a reservation that the resource did not own.
+func TestLeasesThatStay(t *testing.T) {
+	t.Parallel()
+	s := newRelayedSite(t, testenv.KeaOptions{}, releasing(0, true))
+	leases := map[int]string{}
+	for n := 1031; n <= 1033; n++ {
+		leases[n] = awaitLease(t, s.relay, macOf(n))
+	}
+
+	old := s.apply(1031, params{})
+	s.await(old, isReady)
+	renamed := s.reservation("renamed", params{HWAddress: macOf(1031)})
+	s.create(renamed)
+	s.await(renamed, notReady(v1alpha1.ReasonOwnedByAnother, "")...)
+	s.prune(old)
+	s.await(renamed, isReady)
+
+	s.put(kea.Reservation{Identifier: kea.HWAddress(macOf(1032)), IPAddress: addr(leases[1032])})
+	neverOwner := s.apply(1032, params{IPAddress: addressOf(12)})
+	s.await(neverOwner, notReady(v1alpha1.ReasonAddressDiffers, "")...)
+	s.prune(neverOwner)
+
+	s.networkNamespace(subnet)
+	nc := s.networkConfiguration("machine", macOf(1033))
+	s.create(nc)
+	s.awaitInKea(macOf(1033), leases[1033])
+	edit(s.fixture, nc, func(nc *vitistack.NetworkConfiguration) { nc.Spec.Provider = "other" })
+	awaitReleased(t, s.at, 1, 1033)
+
+	for n, address := range leases {
+		equal(t, "the lease of "+macOf(n)+" is active", isLeased(t, s.at, address), true)
+	}
+}
+
+// A server that is down when the delay ends releases the reservation and the lease when it returns.
+func TestReleaseOnReturningServer(t *testing.T) {
+	t.Parallel()
+	options := func(id int) testenv.KeaOptions {
+		o := subnetWithID(id)
+		o.PersistLeases = true
+		return o
+	}
+	p := pairOf(t, &shared.environment, testenv.HotStandby, options(1), options(7))
+	edit(p.fixture, p.clusterConfig(), releasing(15*time.Second, true))
+	for _, m := range []*member{p.kea1, p.kea2} {
+		(&fixture{t: t, kea: m.Kea}).mustAsk("lease4-add", object{"ip-address": addressOf(100), "hw-address": macOf(1041), "subnet-id": m.subnetID, "valid-lft": 3600})
+	}
+	p.awaitSnapshots(4)
+	r := p.created(p.reservation("vm1", params{HWAddress: macOf(1041)}))
+	p.prune(r)
+	p.awaitHold(1041, true)
+	p.kea2.Hang(t)
+	awaitReleased(t, p.kea1.at, 1, 1041)
+	p.kea2.Resume(t)
+	awaitReleased(t, p.kea2.at, 7, 1041)
+	for _, m := range []*member{p.kea1, p.kea2} {
+		if l, err := m.at.LeaseOfAddress(t.Context(), addr(addressOf(100))); err != nil || l.Active(time.Now()) {
+			t.Errorf("%s has the lease %+v, %v; want an ended lease", m.name, l, err)
+		}
+	}
+}
+
+// In DHCPv6, even an expired lease would keep a replaced network card from getting the old address.
+func TestReplacedCardInDHCPv6(t *testing.T) {
+	t.Parallel()
+	fx := newDualStack(t)
+	edit(fx.fixture, fx.clusterConfig(), releasing(time.Hour, true))
+	fx.awaitSnapshots(2)
+	old, replaced := &dualStackMachine{mac: macOf(1051), duid: "00:03:00:01:" + macOf(1051)}, &dualStackMachine{mac: macOf(1052), duid: "00:03:00:01:" + macOf(1052)}
+	address := fx.lease6(old)
+	r := fx.created6(fx.reservation6("old", old.mac, address.String()))
+	fx.delete(r)
+	fx.awaitGone(r)
+	fx.created6(fx.reservation6("replaced", replaced.mac, address.String()))
+	equal(t, "the new card's lease", fx.lease6(replaced), address)
+}

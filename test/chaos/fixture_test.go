@@ -155,7 +155,7 @@ var static6 = []map[string]any{
 func keaOptions(family kea.Family) testenv.KeaOptions {
 	o, types := testenv.KeaOptions{PersistLeases: true, DHCPv6: family == kea.DHCPv6}, identifierTypes
 	if o.DHCPv6 {
-		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Reservations: static6}}, identifierTypes6
+		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}, identifierTypes6
 	} else {
 		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
 		for _, n := range handMade {

@@ -97,7 +97,7 @@ undeploy: ## Remove the deployed provider; keeps the namespace, CRDs, resources 
 # Packages that start goroutines are tested with the race detector, which is several times slower. -short
 # skips the exhaustive tests in BOTH, which test-others runs without the race detector. The other packages
 # use the provider's build flags to share Go's build cache. The slowest packages come first.
-CONTROLLERS := $(addprefix ./internal/,controller/keareservation controller/keasubnet controller/providerconfig controller/defaultconfig composition/networkconfiguration composition/networknamespace)
+CONTROLLERS := $(addprefix ./internal/,controller/keareservation controller/keasubnet controller/providerconfig composition/networkconfiguration composition/networknamespace)
 BOTH := ./internal/controller/keareservation/apply ./internal/servers ./internal/controller/keasubnet/apply
 CONCURRENT := $(CONTROLLERS) $(BOTH) ./internal/lifecycle ./internal/kube/cached ./internal/connection ./internal/kube/gate ./internal/kea/keatest ./internal/servers/mirror
 SLOW := ./test/integration ./internal/kea ./cmd/provider ./test/targets

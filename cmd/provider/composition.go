@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
 )
@@ -18,20 +19,14 @@ type compositionFlags struct {
 	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
 }
 
-// manageSubnets defaults to true for users of kea-operator's variables, because kea-operator always
-// creates missing subnets.
-func (f compositionFlags) manageSubnets(settings environment.Settings) bool {
-	return ptr.Deref(f.ManageSubnets, settings.HasServers())
-}
-
-func (f compositionFlags) strictProvider(settings environment.Settings) bool {
-	return f.StrictProvider || settings.StrictDefaults
-}
-
-func (f compositionFlags) defaultConfig() (connection.Ref, error) {
+// policy returns the settings in effect. ManageSubnets defaults to true for users of kea-operator's
+// variables, because kea-operator always creates missing subnets.
+func (f compositionFlags) policy(settings environment.Settings) (composition.Policy, error) {
 	ref, err := connection.ParseRef(f.DefaultProviderConfig)
 	if err != nil {
-		return ref, fmt.Errorf("cannot use --default-provider-config %q: %w", f.DefaultProviderConfig, err)
+		return composition.Policy{}, fmt.Errorf("cannot use --default-provider-config %q: %w", f.DefaultProviderConfig, err)
 	}
-	return ref, nil
+	return composition.Policy{
+		DefaultConfig: ref, StrictProvider: f.StrictProvider || settings.StrictDefaults, ManageSubnets: ptr.Deref(f.ManageSubnets, settings.HasServers()),
+	}, nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cli/doctor"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
@@ -30,7 +31,7 @@ type doctorCommand struct {
 }
 
 // Run prints the report.
-func (c *doctorCommand) Run(ctx context.Context) error {
+func (c *doctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	account, err := c.account()
 	if err != nil {
 		return err
@@ -59,7 +60,7 @@ func (c *doctorCommand) Run(ctx context.Context) error {
 	}
 	var cluster []findings.Finding
 	if t.Kube != nil {
-		if cluster, err = checkCluster(ctx, account, t.DHCP6 != nil); err != nil {
+		if cluster, err = checkCluster(ctx, kinds, account, t.DHCP6 != nil); err != nil {
 			return err
 		}
 	}
@@ -90,19 +91,18 @@ func (c *doctorCommand) account() (types.NamespacedName, error) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }
 
-func checkCluster(ctx context.Context, account types.NamespacedName, dhcp6 bool) ([]findings.Finding, error) {
+func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, dhcp6 bool) ([]findings.Finding, error) {
 	cfg, err := loadRESTConfig()
 	if err != nil {
 		return nil, err
 	}
 	cfg.Timeout = 30 * time.Second
-	c := doctor.Cluster{Account: account, Needs: append([]gate.Need{
-		gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs), gate.ToManage(gate.KeaReservations), gate.ToManage(gate.KeaSubnets),
-		gate.ToGetNamespaces, gate.ToWatchNamespaces,
-	}, networkconfiguration.Needs()...)}
-	if dhcp6 {
-		c.Needs = append(c.Needs, gate.ToManage(gate.KeaReservation6s))
-	} else {
+	needs := []gate.Need{gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)}
+	for _, k := range kinds {
+		needs = append(needs, gate.ToManage(k.Info().CRD))
+	}
+	c := doctor.Cluster{Kinds: kinds, Account: account, Needs: slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs())}
+	if !dhcp6 {
 		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool {
 			return slices.ContainsFunc(n.CRDs, func(crd gate.CRD) bool { return crd.Optional })
 		})

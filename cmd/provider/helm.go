@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,12 +29,14 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/charts"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
+	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // helmCommands are the commands that the Helm chart runs.
 type helmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all KeaReservations, KeaReservation6s, KeaSubnets and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
 }
 
 // applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.
@@ -104,15 +107,15 @@ type removeFinalizersCommand struct {
 }
 
 // Run waits until all provider pods have exited, and then removes the provider's finalizers.
-func (r *removeFinalizersCommand) Run(ctx context.Context) error {
+func (r *removeFinalizersCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	c, err := newClient()
 	if err != nil {
 		return err
 	}
-	return removeFinalizers(ctx, c, r.Namespace)
+	return removeFinalizers(ctx, c, kinds, r.Namespace)
 }
 
-func removeFinalizers(ctx context.Context, c client.Client, namespace string) error {
+func removeFinalizers(ctx context.Context, c client.Client, kinds lifecycle.Kinds, namespace string) error {
 	// Argo CD can run the hook while the Deployment exists. The provider's pods would never exit,
 	// and the hook would wait forever.
 	deployment := &appsv1.Deployment{}
@@ -127,13 +130,14 @@ func removeFinalizers(ctx context.Context, c client.Client, namespace string) er
 	if err = awaitPodsExited(ctx, c, namespace); err != nil {
 		return fmt.Errorf("cannot confirm that the provider's pods in the namespace %s have exited: %w", namespace, err)
 	}
-	for gvk, finalizer := range map[schema.GroupVersionKind]string{
-		v1alpha1.KeaReservationGroupVersionKind:        managed.FinalizerName,
-		v1alpha1.KeaReservation6GroupVersionKind:       managed.FinalizerName,
-		v1alpha1.KeaSubnetGroupVersionKind:             managed.FinalizerName,
+	finalizers := map[schema.GroupVersionKind]string{
 		v1alpha1.ProviderConfigGroupVersionKind:        providerconfig.InUseFinalizer,
 		v1alpha1.ClusterProviderConfigGroupVersionKind: providerconfig.InUseFinalizer,
-	} {
+	}
+	for _, k := range kinds {
+		finalizers[v1alpha1.SchemeGroupVersion.WithKind(k.Info().Name)] = managed.FinalizerName
+	}
+	for gvk, finalizer := range finalizers {
 		err = errors.Join(err, removeFinalizer(ctx, c, gvk, finalizer)) // Keep going: older charts' roles omit some kinds.
 	}
 	if err != nil {
@@ -171,42 +175,35 @@ func awaitPodsExited(ctx context.Context, c client.Client, namespace string) err
 	})
 }
 
-// removeFinalizer removes a finalizer from all objects of a kind. It lists the objects in pages
-// because there can be tens of thousands. A kind that is not installed is not an error.
+// removeFinalizer removes a finalizer from all objects of a kind. A kind that is not installed is not an
+// error.
 func removeFinalizer(ctx context.Context, c client.Client, gvk schema.GroupVersionKind, finalizer string) error {
-	for token := ""; ; {
-		l := &metav1.PartialObjectMetadataList{}
-		l.SetGroupVersionKind(gvk)
-		if err := c.List(ctx, l, client.Limit(1000), client.Continue(token)); err != nil {
-			if apimeta.IsNoMatchError(err) || kerrors.IsNotFound(err) {
-				return nil
+	const pageSize, writers = 1000, 16
+	empty := &metav1.PartialObjectMetadataList{}
+	empty.SetGroupVersionKind(gvk)
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(writers)
+	for o, err := range kube.List(ctx, c, empty, pageSize) {
+		if apimeta.IsNoMatchError(err) || kerrors.IsNotFound(err) {
+			break
+		}
+		if err != nil {
+			return cmp.Or(g.Wait(), fmt.Errorf("cannot list %ss to remove their finalizer: %w", gvk.Kind, err))
+		}
+		o.GetObjectKind().SetGroupVersionKind(gvk)
+		before := o.DeepCopyObject().(client.Object)
+		if !controllerutil.RemoveFinalizer(o, finalizer) {
+			continue
+		}
+		g.Go(func() error {
+			// The patch replaces the whole finalizer list, so it must not overwrite a
+			// concurrent change. On a conflict the hook fails, and its Job retries.
+			err := c.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+			if client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("cannot remove the finalizer of %s %s: %w", gvk.Kind, client.ObjectKeyFromObject(before), err)
 			}
-			return fmt.Errorf("cannot list %ss to remove their finalizer: %w", gvk.Kind, err)
-		}
-		g, writing := errgroup.WithContext(ctx)
-		g.SetLimit(16)
-		for i := range l.Items {
-			o := &l.Items[i]
-			o.SetGroupVersionKind(gvk)
-			before := o.DeepCopy()
-			if !controllerutil.RemoveFinalizer(o, finalizer) {
-				continue
-			}
-			g.Go(func() error {
-				// The patch replaces the whole finalizer list, so it must not overwrite a
-				// concurrent change. On a conflict the hook fails, and its Job retries.
-				err := c.Patch(writing, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
-				if client.IgnoreNotFound(err) != nil {
-					return fmt.Errorf("cannot remove the finalizer of %s %s: %w", gvk.Kind, client.ObjectKeyFromObject(before), err)
-				}
-				return nil
-			})
-		}
-		if err := g.Wait(); err != nil {
-			return err
-		}
-		if token = l.GetContinue(); token == "" {
 			return nil
-		}
+		})
 	}
+	return g.Wait()
 }

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -143,7 +144,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	before := finalizers()
 	patient, stop := context.WithTimeout(t.Context(), testenv.Patience)
 	defer stop()
-	if err := removeFinalizers(patient, c, "default"); err != nil {
+	if err := removeFinalizers(patient, c, controller.Kinds, "default"); err != nil {
 		t.Errorf("removeFinalizers(...) while the Deployment exists: %v", err)
 	}
 	// The Deployment stays Terminating, as in a foreground deletion.
@@ -152,7 +153,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}
 	soon, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if err := removeFinalizers(soon, c, "default"); err == nil {
+	if err := removeFinalizers(soon, c, controller.Kinds, "default"); err == nil {
 		t.Error("removeFinalizers(...) does not wait for the provider's pod to be gone")
 	}
 	if diff := cmp.Diff(before, finalizers()); diff != "" {
@@ -165,13 +166,13 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	}
 	soon, cancel = context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if err := removeFinalizers(soon, c, "default"); err == nil {
+	if err := removeFinalizers(soon, c, controller.Kinds, "default"); err == nil {
 		t.Error("removeFinalizers(...) does not wait for the pod of the Crossplane package")
 	}
 	if err := c.Delete(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
-	if err := removeFinalizers(t.Context(), c, "default"); err != nil {
+	if err := removeFinalizers(t.Context(), c, controller.Kinds, "default"); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([][]string{{others}, {others}, {others}, {others}, {others}}, finalizers()); diff != "" {
@@ -200,7 +201,7 @@ func TestRemoveOtherFinalizers(t *testing.T) {
 				return c.List(ctx, l, opts...)
 			},
 		}).Build()
-		if err := removeFinalizers(t.Context(), c, "default"); !kerrors.IsForbidden(err) {
+		if err := removeFinalizers(t.Context(), c, controller.Kinds, "default"); !kerrors.IsForbidden(err) {
 			t.Fatalf("removeFinalizers(...): %v", err)
 		}
 		got := &v1alpha1.KeaReservation{}

@@ -33,7 +33,7 @@ type importCommand struct {
 }
 
 // Run prints the manifests to standard output, and everything that they lack to standard error.
-func (c *importCommand) Run(ctx context.Context) error {
+func (c *importCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	target, err := c.Target.resolve(ctx, clusterIfNamed)
 	if err != nil {
 		return err
@@ -42,6 +42,7 @@ func (c *importCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	options.Kinds = kinds
 	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
 		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
 	}
@@ -92,7 +93,7 @@ func (c *importCommand) Run(ctx context.Context) error {
 // or the one that the manifests refer to.
 func existingResources(ctx context.Context, t *connection.Target, o importer.Options) (out []lifecycle.Resource, _ error) {
 	limitGarbage()
-	stored, err := plan.ReadResources(ctx, t)
+	stored, err := plan.ReadResources(ctx, t, o.Kinds)
 	if kerrors.IsForbidden(err) {
 		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s", kea.Printable(err.Error(), kea.MaxMessage))
 		return nil, nil

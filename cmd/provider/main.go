@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Command provider runs provider-kea, a Crossplane provider that manages DHCPv4 host reservations
-// and subnets in ISC Kea.
+// Command provider runs provider-kea, a Crossplane provider that manages host reservations and
+// subnets in ISC Kea.
 package main
 
 import (
@@ -14,6 +14,8 @@ import (
 
 	"github.com/alecthomas/kong"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/vitistack/provider-kea/internal/controller"
 )
 
 type cli struct {
@@ -22,7 +24,7 @@ type cli struct {
 
 	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
 	Doctor  doctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
-	Import  importCommand  `cmd:"" help:"Print KeaSubnets and KeaReservations for the content of Kea. Changes nothing."`
+	Import  importCommand  `cmd:"" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
 	Plan    planCommand    `cmd:"" help:"Show what the provider would create, adopt or change in Kea. Changes nothing."`
 	Orphans orphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
 	Version versionCommand `cmd:"" help:"Print the version and exit."`
@@ -45,10 +47,11 @@ func main() {
 	parser := kong.Must(&cli{},
 		kong.Vars{"version": versionLine()},
 		kong.Name("provider"),
-		kong.Description("A Crossplane provider that manages DHCPv4 host reservations and subnets in ISC Kea.\n\n"+
+		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and DHCPv4 subnets in ISC Kea.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
+		kong.Bind(controller.Kinds),
 	)
 	ctx, err := parser.Parse(os.Args[1:])
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {

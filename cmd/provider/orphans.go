@@ -13,10 +13,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // orphansCommand lists the reservations or subnets in Kea whose resources no longer exist.
@@ -29,7 +29,7 @@ type orphansCommand struct {
 }
 
 // Run prints a table of the orphans.
-func (c *orphansCommand) Run(ctx context.Context) error {
+func (c *orphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	only, err := c.ref()
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func (c *orphansCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	orphans, err := providerconfig.OrphanLister{Reader: reader, Network: network}.List(ctx, only)
+	orphans, err := providerconfig.OrphanLister{Reader: reader, Network: network, Kinds: kinds}.List(ctx, only)
 	return c.print(os.Stdout, os.Stderr, orphans, err)
 }
 
@@ -91,7 +91,7 @@ func (c *orphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(
 // are DHCPv6 orphans, so that scripts written for IPv4 keep working. held adds the column RELEASE-AT.
 func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) error {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
-	showsKind := slices.ContainsFunc(orphans, func(o providerconfig.Orphan) bool { return o.Kind == v1alpha1.KeaReservation6Kind })
+	showsKind := slices.ContainsFunc(orphans, func(o providerconfig.Orphan) bool { return o.Kind.Family == kea.DHCPv6 })
 	column := func(shown bool, text string) string {
 		if !shown {
 			return ""
@@ -101,14 +101,14 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) erro
 	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tHW-ADDRESS\tADDRESS\tSUBNET-ID\tSERVER\tSTORE"+column(held, "RELEASE-AT")+column(showsKind, "KIND"))
 	for _, o := range orphans {
 		address := "-"
-		if o.IPAddress.IsValid() {
-			address = o.IPAddress.String()
+		if len(o.Addresses) > 0 {
+			address = o.Addresses[0].String()
 		}
 		// Anyone who may write to Kea can choose the text of a marker.
 		resource := kea.Printable(o.Resource, maxResource)
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%s%s\n",
 			configName(o.Config), resource, kea.Printable(o.Device.ExternalName(), kea.MaxMessage), address, o.SubnetID, o.Store.Server, o.Store.Place,
-			column(held, o.HeldUntil.UTC().Format(time.RFC3339))+column(showsKind, o.Kind))
+			column(held, o.HeldUntil.UTC().Format(time.RFC3339))+column(showsKind, o.Kind.Name))
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {
@@ -118,12 +118,12 @@ func printOrphans(to io.Writer, orphans []providerconfig.Orphan, held bool) erro
 }
 
 // printOrphanSubnets prints a table with a line for each subnet on each server.
-func printOrphanSubnets(to io.Writer, orphans []providerconfig.OrphanSubnet) error {
+func printOrphanSubnets(to io.Writer, orphans []providerconfig.Orphan) error {
 	w := tabwriter.NewWriter(to, 0, 0, 3, ' ', 0)
 	_, err := fmt.Fprintln(w, "PROVIDER-CONFIG\tNAMESPACE/NAME\tSUBNET\tSUBNET-ID\tSERVER\tRESERVATIONS\tLEASES")
 	for _, o := range orphans {
 		_, rowErr := fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%d\t%d\n",
-			configName(o.Config), kea.Printable(o.Resource, maxResource), o.Prefix, o.ID, o.Server, o.Reservations, o.Leases)
+			configName(o.Config), kea.Printable(o.Resource, maxResource), o.Subnet.Prefix, o.SubnetID, o.Store.Server, o.Reservations, o.Leases)
 		err = errors.Join(err, rowErr)
 	}
 	if err = errors.Join(err, w.Flush()); err != nil {

@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	subnetapply "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 func TestOrphansRef(t *testing.T) {
@@ -51,17 +51,17 @@ func TestPrintOrphans(t *testing.T) {
 	config := connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}
 	orphans := []providerconfig.Orphan{
 		{
-			Config: config,
-			Orphan: mirror.Orphan{
+			Config: config, Kind: keareservation.V4.Info(),
+			Orphan: lifecycle.Orphan{
 				Resource: "ns/vm01", Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
-				SubnetID: 1, Device: kea.HWAddress("00:02:12:34:56:78"), IPAddress: netip.MustParseAddr("10.123.0.50"),
+				Object: lifecycle.Object{SubnetID: 1, Device: kea.HWAddress("00:02:12:34:56:78"), Addresses: []netip.Addr{netip.MustParseAddr("10.123.0.50")}},
 			},
 		},
 		{
-			Config: config,
-			Orphan: mirror.Orphan{
+			Config: config, Kind: keareservation.V4.Info(),
+			Orphan: lifecycle.Orphan{
 				Resource: "ns/\x1b[2J\nvm02", Store: kea.Store{Server: "kea1", Place: kea.TargetDatabase},
-				SubnetID: 2, Device: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"},
+				Object: lifecycle.Object{SubnetID: 2, Device: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}},
 			},
 		},
 	}
@@ -81,13 +81,15 @@ ProviderConfig/ns/a   ns/ [2J vm02     client-id=01:aa     -             2      
 // TestOrphansOutput checks that subnets and held reservations never appear in the default output, which scripts parse.
 func TestOrphansOutput(t *testing.T) {
 	t.Parallel()
-	subnets := providerconfig.Orphans{Subnets: []providerconfig.OrphanSubnet{{
+	subnets := providerconfig.Orphans{Subnets: []providerconfig.Orphan{{
 		Config: connection.DefaultRef, Reservations: 2, Leases: 3,
-		Orphan: subnetapply.Orphan{Subnet: kea.Subnet{ID: 7, Prefix: netip.MustParsePrefix("10.64.3.0/24")}, Resource: "ns/web", Server: "kea1"},
+		Orphan: lifecycle.Orphan{
+			Object: lifecycle.Object{SubnetID: 7, Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.64.3.0/24")}}, Resource: "ns/web", Store: kea.Store{Server: "kea1"},
+		},
 	}}}
 	const header = "PROVIDER-CONFIG NAMESPACE/NAME SUBNET SUBNET-ID SERVER RESERVATIONS LEASES"
-	held := providerconfig.Orphans{Held: []providerconfig.Orphan{{Config: connection.DefaultRef, Orphan: mirror.Orphan{
-		Resource: "ns/vm01", Device: kea.HWAddress("02:00:00:00:00:01"), SubnetID: 1, Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
+	held := providerconfig.Orphans{Held: []providerconfig.Orphan{{Config: connection.DefaultRef, Kind: keareservation.V4.Info(), Orphan: lifecycle.Orphan{
+		Resource: "ns/vm01", Object: lifecycle.Object{Device: kea.HWAddress("02:00:00:00:00:01"), SubnetID: 1}, Store: kea.Store{Server: "kea1", Place: kea.TargetMemory},
 		HeldUntil: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC),
 	}}}}
 	const heldTable = "PROVIDER-CONFIG NAMESPACE/NAME HW-ADDRESS ADDRESS SUBNET-ID SERVER STORE RELEASE-AT " +

@@ -15,8 +15,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // planCommand shows what the provider would change in Kea.
@@ -33,7 +33,7 @@ type planCommand struct {
 }
 
 // Run prints the plan.
-func (c *planCommand) Run(ctx context.Context) error {
+func (c *planCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	use, makePlan := clusterIfNamed, c.planFiles
 	if len(c.Filename) == 0 {
 		use, makePlan = clusterAlways, c.planCluster
@@ -45,10 +45,10 @@ func (c *planCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	o := plan.Options{Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
+	o := plan.Options{Kinds: kinds, Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
 	if t.Kube != nil {
 		limitGarbage()
-		if o.Cluster, err = plan.ReadCluster(ctx, t); err != nil {
+		if o.Cluster, err = plan.ReadCluster(ctx, t, kinds); err != nil {
 			return err
 		}
 	}
@@ -61,11 +61,11 @@ func (c *planCommand) Run(ctx context.Context) error {
 
 // planFiles reads the files before Kea, so that invalid input costs Kea nothing.
 func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
-	manifests, err := c.readFiles(o.Cluster)
+	manifests, err := c.readFiles(o.Kinds, o.Cluster)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(manifests.Objects, func(o manifest.Object) bool { return convert.FamilyOf(o.Resource) == kea.DHCPv6 }) {
+	if !slices.ContainsFunc(manifests.Objects, func(m manifest.Object) bool { return o.Kinds.Of(m.Resource).Info().Family == kea.DHCPv6 }) {
 		t.DHCP6 = nil // The plan must not depend on servers that it does not need.
 	}
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
@@ -76,8 +76,8 @@ func (c *planCommand) planCluster(ctx context.Context, t *connection.Target, o p
 	if err != nil {
 		return nil, err
 	}
-	composition := plan.Composition{StrictProvider: c.Composition.strictProvider(settings), ManageSubnets: c.Composition.manageSubnets(settings)}
-	if composition.DefaultConfig, err = c.Composition.defaultConfig(); err != nil {
+	policy, err := c.Composition.policy(settings)
+	if err != nil {
 		return nil, err
 	}
 	stack, err := plan.ReadVitiStack(ctx, t.Kube)
@@ -85,7 +85,7 @@ func (c *planCommand) planCluster(ctx context.Context, t *connection.Target, o p
 		return nil, err
 	}
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) {
-		return plan.Resources(ctx, o, stack, composition, c.Namespace)
+		return plan.Resources(ctx, o, stack, policy, c.Namespace)
 	})
 }
 
@@ -112,8 +112,8 @@ func withServers(ctx context.Context, t *connection.Target, o plan.Options, make
 const maxProblems = 50
 
 // readFiles reads the manifests, and prints their problems.
-func (c *planCommand) readFiles(cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
-	o := manifest.Options{Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
+func (c *planCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
+	o := manifest.Options{Kinds: kinds, Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
 	if cluster != nil {
 		o.Stored = cluster.Stored
 		if o.Namespace, err = contextNamespace(c.Namespace); err != nil {

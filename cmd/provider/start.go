@@ -24,14 +24,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
-	"github.com/vitistack/provider-kea/internal/composition/networknamespace"
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
-	"github.com/vitistack/provider-kea/internal/controller/defaultconfig"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
@@ -48,7 +43,7 @@ type startCommand struct {
 	Sync time.Duration `default:"1h" env:"SYNC_INTERVAL" help:"How often all NetworkConfigurations are reconciled from the cache. This is only a fallback, because changes trigger a reconcile. 0 disables the periodic reconcile."`
 
 	MaxReconcileRate        int `default:"2000" env:"MAX_RECONCILE_RATE" help:"Maximum number of reconciles per second for each kind of managed resource. Successful reconciles that write nothing do not count. The rate limit for Kubernetes API requests is derived from this value."`
-	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the KeaReservation workers."`
+	MaxConcurrentReconciles int `default:"16" env:"MAX_CONCURRENT_RECONCILES" help:"Maximum number of concurrent reconciles per kind. A single tenant can use at most half of the workers."`
 
 	LeaderElection          bool   `aliases:"leader-elect" env:"LEADER_ELECTION" help:"Use leader election, so that only one replica runs the controllers at a time. --leader-elect is an alias."`
 	LeaderElectionNamespace string `env:"POD_NAMESPACE" help:"Namespace of the leader election Lease. The default is the namespace of the pod, or of the kubeconfig context."`
@@ -56,7 +51,7 @@ type startCommand struct {
 	ProviderConfigSelector string `env:"PROVIDER_CONFIG_SELECTOR" help:"Reconcile only the provider configurations that match this label selector, and the resources that use them. The default is all. To shard the work, run several providers with different selectors; see docs/operations.md."`
 
 	EnableManagementPolicies bool          `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
-	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send the changes that KeaReservations and KeaSubnets make in Kea to a Crossplane change log service, usually a sidecar."`
+	EnableChangeLogs         bool          `name:"enable-changelogs" env:"ENABLE_CHANGE_LOGS" help:"Send the changes that managed resources make in Kea to a Crossplane change log service, usually a sidecar."`
 	ChangeLogsSocketPath     string        `name:"changelogs-socket-path" default:"/var/run/changelogs/changelogs.sock" env:"CHANGELOGS_SOCKET_PATH" help:"Unix socket that the change log service listens on."`
 	PollStateMetric          time.Duration `default:"30s" env:"POLL_STATE_METRIC" help:"How often the metrics that count ready and synced managed resources are updated."`
 
@@ -80,7 +75,7 @@ type startCommand struct {
 }
 
 // Run runs the controllers until ctx is canceled.
-func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
+func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds lifecycle.Kinds) error {
 	level, err := logLevel(c.LogLevel, c.Debug)
 	if err != nil {
 		return err
@@ -88,7 +83,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if c.settings, err = loadSettings(); err != nil {
 		return err
 	}
-	defaultConfig, err := c.Composition.defaultConfig()
+	policy, err := c.Composition.policy(c.settings)
 	if err != nil {
 		return err
 	}
@@ -122,7 +117,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	if c.LeaderElection {
 		network.MayWrite = leader.mayWrite
 	}
-	sets := connection.NewFamilies()
+	sets := kinds.NewFamilies()
 	leader.ending = sets.Wait
 	metrics.Registry.MustRegister(sets, connection.NewAddressUsage(sets.DHCP4))
 	defer sets.Wait()
@@ -130,11 +125,11 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context) error {
 	defer stop()
 	limitGarbage()
 	go releaseUnusedMemory(ctx)
-	if err := c.setup(ctx, mgr, log, sets, shard, network, defaultConfig); err != nil {
+	if err := c.setup(ctx, mgr, log, kinds, sets, shard, network, policy); err != nil {
 		return err
 	}
 	log.Info("Starting", "version", programVersion(), "poll", c.Poll.String(), "default-provider-config", c.Composition.DefaultProviderConfig, "provider-config-selector", c.ProviderConfigSelector,
-		"manage-subnets", c.Composition.manageSubnets(c.settings), "strict-provider", c.Composition.strictProvider(c.settings))
+		"manage-subnets", policy.ManageSubnets, "strict-provider", policy.StrictProvider)
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controllers: %w", err)
 	}
@@ -175,7 +170,6 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
-		NewCache:                      cached.WithFastWatches(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}),
 		Cache: cache.Options{
 			DefaultTransform:         cached.Share,
 			ByObject:                 map[client.Object]cache.ByObject{&corev1.Secret{}: {Transform: providerconfig.StripSecret}},
@@ -194,7 +188,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 	return mgr, nil
 }
 
-func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, families connection.Families, shard connection.Shard, network connection.Network, defaultConfig connection.Ref) error {
+func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, kinds lifecycle.Kinds, families connection.Families, shard connection.Shard, network connection.Network, policy composition.Policy) error {
 	o, err := c.options(log)
 	if err != nil {
 		return err
@@ -203,48 +197,20 @@ func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.
 	if err != nil {
 		return err
 	}
-	sets := families.DHCP4
-	o.Sets, o.Shard, o.Usage = sets, shard, lifecycle.NewUsageTracker()
-	lister := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, keareservation.TopicsOf)
+	o.Families, o.Shard, o.Usage = families, shard, lifecycle.NewUsageTracker()
 	providerconfig.Setup(ctx, mgr, g, log, families, shard, network, o.Usage)
 	providerconfig.SetupOldUsages(mgr, g)
-	if err := defaultconfig.Setup(mgr, g, log, shard, c.settings); err != nil {
+	if err := providerconfig.SetupDefault(mgr, g, log, shard, c.settings); err != nil {
 		return err
 	}
 	o.Namespaces = lifecycle.NewNamespaces(mgr, g)
-	subnets := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, keasubnet.TopicsOf)
-	keasubnet.Setup(mgr, g, o, subnets)
-	reservations := keareservation.Setup(mgr, g, o, lister)
-	o6 := o
-	o6.Sets = families.DHCP6
-	lister6 := lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, keareservation.TopicsOf)
-	reservations6 := keareservation.Setup(mgr, g, o6, lister6)
-	err = networknamespace.Setup(mgr, g, networknamespace.Options{
-		Logger:                log,
-		DefaultProviderConfig: defaultConfig,
-		StrictProvider:        c.Composition.strictProvider(c.settings),
-		ManageSubnets:         c.Composition.manageSubnets(c.settings),
-		Sets:                  sets,
-		Subnets:               subnets,
-		RateLimiter:           ratelimiter.NewController(),
-	})
-	if err != nil {
-		return err
+	controllers := map[lifecycle.Kind]*lifecycle.Controller{}
+	for _, k := range kinds {
+		controllers[k] = lifecycle.Setup(mgr, g, o, k)
 	}
-	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
-		Logger:                  log,
-		DefaultProviderConfig:   defaultConfig,
-		StrictProvider:          c.Composition.strictProvider(c.settings),
-		Sets:                    sets,
-		Reservations:            lister,
-		ExpectedAddress:         reservations.ExpectedAddress,
-		KeepIf:                  reservations.KeepIf,
-		IPv6:                    networkconfiguration.IPv6Options{Sets: o6.Sets, Reservations: lister6, ExpectedAddress: reservations6.ExpectedAddress, KeepIf: reservations6.KeepIf},
-		Shard:                   shard,
-		MaxRemovalPercent:       c.MaxRemovalPercent,
-		MaxConcurrentReconciles: c.MaxConcurrentReconciles,
-		SyncInterval:            c.Sync,
-		RateLimiter:             ratelimiter.NewController(),
+	return composition.Setup(mgr, g, composition.Options{
+		Logger: log, Policy: policy, Families: families, Controllers: controllers, Shard: shard,
+		MaxRemovalPercent: c.MaxRemovalPercent, MaxConcurrentReconciles: c.MaxConcurrentReconciles, SyncInterval: c.Sync,
 	})
 }
 

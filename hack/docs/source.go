@@ -15,6 +15,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 )
 
 // A source contains everything that the tables are generated from.
@@ -162,7 +165,8 @@ func sentence(clause string) string {
 }
 
 // metrics returns the table of the metrics whose name has a prefix. It recognizes calls of the forms
-// NewDesc(name, help, labels, ...) and NewGaugeVec(GaugeOpts{Name: name, Help: help}, labels).
+// NewDesc(name, help, labels, ...) and NewGaugeVec(GaugeOpts{Name: name, Help: help}, labels). It adds the
+// metric of each kind's conditions.
 func (s *source) metrics(prefix string) table {
 	var rows table
 	for _, call := range s.calls {
@@ -191,6 +195,11 @@ func (s *source) metrics(prefix string) table {
 			}
 		}
 		if strings.HasPrefix(name, prefix) {
+			rows = append(rows, []string{code(name), code(labels...), prose(help)})
+		}
+	}
+	for _, k := range controller.Kinds {
+		if name, help, labels := connection.ConditionsMetric(k.Info().Name); strings.HasPrefix(name, prefix) {
 			rows = append(rows, []string{code(name), code(labels...), prose(help)})
 		}
 	}

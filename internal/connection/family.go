@@ -8,6 +8,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // ErrNoDHCP6 is the reason why a provider configuration without spec.dhcp6 has no set of kea-dhcp6
@@ -20,11 +21,30 @@ type Families struct {
 	DHCP4, DHCP6 *Sets
 }
 
-// NewFamilies returns empty Sets for both DHCP versions.
-func NewFamilies() Families {
+// A Kind is a kind of managed resource that uses the servers of one family.
+type Kind struct {
+	Name        string
+	Family      kea.Family
+	NewRestorer servers.NewRestorer
+}
+
+// NewFamilies returns empty Sets for both DHCP versions. The servers restore the objects of the kinds in
+// the given order.
+func NewFamilies(kinds ...Kind) Families {
 	f := Families{DHCP4: NewSets(), DHCP6: NewSets()}
 	f.DHCP6.family = kea.DHCPv6
+	for _, k := range kinds {
+		f.Of(k.Family).kinds = append(f.Of(k.Family).kinds, k)
+	}
 	return f
+}
+
+// Of returns the Sets of a DHCP version.
+func (f Families) Of(family kea.Family) *Sets {
+	if family == kea.DHCPv6 {
+		return f.DHCP6
+	}
+	return f.DHCP4
 }
 
 // Wait blocks until the sets of both versions have stopped. See Sets.Wait.

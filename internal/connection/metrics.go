@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -13,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -45,7 +45,7 @@ var commandDuration = prometheus.NewHistogramVec(prometheus.HistogramOpts{
 var (
 	orphans = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphans",
-		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the KeaReservation or KeaReservation6 does not exist.",
+		Help: "Number of devices with an orphaned reservation: its ownership marker names this cluster, but the resource does not exist.",
 	}, []string{labelConfig, labelDaemon})
 	heldReservations = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_held_reservations",
@@ -53,7 +53,7 @@ var (
 	}, []string{labelConfig, labelDaemon})
 	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphan_subnets",
-		Help: "Number of orphaned subnets: the ownership marker names this cluster, but the KeaSubnet does not exist.",
+		Help: "Number of orphaned subnets: the ownership marker names this cluster, but the resource does not exist.",
 	}, []string{labelConfig})
 )
 
@@ -104,23 +104,25 @@ var (
 		"Subnets on the server, including unmanaged ones.", []string{labelConfig, labelDaemon, labelServer}, nil)
 	mirrorAgeDesc = prometheus.NewDesc("provider_kea_mirror_age_seconds",
 		"Time since the last snapshot of the server.", []string{labelConfig, labelDaemon, labelServer}, nil)
-	reservationConditionsDesc = prometheus.NewDesc("provider_kea_keareservation_conditions",
-		"Number of KeaReservations by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
-	reservation6ConditionsDesc = prometheus.NewDesc("provider_kea_keareservation6_conditions",
-		"Number of KeaReservation6s by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
-	subnetConditionsDesc = prometheus.NewDesc("provider_kea_keasubnet_conditions",
-		"Number of KeaSubnets by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.", []string{labelConfig, "condition", "status", "reason"}, nil)
 )
 
-// conditionsDescs contains the conditions metric of each kind.
-var conditionsDescs = map[string]*prometheus.Desc{
-	v1alpha1.KeaReservationKind:  reservationConditionsDesc,
-	v1alpha1.KeaReservation6Kind: reservation6ConditionsDesc,
-	v1alpha1.KeaSubnetKind:       subnetConditionsDesc,
+// ConditionsMetric returns the metric that counts the resources of a kind by condition.
+func ConditionsMetric(kind string) (name, help string, labels []string) {
+	return "provider_kea_" + strings.ToLower(kind) + "_conditions",
+		"Number of " + kind + "s by condition. A missing condition counts as Unknown, except for Warning. The config label is empty if the provider configuration does not exist.",
+		[]string{labelConfig, "condition", "status", "reason"}
 }
 
-// Describe implements prometheus.Collector. Both Sets report the same metrics.
-func (f Families) Describe(out chan<- *prometheus.Desc) { f.DHCP4.Describe(out) }
+func conditionsDesc(kind string) *prometheus.Desc {
+	name, help, labels := ConditionsMetric(kind)
+	return prometheus.NewDesc(name, help, labels, nil)
+}
+
+// Describe implements prometheus.Collector. A registry ignores the descriptions that both Sets send.
+func (f Families) Describe(out chan<- *prometheus.Desc) {
+	f.DHCP4.Describe(out)
+	f.DHCP6.Describe(out)
+}
 
 // Collect implements prometheus.Collector.
 func (f Families) Collect(out chan<- prometheus.Metric) {
@@ -133,8 +135,8 @@ func (sets *Sets) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{configUpDesc, serverUpDesc, haStateDesc, reservationsDesc, subnetsDesc, mirrorAgeDesc} {
 		out <- d
 	}
-	for _, d := range conditionsDescs {
-		out <- d
+	for _, k := range sets.kinds {
+		out <- conditionsDesc(k.Name)
 	}
 }
 
@@ -187,7 +189,7 @@ func (sets *Sets) Collect(out chan<- prometheus.Metric) {
 		counts[c] += n
 	}
 	for c, n := range counts {
-		gauge(conditionsDescs[c.Kind], float64(n), metricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
+		gauge(conditionsDesc(c.Kind), float64(n), metricName(c.Config), string(c.Type), string(c.Status), string(c.Reason))
 	}
 }
 

@@ -12,8 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	reservations "github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
-	subnets "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -25,6 +23,7 @@ import (
 type Sets struct {
 	// family is the DHCP version of all servers.
 	family kea.Family
+	kinds  []Kind
 
 	mu      sync.Mutex // guards the fields below, except running and lock
 	entries map[Ref]entry
@@ -61,7 +60,7 @@ type usedSecrets struct {
 	parts map[string]Secrets
 }
 
-// NewSets returns an empty Sets for kea-dhcp4 servers. See also NewFamilies.
+// NewSets returns an empty Sets for kea-dhcp4 servers, which restore nothing. See also NewFamilies.
 func NewSets() *Sets {
 	return &Sets{entries: map[Ref]entry{}, secrets: map[Ref]usedSecrets{}, changed: make(chan struct{}), lock: servers.NewLock()}
 }
@@ -238,10 +237,9 @@ func checkSecrets(servers []servers.ServerConfig) error {
 
 // start creates a set and runs it.
 func (sets *Sets) start(ctx context.Context, ref Ref, cfg servers.Config, fingerprint string) (*servers.Set, error) {
-	cfg.Restorers, cfg.Lock = []servers.NewRestorer{reservations.NewRestorer}, sets.lock
-	if sets.family == kea.DHCPv4 {
-		// Subnets come first, because Kea refuses reservations in a subnet that it does not have.
-		cfg.Restorers = slices.Insert(cfg.Restorers, 0, subnets.NewRestorer)
+	cfg.Restorers, cfg.Lock = nil, sets.lock
+	for _, k := range sets.kinds {
+		cfg.Restorers = append(cfg.Restorers, k.NewRestorer)
 	}
 	made, err := servers.New(cfg)
 	if err != nil {

@@ -64,3 +64,11 @@ func (t *Target) Read(ctx context.Context, progress servers.Progress) (*servers.
 	}
 	return set, err
 }
+
+// Of returns the target of a DHCP version, or nil if there are no such servers.
+func (t *Target) Of(family kea.Family) *Target {
+	if family == kea.DHCPv6 {
+		return t.DHCP6
+	}
+	return t
+}

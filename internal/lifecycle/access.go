@@ -161,7 +161,7 @@ func (c *kindController) grantOf(ctx context.Context, pc resource.ProviderConfig
 	if err != nil {
 		return ownership.Grant{}, err
 	}
-	g := connection.GrantOf(access, has, c.kind.allows)
+	g := connection.GrantOf(access, has, c.kind.Info().Allows)
 	g.FormerClusters = formerClusters(pc)
 	return g, nil
 }
@@ -192,7 +192,7 @@ func (c *kindController) namespaceChanged(namespace string) {
 	ctx := context.Background() // It reads from caches.
 	externalKeys := map[connection.Ref][]mirror.Topic{}
 	for _, r := range c.lister.in(namespace) {
-		if externalKey := c.kind.externalKey(r); externalKey != "" {
+		if externalKey := c.kind.ExternalKey(r); externalKey != "" {
 			externalKeys[connection.RefOf(r)] = append(externalKeys[connection.RefOf(r)], externalKey)
 		}
 	}

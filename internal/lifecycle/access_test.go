@@ -64,7 +64,7 @@ func TestFormerClusters(t *testing.T) {
 			t.Errorf("grantOf(...): %+v, %v, want the former cluster c0", g, err)
 		}
 	}
-	en := newEnqueuer("KeaReservation", listerOf(t).lister, 1)
+	en := newEnqueuer("KeaReservation", listerOf(t), 1)
 	update := enqueueOnAccess(en).(handler.Funcs).Update
 	update(t.Context(), event.UpdateEvent{ObjectOld: open, ObjectNew: open.DeepCopy()}, nil)
 	if len(en.pending) > 0 {
@@ -103,17 +103,13 @@ func TestServes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var counted []string
 			k := things(&fakeExternal{})
-			k.Count = func(served []*thing) {
-				for _, r := range served {
-					counted = append(counted, r.Name)
-				}
-			}
-			o := Options{Sets: connection.NewSets(), Metrics: NewMetrics(), Shard: shard}
-			c := newKindController(kube, o, listerOf(t, all...).lister, k.untyped())
+			o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}
+			c := newKindController(kube, o, listerOf(t, all...), k)
 			(&stateRecorder{kindController: c, metrics: o.Metrics}).record(t.Context())
-			slices.Sort(counted)
+			if got := counted(t, o.Metrics); !slices.Equal(got, []int{len(tc.want)}) {
+				t.Errorf("%s\nthe counts are %v, want %d", tc.reason, got, len(tc.want))
+			}
 			var enqueued []string
 			for _, r := range all {
 				q := queueOf(t)
@@ -122,8 +118,8 @@ func TestServes(t *testing.T) {
 					enqueued = append(enqueued, r.Name)
 				}
 			}
-			if diff := cmp.Diff([][]string{tc.want, tc.want}, [][]string{counted, enqueued}); diff != "" {
-				t.Errorf("%s\ncounted, enqueued: -want, +got:\n%s", tc.reason, diff)
+			if diff := cmp.Diff(tc.want, enqueued); diff != "" {
+				t.Errorf("%s\nenqueued: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -134,9 +130,9 @@ func TestStateMetrics(t *testing.T) {
 	named := func(name string, conditions ...xpv2.Condition) *thing {
 		return newThing(func(r *thing) { r.Name = name; r.SetConditions(conditions...) })
 	}
-	o := Options{Sets: connection.NewSets(), Metrics: NewMetrics()}
+	o := Options{Families: connection.NewFamilies(), Metrics: NewMetrics()}
 	all := listerOf(t, named("new"), named("waits", xpv2.Unavailable(), xpv2.ReconcileSuccess()), named("fine", xpv2.Available(), xpv2.ReconcileSuccess()))
-	(&stateRecorder{kindController: newKindController(nil, o, all.lister, things(&fakeExternal{}).untyped()), metrics: o.Metrics}).record(t.Context())
+	(&stateRecorder{kindController: newKindController(nil, o, all, things(&fakeExternal{})), metrics: o.Metrics}).record(t.Context())
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(o.Metrics)
 	families, err := registry.Gather()

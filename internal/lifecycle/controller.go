@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -14,8 +15,8 @@ import (
 
 // kindController contains the state that the parts of a kind's controller share.
 type kindController struct {
-	kind   kind
-	lister *lister
+	kind   Kind
+	lister *Lister
 	// reader reads from caches.
 	reader   client.Reader
 	sets     *connection.Sets
@@ -25,13 +26,19 @@ type kindController struct {
 	enqueuer *enqueuer
 	limit    reconcileLimit
 	started  time.Time
+	composer Composer
 }
 
-func newKindController(reader client.Reader, o Options, lister *lister, k kind) *kindController {
+func newKindController(reader client.Reader, o Options, lister *Lister, k Kind) *kindController {
 	return &kindController{
-		kind: k, lister: lister, reader: reader, sets: o.Sets, usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
-		enqueuer: newEnqueuer(k.gvk.Kind, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
+		kind: k, lister: lister, reader: reader, sets: o.Families.Of(k.Info().Family), usage: o.Usage, labels: o.Namespaces.labelsOf, shard: o.Shard,
+		enqueuer: newEnqueuer(k.Info().Name, lister, max(1, o.PerSecond/enqueueShare)), limit: newReconcileLimit(o.PerSecond), started: time.Now(),
 	}
+}
+
+// env returns the environment of the kind's external clients.
+func (c *kindController) env(recorder event.Recorder) Env {
+	return Env{Sets: c.sets, All: c.lister, OpenScope: c.openScope, Recorder: recorder, Composer: c.composer}
 }
 
 // serves reports whether a resource's provider configuration is in this process's shard. Other
@@ -50,7 +57,7 @@ func (c *kindController) mayServe(ctx context.Context, ref connection.Ref) bool 
 
 // refOf returns the provider configuration of a resource, and whether the cache has the resource.
 func (c *kindController) refOf(req reconcile.Request) (connection.Ref, bool) {
-	r := c.kind.empty()
+	r := c.kind.Info().New()
 	if err := c.reader.Get(context.Background(), req.NamespacedName, r, client.UnsafeDisableDeepCopy); err != nil {
 		return connection.Ref{}, false
 	}

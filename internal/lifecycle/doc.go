@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package lifecycle runs every kind of managed resource on crossplane-runtime's managed reconciler.
-// A kind supplies a Kind, which includes the connector of its external client, and calls Setup.
+// A kind implements Kind, which includes its external client, and Setup adds its controller.
 //
 //	API server ──▶ eventHandler ─┐
 //	                             ├─▶ queue ─▶ scheduler ─▶ managed.Reconciler ─▶ trackedClient ─▶ external client

@@ -21,7 +21,7 @@ import (
 type enqueuer struct {
 	// kind is the name of the resources' kind.
 	kind string
-	all  *lister
+	all  *Lister
 	// perSecond limits the average number of resources that one provider configuration enqueues per
 	// second, even if a server's content changes constantly. Changes that arrive in the meantime are
 	// batched. One extra batch is allowed at first, because Kea may restart soon after another
@@ -59,7 +59,7 @@ const enqueueShare = 4
 // few is the largest number of topics in a change that does not count as affecting many resources.
 const few = 100
 
-func newEnqueuer(kind string, all *lister, perSecond int) *enqueuer {
+func newEnqueuer(kind string, all *Lister, perSecond int) *enqueuer {
 	return &enqueuer{
 		kind: kind, all: all, perSecond: perSecond, signal: make(chan struct{}, 1),
 		pending: map[batchKey]mirror.Changes{}, paces: map[batchKey]enqueuePace{},
@@ -171,12 +171,12 @@ func (en *enqueuer) concerned(ref connection.Ref, c mirror.Changes) []reconcile.
 	}
 	if c.Everything {
 		c.Topics = nil
-		add(en.all.of(ref), "")
+		add(en.all.Of(ref), "")
 	}
 	for topic, cause := range c.Topics {
-		add(en.all.with(topic), cause)
+		add(en.all.With(topic), cause)
 		if topic.IsDevice() {
-			add(en.all.with(topic.Linked()), cause)
+			add(en.all.With(topic.Linked()), cause)
 		}
 	}
 	return slices.Collect(maps.Keys(reqs))

@@ -55,7 +55,7 @@ func TestEnqueuerIsPaced(t *testing.T) {
 			mgs = append(mgs, r)
 			everyone.Merge(mirror.TopicsChanged(mirror.DeviceTopic(kea.HWAddress(hw))))
 		}
-		en := newEnqueuer("KeaReservation", listerOf(t, mgs...).lister, perSecond)
+		en := newEnqueuer("KeaReservation", listerOf(t, mgs...), perSecond)
 		q := &counter{added: map[int]int{}}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
@@ -105,7 +105,7 @@ func TestConcerned(t *testing.T) {
 	elsewhere := newThing(func(r *thing) {
 		r.Name, r.Spec.ProviderConfigReference = "c", &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
 	})
-	all := listerOf(t, newThing(), other, elsewhere).lister
+	all := listerOf(t, newThing(), other, elsewhere)
 	changed := func(topic mirror.Topic, cause string) mirror.Changes {
 		return mirror.Changes{Topics: map[mirror.Topic]string{topic: cause}}
 	}
@@ -144,8 +144,6 @@ func queueOf(t *testing.T) workqueue.TypedRateLimitingInterface[reconcile.Reques
 func TestHeadStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newFixture(t, &fakeExternal{}, config())
-		asked := true
-		p.r.kind.expect = func(Resource, Scope) bool { return asked }
 		h := &eventHandler{kindController: p.r.kindController}
 		for _, tc := range []struct {
 			reason           string
@@ -157,7 +155,7 @@ func TestHeadStart(t *testing.T) {
 			{reason: "Nor is it at the start.", asked: true, isInitial: true, want: 1},
 		} {
 			q := queueOf(t)
-			asked = tc.asked
+			p.r.kind.(*thingKind).expects = tc.asked
 			h.Create(t.Context(), event.CreateEvent{Object: newThing(), IsInInitialList: tc.isInitial}, q)
 			if q.Len() != tc.want {
 				t.Errorf("%s\nafter Create(...) %d are enqueued, want %d", tc.reason, q.Len(), tc.want)

@@ -26,8 +26,8 @@ const (
 	reasonContentLost event.Reason = "ContentLost"
 )
 
-// Adopted returns the event for a resource that took over an existing object, such as a "subnet".
-func Adopted(r Resource, object string) event.Event {
+// Adopted returns the event for a resource that took over an existing object.
+func Adopted(r Resource, object ObjectType) event.Event {
 	message := fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r))
 	if Allows(r, xpv2.ManagementActionDelete) {
 		message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)
@@ -40,16 +40,16 @@ func ContentLost(message string) event.Event {
 	return event.Warning(reasonContentLost, errors.New(message))
 }
 
-// LossMessage returns the warning about the options that an object, such as a "subnet", was restored
+// LossMessage returns the warning about the options that an object was restored
 // without.
-func LossMessage(object string, options []string) string {
+func LossMessage(object ObjectType, options []string) string {
 	return fmt.Sprintf("the %s was restored without %s, whose content Kea does not return: set the data in spec.forProvider.optionData, "+
 		"or list the option there with neverSend: true if clients do not need it", object, strings.Join(options, " and "))
 }
 
 // ReportLosses records the ContentLost event if an object lacks an option that the resource's status
 // has not reported yet.
-func ReportLosses(recorder event.Recorder, r Resource, object string, reported, lost []string) {
+func ReportLosses(recorder event.Recorder, r Resource, object ObjectType, reported, lost []string) {
 	if slices.ContainsFunc(lost, func(name string) bool { return !slices.Contains(reported, name) }) {
 		recorder.Event(r, ContentLost(LossMessage(object, lost)))
 	}

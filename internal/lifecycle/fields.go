@@ -18,17 +18,23 @@ func fieldOf(r Resource, name string) reflect.Value {
 }
 
 func sameSpec(a, b Resource) bool {
-	return reflect.DeepEqual(fieldOf(a, "Spec").Addr().Interface(), fieldOf(b, "Spec").Addr().Interface())
+	return reflect.DeepEqual(SpecOf(a), SpecOf(b))
 }
 
 func sameStatus(a, b Resource) bool {
 	return equality.Semantic.DeepEqual(fieldOf(a, "Status").Addr().Interface(), fieldOf(b, "Status").Addr().Interface())
 }
 
-// conditionsOf returns status.conditions. Modifying an element modifies the resource.
-func conditionsOf(r Resource) []xpv2.Condition {
-	return fieldOf(r, "Status").FieldByName("Conditions").Interface().([]xpv2.Condition)
+// ConditionsOf returns the conditions of a resource for modification.
+func ConditionsOf(r Resource) *xpv2.ConditionedStatus {
+	return fieldOf(r, "Status").FieldByName("ConditionedStatus").Addr().Interface().(*xpv2.ConditionedStatus)
 }
+
+// ShareStatus gives a resource a shallow copy of the status of another resource of its kind.
+func ShareStatus(to, from Resource) { fieldOf(to, "Status").Set(fieldOf(from, "Status")) }
+
+// SpecOf returns a pointer to the spec of a resource.
+func SpecOf(r Resource) any { return fieldOf(r, "Spec").Addr().Interface() }
 
 func deepCopy(r Resource) Resource { return r.DeepCopyObject().(Resource) }
 

@@ -71,7 +71,8 @@ type fakeExternal struct {
 	scope Scope
 }
 
-func (e *fakeExternal) Observe(_ context.Context, r *thing) (managed.ExternalObservation, error) {
+func (e *fakeExternal) Observe(_ context.Context, mg Resource) (managed.ExternalObservation, error) {
+	r := mg.(*thing)
 	e.calls = append(e.calls, "observe")
 	if e.lateInit {
 		r.Spec.ForProvider.IPAddress = "10.123.0.50"
@@ -94,15 +95,15 @@ func (e *fakeExternal) write(call string, r *thing) error {
 	return e.err
 }
 
-func (e *fakeExternal) Create(_ context.Context, r *thing) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.write("create", r)
+func (e *fakeExternal) Create(_ context.Context, r Resource) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, e.write("create", r.(*thing))
 }
 
-func (e *fakeExternal) Update(_ context.Context, r *thing) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.write("update", r)
+func (e *fakeExternal) Update(_ context.Context, r Resource) (managed.ExternalUpdate, error) {
+	return managed.ExternalUpdate{}, e.write("update", r.(*thing))
 }
 
-func (e *fakeExternal) Delete(context.Context, *thing) (managed.ExternalDelete, error) {
+func (e *fakeExternal) Delete(context.Context, Resource) (managed.ExternalDelete, error) {
 	e.calls = append(e.calls, "delete")
 	return managed.ExternalDelete{}, e.err
 }
@@ -112,51 +113,64 @@ func (e *fakeExternal) Disconnect(context.Context) error {
 	return nil
 }
 
-func (e *fakeExternal) connector(openScope ScopeOpener, _ event.Recorder) managed.TypedExternalConnector[*thing] {
-	return managed.TypedExternalConnectorFn[*thing](func(ctx context.Context, r *thing) (_ managed.TypedExternalClient[*thing], err error) {
-		if meta.WasDeleted(r) && things(e).CreationState(r) == NotCreated {
-			return NothingToDelete[*thing](), nil
-		}
-		e.scope, err = openScope(ctx, r)
-		return e, err
-	})
+// thingKind is the kind, with the external client of a test. It lacks the methods that only commands call.
+type thingKind struct {
+	Kind
+
+	info     Info
+	external *fakeExternal
+	expects  bool
 }
 
-// things is the kind, with the external client of a test.
-func things(l *fakeExternal) Kind[*thing] {
-	return Kind[*thing]{
-		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
-		New:         func() *thing { return &thing{} },
-		NewList:     func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		Subnet:      func(*thing) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil },
-		ExternalKey: externalKeyOf,
-		CreationState: func(r *thing) CreationState {
-			switch {
-			case r.Status.AtProvider.IPAddress != "":
-				return Created
-			case !meta.GetExternalCreatePending(r).IsZero():
-				return CreationStarted
-			default:
-				return NotCreated
-			}
-		},
-		IsBlocked:       func(reason xpv2.ConditionReason) bool { return reason == v1alpha1.ReasonAddressConflict },
-		Connector:       l.connector,
-		SetExternalName: func(*thing) error { return nil },
+func things(l *fakeExternal) *thingKind {
+	return &thingKind{external: l, info: Info{
+		Name: v1alpha1.KeaReservationKind, CRD: gate.Managed(v1alpha1.KeaReservationGroupResource),
+		New:       func() Resource { return &thing{} },
+		NewList:   func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
+		IsBlocked: func(reason string) bool { return reason == string(v1alpha1.ReasonAddressConflict) },
+	}}
+}
+
+func (k *thingKind) Info() *Info                          { return &k.info }
+func (*thingKind) SetExternalName(Resource) error         { return nil }
+func (*thingKind) Subnet(Resource) (kea.SubnetRef, error) { return kea.SubnetRef{ID: 1}, nil }
+func (*thingKind) ExternalKey(r Resource) mirror.Topic    { return externalKeyOf(r.(*thing)) }
+func (k *thingKind) Topics(r Resource) []mirror.Topic     { return []mirror.Topic{k.ExternalKey(r)} }
+func (*thingKind) Published(Resource) []mirror.Topic      { return nil }
+func (k *thingKind) Expect(Resource, Scope) bool          { return k.expects }
+func (*thingKind) Forget(Resource, *servers.Set)          {}
+func (*thingKind) Pause(Resource, *servers.Set)           {}
+
+func (*thingKind) CreationState(r Resource) CreationState {
+	switch {
+	case r.(*thing).Status.AtProvider.IPAddress != "":
+		return Created
+	case !meta.GetExternalCreatePending(r).IsZero():
+		return CreationStarted
+	default:
+		return NotCreated
 	}
+}
+
+func (k *thingKind) Connect(ctx context.Context, env Env, r Resource) (_ ExternalClient, err error) {
+	if meta.WasDeleted(r) && k.CreationState(r) == NotCreated {
+		return NothingToDelete(), nil
+	}
+	k.external.scope, err = env.OpenScope(ctx, r)
+	return k.external, err
 }
 
 func externalKeyOf(r *thing) mirror.Topic {
 	return mirror.Topic("id/hw-address/" + r.Spec.ForProvider.HWAddress)
 }
 
-func listerOf(t *testing.T, all ...*thing) *Lister[*thing] {
+func listerOf(t *testing.T, all ...*thing) *Lister {
 	t.Helper()
 	objects := make([]client.Object, len(all))
 	for i, r := range all {
 		objects[i] = r
 	}
-	l := NewLister(testenv.Informers(objects...), &thing{}, func(r *thing) []mirror.Topic { return []mirror.Topic{externalKeyOf(r)} })
+	l := NewLister(testenv.Informers(objects...), things(nil))
 	if err := l.Fill(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -217,8 +231,8 @@ func newFixture(t *testing.T, l *fakeExternal, objects ...client.Object) *fixtur
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Sets: p.sets, Usage: NewUsageTracker()}
-	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t).lister, things(l).untyped()), things(l), p, p)
+	o := Options{Logger: &p.log, Poll: 30 * time.Minute, ManagementPolicies: true, Metrics: NewMetrics(), Families: connection.Families{DHCP4: p.sets}, Usage: NewUsageTracker()}
+	p.r = newReconciler(p.kube, o, newKindController(p.kube, o, listerOf(t), things(l)), p, p)
 	p.metrics = o.Metrics
 	return p
 }

@@ -40,7 +40,7 @@ func (h *eventHandler) concerns() predicate.Predicate {
 	return predicate.Or(enqueues, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(Resource)
 		now, isNow := e.ObjectNew.(Resource)
-		return ok && isNow && (h.kind.yields(before, now) || len(h.kind.released(before, now)) > 0)
+		return ok && isNow && (yields(h.kind, before, now) || len(released(h.kind, before, now)) > 0)
 	}})
 }
 
@@ -51,7 +51,7 @@ func (h *eventHandler) Create(ctx context.Context, e event.CreateEvent, q workqu
 		return // At startup, other shards' resources would use up the queue's rate limit.
 	}
 	if ok && !e.IsInInitialList {
-		if s, ok := h.scopeNow(ctx, r); ok && h.kind.expect(r, s) {
+		if s, ok := h.scopeNow(ctx, r); ok && h.kind.Expect(r, s) {
 			// The result of the lookup enqueues the resource. This is the fallback if no result arrives.
 			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(r)}, headStart)
 			return
@@ -66,7 +66,7 @@ func (h *eventHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqu
 	if r, ok := e.Object.(Resource); ok {
 		h.forget(r)
 		h.enqueueRivals(r)
-		h.enqueueSharing(r, h.kind.published(r)...)
+		h.enqueueSharing(r, h.kind.Published(r)...)
 	}
 	h.EnqueueRequestForObject.Delete(ctx, e, q)
 }
@@ -78,10 +78,10 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 		if connection.RefOf(before) != connection.RefOf(now) {
 			h.forget(before)
 		}
-		if h.kind.yields(before, now) {
+		if yields(h.kind, before, now) {
 			h.enqueueRivals(before)
 		}
-		h.enqueueSharing(before, h.kind.released(before, now)...)
+		h.enqueueSharing(before, released(h.kind, before, now)...)
 	}
 	if enqueues.Update(e) {
 		h.EnqueueRequestForObject.Update(ctx, e, q)
@@ -89,17 +89,17 @@ func (h *eventHandler) Update(ctx context.Context, e event.UpdateEvent, q workqu
 }
 
 // released returns the topics that a resource no longer publishes for its former servers after an update.
-func (k kind) released(before, now Resource) []mirror.Topic {
+func released(k Kind, before, now Resource) []mirror.Topic {
 	if connection.RefOf(before) != connection.RefOf(now) {
-		return k.published(before)
+		return k.Published(before)
 	}
-	kept := k.published(now)
-	return slices.DeleteFunc(k.published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })
+	kept := k.Published(now)
+	return slices.DeleteFunc(k.Published(before), func(t mirror.Topic) bool { return slices.Contains(kept, t) })
 }
 
 // enqueueRivals enqueues all resources that have the same external key as the given resource.
 func (h *eventHandler) enqueueRivals(r Resource) {
-	if externalKey := h.kind.externalKey(r); externalKey != "" {
+	if externalKey := h.kind.ExternalKey(r); externalKey != "" {
 		h.enqueueSharing(r, externalKey)
 	}
 }
@@ -119,7 +119,7 @@ func (h *eventHandler) enqueueSharing(r Resource, topics ...mirror.Topic) {
 // resource that was never allowed to use its subnet, but may remember something for another resource
 // with the same external key.
 func (h *eventHandler) forget(r Resource) {
-	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (!isDenied(r) || h.kind.creationState(r) == Created) {
-		h.kind.forget(r, set)
+	if set, ok := h.sets.Running(connection.RefOf(r)); ok && (!isDenied(r) || h.kind.CreationState(r) == Created) {
+		h.kind.Forget(r, set)
 	}
 }

@@ -3,171 +3,197 @@
 package lifecycle
 
 import (
-	"time"
+	"context"
+	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// A Resource is a managed resource of this provider's API.
-type Resource interface {
-	resource.ModernManaged
+// A Kind is a kind of managed resource. Its methods accept only resources of that kind, and do not
+// modify them unless their comment says so.
+type Kind interface {
+	Info() *Info
 
-	GetObservedGeneration() int64
-	SetObservedGeneration(g int64)
-	GetLastHandledReconcileAt() string
-	SetLastHandledReconcileAt(token string)
-}
+	// SetExternalName modifies a resource: it derives the external name from the spec.
+	SetExternalName(Resource) error
+	// ExternalKey identifies the resource's object in Kea, or is empty if the spec is invalid. When a
+	// resource is deleted, the other resources with the same key are enqueued.
+	ExternalKey(Resource) mirror.Topic
+	// Topics returns the changes in Kea that enqueue a resource, beginning with its external key.
+	Topics(Resource) []mirror.Topic
+	// Subnet returns the subnet that spec.access must allow.
+	Subnet(Resource) (kea.SubnetRef, error)
+	// CreationState returns how far the creation of the object in Kea has progressed.
+	CreationState(Resource) CreationState
 
-// A Kind describes a kind of managed resource. Only SetExternalName and the external client may
-// modify a resource; the other functions receive objects from the cache.
-type Kind[T Resource] struct {
-	CRD     gate.CRD
-	GVK     schema.GroupVersionKind
-	New     func() T
-	NewList func() client.ObjectList
-
-	// Connector returns the connector of the kind's external client.
+	// Connect returns the external client of a resource.
 	//
 	// Kea applies a command before it answers, so the client is synchronous: Create and Update read
 	// the result back into the status, and Delete returns nil only when nothing is left to delete.
 	// Changes that the client makes to the spec are saved.
-	Connector func(ScopeOpener, event.Recorder) managed.TypedExternalConnector[T]
-	// SetExternalName derives the external name from the spec.
-	SetExternalName func(T) error
+	Connect(context.Context, Env, Resource) (ExternalClient, error)
+	// NewRestorer returns what repairs the kind's objects on a server after a restart of Kea.
+	NewRestorer(*servers.Server) servers.Restorer
 
-	// Subnet returns the subnet that spec.access must allow.
-	Subnet func(T) (kea.SubnetRef, error)
-	// ExternalKey identifies the resource's object in Kea, or is empty if the spec is invalid. When a
-	// resource is deleted, the other resources with the same key are enqueued.
-	ExternalKey func(T) mirror.Topic
-	// CreationState returns how far the creation of the object in Kea has progressed.
-	CreationState func(T) CreationState
-	// IsBlocked reports whether a reason of the Ready condition is an obstacle that the provider
-	// cannot remove.
-	IsBlocked func(reason xpv2.ConditionReason) bool
+	// Describe returns the object in Kea that a resource has or asks for.
+	Describe(Resource) Object
+	// Orphans returns the objects whose ownership marker names a resource of this cluster that does not
+	// exist. After an error, the result is incomplete.
+	Orphans(context.Context, *servers.Set, Exists) ([]Orphan, error)
+	// Marked returns the objects with an ownership marker of any cluster. It may omit the objects that
+	// cannot affect the planned resources.
+	Marked(ctx context.Context, set *servers.Set, planned []Resource) ([]Marked, error)
+	// Assume modifies a resource that a marker names, where the cluster cannot be read: it adds what the
+	// stored resource is known to contain. The resource may be empty.
+	Assume(Resource, Marked)
+	// Import returns the specs that describe the objects on some servers.
+	Import(context.Context, *imports.Source) (imports.Result, error)
 
-	// The remaining functions are optional.
+	Hooks
+}
 
-	// Allows reports whether an entry of spec.access applies to the kind. By default, all do.
-	Allows func(v1alpha1.Access) bool
+// Hooks are the methods that a Kind need not have. Embed NoHooks to omit them.
+type Hooks interface {
 	// Published returns the topics of the values in a resource's status that other resources must not
 	// take. The resources that depend on such a topic are enqueued when the value is released.
-	Published func(T) []mirror.Topic
+	Published(Resource) []mirror.Topic
 	// Expect prepares the first reconcile of a new resource. It reports whether it started a lookup
 	// in Kea whose result enqueues the resource.
-	Expect func(T, Scope) bool
+	Expect(Resource, Scope) bool
 	// Forget drops what the servers remember about a resource that no longer uses them.
-	Forget func(T, *servers.Set)
+	Forget(Resource, *servers.Set)
 	// Pause stops any work that the servers do in the background for a paused resource.
-	Pause func(T, *servers.Set)
-	// Count is called with all resources that this process serves, periodically while they change.
-	Count func([]T)
+	Pause(Resource, *servers.Set)
+	// KeepLateInitialized modifies a manifest as kubectl apply would: it copies the fields of the spec
+	// that the provider has set in the stored resource.
+	KeepLateInitialized(manifest, stored Resource)
+	// Maintain does the work that belongs to no resource, until the context ends. The leader calls it once
+	// the cache is filled.
+	Maintain(context.Context, Env, logging.Logger)
 }
 
-// CreationState records how far creation has progressed, according to the stored object.
-type CreationState int
+// NoHooks implements Hooks with methods that do nothing.
+type NoHooks struct{}
 
-// Creation states, in order of progress.
-const (
-	// NotCreated means that the resource has no object in Kea.
-	NotCreated CreationState = iota
-	// MaybeCreated means that the object may exist, although no write is known to have started.
-	MaybeCreated
-	// CreationStarted means that the external-create-pending annotation has been saved.
-	CreationStarted
-	// Created means that the object existed when it was last observed.
-	Created
-)
+// Published implements Hooks.
+func (NoHooks) Published(Resource) []mirror.Topic { return nil }
 
-// WaitError marks an error that needs no retry: the resource is enqueued when Kea changes.
-type WaitError struct{ Err error }
+// Expect implements Hooks.
+func (NoHooks) Expect(Resource, Scope) bool { return false }
 
-// Error returns the text of the error.
-func (e *WaitError) Error() string { return e.Err.Error() }
+// Forget implements Hooks.
+func (NoHooks) Forget(Resource, *servers.Set) {}
 
-// Unwrap returns the error.
-func (e *WaitError) Unwrap() error { return e.Err }
+// Pause implements Hooks.
+func (NoHooks) Pause(Resource, *servers.Set) {}
 
-// kind is a Kind without its type.
-type kind struct {
-	crd           gate.CRD
-	gvk           schema.GroupVersionKind
-	empty         func() Resource
-	emptyList     func() client.ObjectList
-	subnet        func(Resource) (kea.SubnetRef, error)
-	externalKey   func(Resource) mirror.Topic
-	creationState func(Resource) CreationState
-	isBlocked     func(xpv2.ConditionReason) bool
-	allows        func(v1alpha1.Access) bool
-	published     func(Resource) []mirror.Topic
-	expect        func(Resource, Scope) bool
-	forget        func(Resource, *servers.Set)
-	pause         func(Resource, *servers.Set)
-	count         func([]Resource)
+// KeepLateInitialized implements Hooks.
+func (NoHooks) KeepLateInitialized(_, _ Resource) {}
+
+// Maintain implements Hooks.
+func (NoHooks) Maintain(context.Context, Env, logging.Logger) {}
+
+// Info contains the constant properties of a Kind.
+type Info struct {
+	// Name is the kind in the API group v1alpha1, such as "KeaSubnet".
+	Name string
+	CRD  gate.CRD
+	// Definition is the CustomResourceDefinition in YAML, with which the commands validate manifests.
+	Definition []byte
+	New        func() Resource
+	NewList    func() client.ObjectList
+
+	// Family selects the servers, and Object is what a resource manages on them.
+	Family kea.Family
+	Object ObjectType
+	// Conditions are the types of condition that the kind has in addition to those of all kinds.
+	Conditions []xpv2.ConditionType
+	// IsBlocked reports whether a reason of the Ready condition is an obstacle that the provider
+	// cannot remove.
+	IsBlocked func(reason string) bool
+	// Allows reports whether an entry of spec.access applies to the kind. If it is nil, all entries do.
+	Allows func(v1alpha1.Access) bool
 }
 
-// untyped returns the kind without its type. Its functions accept only resources of type T.
-func (k Kind[T]) untyped() kind {
-	out := kind{
-		crd: k.CRD, gvk: k.GVK, empty: func() Resource { return k.New() }, emptyList: k.NewList,
-		subnet:        func(r Resource) (kea.SubnetRef, error) { return k.Subnet(r.(T)) },
-		externalKey:   func(r Resource) mirror.Topic { return k.ExternalKey(r.(T)) },
-		creationState: func(r Resource) CreationState { return k.CreationState(r.(T)) },
-		isBlocked:     k.IsBlocked,
-		allows:        k.Allows,
-		published:     func(Resource) []mirror.Topic { return nil },
-		expect:        func(Resource, Scope) bool { return false },
-		forget:        func(Resource, *servers.Set) {},
-		pause:         func(Resource, *servers.Set) {},
-		count:         func([]Resource) {},
-	}
-	if k.Published != nil {
-		out.published = func(r Resource) []mirror.Topic { return k.Published(r.(T)) }
-	}
-	if k.Expect != nil {
-		out.expect = func(r Resource, s Scope) bool { return k.Expect(r.(T), s) }
-	}
-	if k.Forget != nil {
-		out.forget = func(r Resource, set *servers.Set) { k.Forget(r.(T), set) }
-	}
-	if k.Pause != nil {
-		out.pause = func(r Resource, set *servers.Set) { k.Pause(r.(T), set) }
-	}
-	if k.Count != nil {
-		out.count = func(all []Resource) { k.Count(typed[T](all)) }
-	}
-	return out
+// An ExternalClient manages one object in Kea during one reconcile.
+type ExternalClient = managed.TypedExternalClient[Resource]
+
+// An Env gives a kind's external clients access to the rest of the provider.
+type Env struct {
+	// Sets contains the servers of the kind's family.
+	Sets *connection.Sets
+	// All finds the other resources of the kind.
+	All       Finder
+	OpenScope ScopeOpener
+	Recorder  event.Recorder
+	// Composer is nil if no controller of this provider creates resources of the kind.
+	Composer Composer
 }
 
-// typed returns the resources of a type.
-func typed[T Resource](all []Resource) []T {
-	out := make([]T, 0, len(all))
-	for _, r := range all {
-		if t, ok := r.(T); ok {
-			out = append(out, t)
+// A Composer is a controller that creates resources. Its methods read only caches.
+type Composer interface {
+	// Recreates reports whether a successor of a deleted resource is about to be created.
+	Recreates(deleted Resource) bool
+	// Lists reports whether the machine of a deleted resource still exists.
+	Lists(deleted Resource) bool
+}
+
+// Kinds is a list of kinds, in the order in which their objects are restored, planned and imported.
+type Kinds []Kind
+
+// Named returns the kind with a name, or nil.
+func (all Kinds) Named(name string) Kind {
+	if i := slices.IndexFunc(all, func(k Kind) bool { return k.Info().Name == name }); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+// Of returns the kind of a resource, or nil.
+func (all Kinds) Of(r Resource) Kind { return all.Named(KindName(r)) }
+
+// In returns the kinds that use the servers of a family.
+func (all Kinds) In(f kea.Family) Kinds {
+	return slices.DeleteFunc(slices.Clone(all), func(k Kind) bool { return k.Info().Family != f })
+}
+
+// List returns the sorted names with a suffix for a message, such as "As, Bs and Cs".
+func (all Kinds) List(suffix, conjunction string) (text string) {
+	var names []string
+	for _, k := range all {
+		names = append(names, k.Info().Name)
+	}
+	slices.Sort(names)
+	for i, name := range names {
+		switch {
+		case i == 0:
+		case i == len(names)-1:
+			text += " " + conjunction + " "
+		default:
+			text += ", "
 		}
+		text += name + suffix
 	}
-	return out
+	return text
 }
 
-// restoreTime is the minimum time between creating a resource and restoring it from a backup.
-const restoreTime = 10 * time.Minute
-
-// IsRestored reports whether a resource was restored from a backup, in which case its
-// external-create-pending annotation is older than the resource.
-func IsRestored(r client.Object) bool {
-	begun := meta.GetExternalCreatePending(r)
-	return !begun.IsZero() && r.GetCreationTimestamp().Sub(begun) >= restoreTime
+// NewFamilies returns empty sets of servers that restore the objects of the kinds.
+func (all Kinds) NewFamilies() connection.Families {
+	var users []connection.Kind
+	for _, k := range all {
+		users = append(users, connection.Kind{Name: k.Info().Name, Family: k.Info().Family, NewRestorer: k.NewRestorer})
+	}
+	return connection.NewFamilies(users...)
 }

@@ -25,17 +25,14 @@ import (
 const syncLimit = 2 * time.Minute
 
 // A Finder looks up resources by their external key. The results must not be modified.
-type Finder[T Resource] interface {
-	With(externalKey mirror.Topic) []T
+type Finder interface {
+	With(externalKey mirror.Topic) []Resource
 }
 
 // A Lister looks up the resources of a kind in the manager's cache. The results belong to the cache
 // and must not be modified. A Lister finds nothing until Fill has returned. It is safe for
 // concurrent use.
-type Lister[T Resource] struct{ *lister }
-
-// lister is a Lister without its type.
-type lister struct {
+type Lister struct {
 	informers cache.Informers
 	empty     Resource
 
@@ -46,24 +43,23 @@ type lister struct {
 	store   atomic.Pointer[toolscache.Indexer]
 }
 
-// NewLister returns the lister of a kind. topics returns the topics in Kea that a resource depends
-// on, beginning with its external key. The resource is reconciled when one of the topics changes.
-func NewLister[T Resource](informers cache.Informers, empty T, topics func(T) []mirror.Topic) *Lister[T] {
-	return &Lister[T]{&lister{
-		informers: informers, empty: empty,
+// NewLister returns the lister of a kind.
+func NewLister(informers cache.Informers, k Kind) *Lister {
+	return &Lister{
+		informers: informers, empty: k.Info().New(),
 		byConfig: cached.NewIndex("config", func(r Resource) []string { return []string{connection.RefOf(r).Key()} }),
-		byTopic:  cached.NewIndex("topic", func(r Resource) []mirror.Topic { return topics(r.(T)) }),
+		byTopic:  cached.NewIndex("topic", k.Topics),
 		byController: cached.NewIndex("controller", func(r Resource) []string {
 			if c := metav1.GetControllerOfNoCopy(r); c != nil {
 				return []string{string(c.UID)}
 			}
 			return nil
 		}),
-	}}
+	}
 }
 
 // Fill waits for up to syncLimit until the cache is filled. It may be called again.
-func (l *lister) Fill(ctx context.Context) error {
+func (l *Lister) Fill(ctx context.Context) error {
 	l.filling.Lock()
 	defer l.filling.Unlock()
 	if l.store.Load() != nil {
@@ -79,23 +75,20 @@ func (l *lister) Fill(ctx context.Context) error {
 	return nil
 }
 
-func (l *lister) indexers() []toolscache.Indexers {
+func (l *Lister) indexers() []toolscache.Indexers {
 	return []toolscache.Indexers{l.byConfig.Indexers(), l.byTopic.Indexers(), l.byController.Indexers()}
 }
 
 // find returns the resources that an index has for a key.
-func find[K ~string](l *lister, by cached.Index[Resource, K], key K) []Resource {
+func find[K ~string](l *Lister, by cached.Index[Resource, K], key K) []Resource {
 	if store := l.store.Load(); store != nil {
 		return by.Find(*store, key)
 	}
 	return nil
 }
 
-func (l *lister) of(ref connection.Ref) []Resource   { return find(l, l.byConfig, ref.Key()) }
-func (l *lister) with(topic mirror.Topic) []Resource { return find(l, l.byTopic, topic) }
-
 // in returns the resources in a namespace, or in all namespaces if namespace is "".
-func (l *lister) in(namespace string) []Resource {
+func (l *Lister) in(namespace string) []Resource {
 	store := l.store.Load()
 	if store == nil {
 		return nil
@@ -116,18 +109,18 @@ func (l *lister) in(namespace string) []Resource {
 }
 
 // All returns a consistent view of all resources in the cache.
-func (l *Lister[T]) All() []T { return typed[T](l.in("")) }
+func (l *Lister) All() []Resource { return l.in("") }
 
 // Of returns the resources that refer to a provider configuration.
-func (l *Lister[T]) Of(ref connection.Ref) []T { return typed[T](l.of(ref)) }
+func (l *Lister) Of(ref connection.Ref) []Resource { return find(l, l.byConfig, ref.Key()) }
 
 // With returns the resources that depend on a topic.
-func (l *Lister[T]) With(topic mirror.Topic) []T { return typed[T](l.with(topic)) }
+func (l *Lister) With(topic mirror.Topic) []Resource { return find(l, l.byTopic, topic) }
 
 // ControlledBy returns the resources in a namespace whose controller has a UID. An owner reference
 // from another namespace is invalid and is ignored.
-func (l *Lister[T]) ControlledBy(namespace string, uid types.UID) []T {
-	return slices.DeleteFunc(typed[T](find(l.lister, l.byController, string(uid))), func(r T) bool { return r.GetNamespace() != namespace })
+func (l *Lister) ControlledBy(namespace string, uid types.UID) []Resource {
+	return slices.DeleteFunc(find(l, l.byController, string(uid)), func(r Resource) bool { return r.GetNamespace() != namespace })
 }
 
 // Older reports whether a was created before b. The namespace and the name break a tie.

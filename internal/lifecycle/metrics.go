@@ -118,27 +118,22 @@ func (r *stateRecorder) record(ctx context.Context) {
 			synced++
 		}
 	}
-	gvk := r.kind.gvk.String()
+	gvk := v1alpha1.SchemeGroupVersion.WithKind(r.kind.Info().Name).String()
 	r.metrics.states.Exists.WithLabelValues(gvk).Set(float64(len(served)))
 	r.metrics.states.Ready.WithLabelValues(gvk).Set(float64(ready))
 	r.metrics.states.Synced.WithLabelValues(gvk).Set(float64(synced))
-	r.kind.count(served)
+	r.sets.SetConditions(r.kind.Info().Name, countConditions(r.kind.Info(), served))
 }
 
-// ConditionCounter returns a Kind.Count that reports the resources of a kind by condition. It counts
-// the conditions that all kinds share and the extra ones. A missing condition counts as Unknown,
-// except for Warning, which is normally absent.
-func ConditionCounter[T Resource](sets *connection.Sets, kind string, extra ...xpv2.ConditionType) func([]T) {
-	types := append([]xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced, v1alpha1.TypeReplicated, v1alpha1.TypeWarning}, extra...)
-	return func(all []T) { sets.SetConditions(kind, countConditions(all, kind, types)) }
-}
-
-func countConditions[T Resource](all []T, kind string, types []xpv2.ConditionType) map[connection.ResourceCondition]int {
+// countConditions counts resources by the conditions of all kinds and by those of their own kind. A missing
+// condition counts as Unknown, except for Warning, which is normally absent.
+func countConditions(kind *Info, all []Resource) map[connection.ResourceCondition]int {
+	types := append([]xpv2.ConditionType{xpv2.TypeReady, xpv2.TypeSynced, v1alpha1.TypeReplicated, v1alpha1.TypeWarning}, kind.Conditions...)
 	out := map[connection.ResourceCondition]int{}
 	for _, r := range all {
 		for _, t := range types {
 			if c := r.GetCondition(t); t != v1alpha1.TypeWarning || c.Status == corev1.ConditionTrue {
-				out[connection.ResourceCondition{Kind: kind, Config: connection.RefOf(r), Type: t, Status: c.Status, Reason: c.Reason}]++
+				out[connection.ResourceCondition{Kind: kind.Name, Config: connection.RefOf(r), Type: t, Status: c.Status, Reason: c.Reason}]++
 			}
 		}
 	}

@@ -77,12 +77,12 @@ func TestCountConditions(t *testing.T) {
 		return mg
 	}
 	warning := xpv2.Condition{Type: v1alpha1.TypeWarning, Status: "True", Reason: v1alpha1.ReasonOptionProblem}
-	all := []*v1alpha1.KeaSubnet{with(), with(xpv2.Available()), with(xpv2.Available(), warning)}
+	all := []Resource{with(), with(xpv2.Available()), with(xpv2.Available(), warning)}
 	got := map[string]int{}
-	for c, n := range countConditions(all, v1alpha1.KeaSubnetKind, []xpv2.ConditionType{xpv2.TypeReady, v1alpha1.TypeWarning}) {
+	for c, n := range countConditions(&Info{}, all) {
 		got[string(c.Type)+"/"+string(c.Status)+"/"+string(c.Reason)] = n
 	}
-	want := map[string]int{"Ready/Unknown/": 1, "Ready/True/Available": 2, "Warning/True/OptionProblem": 1}
+	want := map[string]int{"Ready/Unknown/": 1, "Ready/True/Available": 2, "Synced/Unknown/": 3, "Replicated/Unknown/": 3, "Warning/True/OptionProblem": 1}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("countConditions(...): -want, +got:\n%s", diff)
 	}
@@ -101,11 +101,9 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var counts []int
 	k := things(&fakeExternal{})
-	k.Count = func(served []*thing) { counts = append(counts, len(served)) }
-	o, r := Options{Sets: connection.NewSets(), Metrics: NewMetrics(), Shard: shard}, userOf("a")
-	recorder := &stateRecorder{kindController: newKindController(kube, o, listerOf(t, r).lister, k.untyped()), metrics: o.Metrics}
+	o, r := Options{Families: connection.NewFamilies(), Metrics: NewMetrics(), Shard: shard}, userOf("a")
+	recorder := &stateRecorder{kindController: newKindController(kube, o, listerOf(t, r), k), metrics: o.Metrics}
 	events := recorder.observeEvents()
 	moveTo := func(name string) func() {
 		return func() {
@@ -128,12 +126,30 @@ func TestCountOnlyAfterChanges(t *testing.T) {
 		{"a move between other shards", moveTo("c"), nil},
 		{"a move to this shard", moveTo("a"), []int{1}},
 	} {
-		counts = nil
+		var counts []int
 		step.change()
-		recorder.record(t.Context())
-		recorder.record(t.Context())
+		for range 2 {
+			o.Metrics.states.Exists.Reset()
+			recorder.record(t.Context())
+			counts = append(counts, counted(t, o.Metrics)...)
+		}
 		if diff := cmp.Diff(step.want, counts); diff != "" {
 			t.Errorf("counts in two intervals after %s: -want, +got:\n%s", step.name, diff)
 		}
 	}
+}
+
+// counted returns the values of the metric that counts the existing resources.
+func counted(t *testing.T, m *Metrics) (out []int) {
+	t.Helper()
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(m.states.Exists)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range families {
+		out = append(out, int(f.GetMetric()[0].GetGauge().GetValue()))
+	}
+	return out
 }

@@ -16,6 +16,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -39,8 +40,8 @@ type Outcome struct {
 
 // ReconcileOnce calls a kind's external client in the same order as the managed reconciler, but
 // without an API server: the results stay in mg, which must not be deleted. It writes to Kea unless
-// the context carries a dry run. policiesEnabled is Options.ManagementPolicies.
-func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
+// the set has a DryRun. policiesEnabled is Options.ManagementPolicies.
+func ReconcileOnce(ctx context.Context, k Kind, all Finder, mg Resource, set *servers.Set, grant ownership.Grant, policiesEnabled bool) (out Outcome, _ error) {
 	policy := policyOf(mg, policiesEnabled)
 	if meta.IsPaused(mg) || policy.IsPaused() {
 		return out, ErrPaused
@@ -56,7 +57,7 @@ func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, gran
 		Admits: func(Resource) bool { return true }, MayUse: func(Resource, netip.Prefix) bool { return true },
 	}
 	open := func(context.Context, Resource) (Scope, error) { return scope, nil }
-	external, err := k.Connector(open, outcomeRecorder{&out}).Connect(ctx, mg)
+	external, err := k.Connect(ctx, Env{Sets: noSets, All: all, OpenScope: open, Recorder: outcomeRecorder{&out}}, mg)
 	if err != nil {
 		return out, &SpecError{err}
 	}
@@ -71,6 +72,9 @@ func (k Kind[T]) ReconcileOnce(ctx context.Context, mg T, set *servers.Set, gran
 	}
 	return out, errors.Join(err, external.Disconnect(ctx))
 }
+
+// noSets stands for the running servers, of which a command has none.
+var noSets = connection.NewSets()
 
 // resolvers caches the few combinations of management policies, because each new resolver allocates
 // a table of all supported combinations.

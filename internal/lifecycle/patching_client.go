@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 )
 
@@ -24,7 +25,7 @@ import (
 type patchingClient struct {
 	client.Client
 
-	kind    kind
+	kind    Kind
 	written *cached.Writes
 }
 
@@ -34,7 +35,7 @@ func (c *patchingClient) Get(ctx context.Context, _ client.ObjectKey, into clien
 		return kerrors.NewNotFound(corev1.Resource("secrets"), into.GetName()) // See Create.
 	}
 	deepCopyInto(stateFrom(ctx).stored, into)
-	into.GetObjectKind().SetGroupVersionKind(c.kind.gvk) // Metrics and the change log need the kind.
+	into.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)) // Metrics and the change log need the kind.
 	return nil
 }
 
@@ -82,7 +83,7 @@ func (c *patchingClient) save(ctx context.Context, mg Resource) error {
 	state.stored = response
 
 	// Only this reconcile changed the spec, so its observations also apply to the new generation.
-	conditions := conditionsOf(mg)
+	conditions := ConditionsOf(mg).Conditions
 	for i := range conditions {
 		if conditions[i].ObservedGeneration == mg.GetGeneration() {
 			conditions[i].ObservedGeneration = response.GetGeneration()

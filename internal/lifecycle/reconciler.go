@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 )
 
@@ -23,22 +24,22 @@ import (
 const keaTimeout = 5 * time.Minute
 
 // NewReconciler returns the reconciler of a kind without watches or a queue, for the kind's tests.
-func NewReconciler[T Resource](kube client.Client, o Options, lister *Lister[T], of Kind[T], recorder event.Recorder) reconcile.Reconciler {
-	return newReconciler(kube, o, newKindController(kube, o, lister.lister, of.untyped()), of, recorder, recorder)
+func NewReconciler(kube client.Client, o Options, lister *Lister, k Kind, recorder event.Recorder) reconcile.Reconciler {
+	return newReconciler(kube, o, newKindController(kube, o, lister, k), recorder, recorder)
 }
 
 // newReconciler configures crossplane-runtime's managed reconciler for a kind. recorder receives the
 // runtime's events, and oneTime receives the events of the external client.
-func newReconciler[T Resource](kube client.Client, o Options, c *kindController, of Kind[T], recorder, oneTime event.Recorder) *scheduler {
-	log := o.Logger.WithValues("controller", managed.ControllerName(of.GVK.Kind))
+func newReconciler(kube client.Client, o Options, c *kindController, recorder, oneTime event.Recorder) *scheduler {
+	log := o.Logger.WithValues("controller", managed.ControllerName(c.kind.Info().Name))
 	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites()}
-	connector := &trackedConnector[T]{
-		connector: of.Connector(c.openScope, newQuietRecorder(oneTime)), kind: c.kind, kube: patching, policiesEnabled: o.ManagementPolicies,
+	connector := &trackedConnector{
+		env: c.env(newQuietRecorder(oneTime)), kind: c.kind, kube: patching, policiesEnabled: o.ManagementPolicies,
 	}
 
 	options := []managed.ReconcilerOption{
-		managed.WithTypedExternalConnector[T](connector),
-		managed.WithInitializers(externalNameInitializer(of)),
+		managed.WithTypedExternalConnector[Resource](connector),
+		managed.WithInitializers(externalNameInitializer(c.kind)),
 		managed.WithFinalizer(finalizer{patching}),
 		managed.WithRecorder(newQuietRecorder(recorder)),
 		managed.WithLogger(log),
@@ -64,18 +65,18 @@ func newReconciler[T Resource](kube client.Client, o Options, c *kindController,
 		options = append(options, managed.WithChangeLogger(o.ChangeLogger))
 	}
 	return &scheduler{
-		kindController: c, written: patching.written, poll: o.Poll, failures: newFailureLog(o.Logger, of.GVK.Kind),
-		reconciler: managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(of.GVK), options...),
+		kindController: c, written: patching.written, poll: o.Poll, failures: newFailureLog(o.Logger, c.kind.Info().Name),
+		reconciler: managed.NewReconciler(clientManager{client: patching}, resource.ManagedKind(v1alpha1.SchemeGroupVersion.WithKind(c.kind.Info().Name)), options...),
 	}
 }
 
 // externalNameInitializer sets the external name in memory. The finalizer's patch saves the name.
-func externalNameInitializer[T Resource](of Kind[T]) managed.InitializerFn {
+func externalNameInitializer(k Kind) managed.InitializerFn {
 	return func(ctx context.Context, mg resource.Managed) error {
 		if meta.WasDeleted(mg) {
 			return nil // A wrong external name must not block the deletion.
 		}
-		return stateFrom(ctx).track(of.SetExternalName(mg.(T)))
+		return stateFrom(ctx).track(k.SetExternalName(mg.(Resource)))
 	}
 }
 

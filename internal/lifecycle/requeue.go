@@ -29,6 +29,15 @@ const (
 	startWait = time.Minute
 )
 
+// WaitError marks an error that needs no retry: the resource is enqueued when Kea changes.
+type WaitError struct{ Err error }
+
+// Error returns the text of the error.
+func (e *WaitError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the error.
+func (e *WaitError) Unwrap() error { return e.Err }
+
 // withBackoff requeues a resource with exponential backoff.
 func withBackoff() reconcile.Result {
 	return reconcile.Result{Requeue: true} //nolint:staticcheck // RequeueAfter cannot express a backoff.
@@ -43,7 +52,7 @@ func withJitter(_ resource.Managed, interval time.Duration) time.Duration {
 // resource waits until a server returns or the next poll is due. After a *WaitError, it also waits
 // while only some servers are unavailable. All other errors are retried with backoff.
 func (s *scheduler) retry(r Resource, err error) reconcile.Result {
-	ref, key := connection.RefOf(r), s.kind.externalKey(r)
+	ref, key := connection.RefOf(r), s.kind.ExternalKey(r)
 	some, all := true, true
 	if set, ok := s.sets.Running(ref); ok {
 		if key == "" {
@@ -62,7 +71,7 @@ func (s *scheduler) retry(r Resource, err error) reconcile.Result {
 // first snapshot enqueues the resource, so no worker has to wait for it.
 func (c *kindController) untilTried(ctx context.Context, r Resource) time.Duration {
 	if set, ok := c.sets.Running(connection.RefOf(r)); ok {
-		if externalKey := c.kind.externalKey(r); externalKey != "" {
+		if externalKey := c.kind.ExternalKey(r); externalKey != "" {
 			return set.UntilTried(externalKey)
 		}
 		return 0

@@ -49,14 +49,14 @@ func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (recon
 
 // schedule reconciles a resource if it belongs to this shard and its servers have been read.
 func (s *scheduler) schedule(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	stored := s.kind.empty()
+	stored := s.kind.Info().New()
 	err := s.written.Get(ctx, s.reader, req.NamespacedName, stored, client.UnsafeDisableDeepCopy)
 	if kerrors.IsNotFound(err) {
 		s.finalized.Delete(req.NamespacedName)
 		return reconcile.Result{}, nil
 	}
 	if err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot get %s: %w", s.kind.gvk.Kind, err)
+		return reconcile.Result{}, fmt.Errorf("cannot get %s: %w", s.kind.Info().Name, err)
 	}
 	serves, err := s.serves(ctx, stored)
 	if err != nil {
@@ -103,7 +103,7 @@ func (s *scheduler) run(ctx context.Context, req reconcile.Request, stored Resou
 	// An event handler could not do this, because a running reconcile would undo it.
 	if state.stored.GetCondition(xpv2.TypeSynced).Reason == xpv2.ReasonReconcilePaused {
 		if set, ok := s.sets.Running(connection.RefOf(state.stored)); ok {
-			s.kind.pause(state.stored, set)
+			s.kind.Pause(state.stored, set)
 		}
 	}
 	switch {

@@ -70,14 +70,14 @@ func (c *kindController) openScope(ctx context.Context, r Resource) (Scope, erro
 		return Scope{}, err
 	}
 	s := c.scope(ctx, r, nil, grant)
-	subnet, _ := c.kind.subnet(r) // The connector reports an invalid subnet.
+	subnet, _ := c.kind.Subnet(r) // The connector reports an invalid subnet.
 	if grant.Denies(subnet) && !deleted {
 		s.Servers, _ = c.sets.Running(ref)
 		return s, nil
 	}
 	// Only a resource that may use its subnet protects the ProviderConfig. If the resource names the
 	// subnet by its ID, the servers must resolve the ID first.
-	isNew := !deleted && c.kind.isNew(r)
+	isNew := !deleted && isNew(c.kind, r)
 	if isNew && !grant.NeedsPrefix(subnet) {
 		if s.endUsage, err = c.usage.Begin(ref, pc); err != nil {
 			return Scope{}, err
@@ -110,7 +110,7 @@ func (c *kindController) serversOf(ctx context.Context, ref connection.Ref) (*se
 func (c *kindController) scopeNow(ctx context.Context, r Resource) (s Scope, ok bool) {
 	ref := connection.RefOf(r)
 	running, ok := c.sets.Running(ref)
-	subnet, err := c.kind.subnet(r)
+	subnet, err := c.kind.Subnet(r)
 	if !ok || err != nil {
 		return Scope{}, false
 	}
@@ -126,10 +126,10 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 	return Scope{
 		Servers: servers, Grant: grant,
 		CheckNew: func() error {
-			if !c.kind.isNew(r) {
+			if !isNew(c.kind, r) {
 				return nil
 			}
-			if err := c.sets.CheckNew(connection.RefOf(r), c.kind.externalKey(r)); err != nil {
+			if err := c.sets.CheckNew(connection.RefOf(r), c.kind.ExternalKey(r)); err != nil {
 				return &WaitError{err}
 			}
 			return nil
@@ -144,7 +144,7 @@ func (c *kindController) scope(ctx context.Context, r Resource, servers *servers
 			return err == nil && allowed
 		},
 		Admits: func(other Resource) bool {
-			if !c.kind.isNew(other) {
+			if !isNew(c.kind, other) {
 				return true
 			}
 			pc, err := configOf(ctx, c.reader, connection.RefOf(other))

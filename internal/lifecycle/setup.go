@@ -15,6 +15,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -38,7 +39,7 @@ type Options struct {
 	// CountInterval is how often the resources are counted for the metrics.
 	CountInterval time.Duration
 
-	Sets       *connection.Sets
+	Families   connection.Families
 	Usage      *UsageTracker
 	Namespaces *Namespaces
 	// Shard selects the provider configurations whose resources are reconciled.
@@ -46,16 +47,18 @@ type Options struct {
 }
 
 // A Controller reconciles the resources of one kind.
-type Controller[T Resource] struct {
+type Controller struct {
+	Kind   Kind
+	Lister *Lister
+	// Composer may be set until the manager starts.
+	Composer Composer
+
 	running atomic.Pointer[kindController]
 }
 
-// IsRunning reports whether the controller has started, with a filled cache.
-func (c *Controller[T]) IsRunning() bool { return c.running.Load() != nil }
-
 // ScopeNow returns the scope that a new resource would get, without waiting. It returns false if
 // the resource may not use its subnet, or if the controller or the servers are not running.
-func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
+func (c *Controller) ScopeNow(ctx context.Context, r Resource) (s Scope, ok bool) {
 	if running := c.running.Load(); running != nil {
 		return running.scopeNow(ctx, r)
 	}
@@ -65,12 +68,12 @@ func (c *Controller[T]) ScopeNow(ctx context.Context, r T) (s Scope, ok bool) {
 // Setup registers the controller of a kind with the gate, which adds it to the manager once the CRD
 // is served. If the CRD is deleted later, the controller stays and is idle until the CRD returns.
 // Call Setup before the manager starts.
-func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister[T], of Kind[T]) *Controller[T] {
-	out, k, trackUsage := &Controller[T]{}, of.untyped(), Register(o.Usage, of)
+func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
+	out, trackUsage := &Controller{Kind: k, Lister: NewLister(mgr.GetCache(), k)}, o.Usage.Register(k)
 	o.Usage.lacks = g.Lacks
 	g.AddOnce(gate.Part{
-		Name: k.gvk.Kind + "s",
-		Need: gate.ToManage(k.crd),
+		Name: k.Info().Name + "s",
+		Need: gate.ToManage(k.Info().CRD),
 		Run: func(ctx context.Context, _ gate.CRDs) error {
 			// The steps that can fail come first and are retried, because the API server takes a moment
 			// to serve a new kind.
@@ -80,29 +83,37 @@ func Setup[T Resource](mgr ctrl.Manager, g *gate.Gate, o Options, lister *Lister
 			if err := trackUsage(ctx, mgr.GetCache()); err != nil {
 				return err
 			}
-			if err := lister.Fill(ctx); err != nil {
+			if err := out.Lister.Fill(ctx); err != nil {
 				return err
 			}
-			c := newKindController(mgr.GetClient(), o, lister.lister, k)
+			c := newKindController(mgr.GetClient(), o, out.Lister, k)
+			c.composer = out.Composer
 			out.running.Store(c)
-			return add(mgr, o, c, of) // The queue outlives this context, and its cache does not block.
+			return add(mgr, o, c) // The queue outlives this context, and its cache does not block.
 		},
 	})
 	return out
 }
 
 // add adds a controller to the running manager.
-func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T]) error {
-	o.Sets.Listen(c.enqueuer.notify)
+func add(mgr ctrl.Manager, o Options, c *kindController) error {
+	c.sets.Listen(c.enqueuer.notify)
 	o.Namespaces.listen(c.namespaceChanged)
 	states := &stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}
 	if err := mgr.Add(states); err != nil {
-		return fmt.Errorf("cannot count %ss: %w", c.kind.gvk.Kind, err)
+		return fmt.Errorf("cannot count %ss: %w", c.kind.Info().Name, err)
 	}
-	name := managed.ControllerName(c.kind.gvk.Kind)
+	name := managed.ControllerName(c.kind.Info().Name)
 	oneTime, err := NewOneTimeRecorder(mgr, name)
 	if err != nil {
 		return err
+	}
+	err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		c.kind.Maintain(ctx, c.env(oneTime), o.Logger)
+		return nil
+	}))
+	if err != nil {
+		return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
 	}
 	events := &eventHandler{kindController: c}
 	err = ctrl.NewControllerManagedBy(mgr).
@@ -110,12 +121,12 @@ func add[T Resource](mgr ctrl.Manager, o Options, c *kindController, of Kind[T])
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: o.Workers, RateLimiter: ratelimiter.NewController(), NewQueue: newQueue(o.Workers, c.limit, c.refOf),
 		}).
-		Watches(c.kind.empty(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
+		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
-		Complete(newReconciler(mgr.GetClient(), o, c, of, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	if err != nil {
-		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.gvk.Kind, err)
+		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.Info().Name, err)
 	}
 	return nil
 }

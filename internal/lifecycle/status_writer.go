@@ -18,7 +18,7 @@ import (
 type statusWriter struct {
 	client.SubResourceWriter
 
-	kind    kind
+	kind    Kind
 	written *cached.Writes
 }
 
@@ -40,7 +40,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 	}
 	if !sameStatus(state.stored, mg) || w.written.IsUnknown(client.ObjectKeyFromObject(mg)) {
 		w.setObservedGeneration(mg)
-		putSyncedFirst(conditionsOf(mg))
+		putSyncedFirst(ConditionsOf(mg).Conditions)
 		// The API server ignores the runtime's unsaved annotations, but would list them in managedFields.
 		mg.SetAnnotations(maps.Clone(state.stored.GetAnnotations()))
 		err := w.SubResourceWriter.Update(ctx, mg, opts...)
@@ -60,7 +60,7 @@ func (w statusWriter) Update(ctx context.Context, o client.Object, opts ...clien
 // state to the current generation while Kea is down or refuses a change.
 func (w statusWriter) setObservedGeneration(mg Resource) {
 	ready, synced := mg.GetCondition(xpv2.TypeReady), mg.GetCondition(xpv2.TypeSynced)
-	blocked := ready.Status != corev1.ConditionTrue && w.kind.isBlocked(ready.Reason)
+	blocked := ready.Status != corev1.ConditionTrue && w.kind.Info().IsBlocked(string(ready.Reason))
 	if ready.ObservedGeneration == mg.GetGeneration() && (blocked || synced.Status == corev1.ConditionTrue) {
 		mg.SetObservedGeneration(mg.GetGeneration())
 	}

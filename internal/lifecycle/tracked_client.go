@@ -17,34 +17,34 @@ import (
 const saveTimeout = 5 * time.Second
 
 // trackedConnector wraps a kind's external clients in trackedClients.
-type trackedConnector[T Resource] struct {
-	connector       managed.TypedExternalConnector[T]
-	kind            kind
+type trackedConnector struct {
+	env             Env
+	kind            Kind
 	kube            *patchingClient
 	policiesEnabled bool
 }
 
 // Connect implements managed.TypedExternalConnector.
-func (c *trackedConnector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
+func (c *trackedConnector) Connect(ctx context.Context, mg Resource) (ExternalClient, error) {
 	state := stateFrom(ctx)
 	if state.deleted {
-		return NothingToDelete[T](), nil // Every server confirmed the deletion in the first run.
+		return NothingToDelete(), nil // Every server confirmed the deletion in the first run.
 	}
-	external, err := c.connector.Connect(ctx, mg)
-	if isConfigMissing(err) && meta.WasDeleted(mg) && !c.kind.isUser(mg) {
-		return NothingToDelete[T](), nil // The ProviderConfig did not have to wait for this resource.
+	external, err := c.kind.Connect(ctx, c.env, mg)
+	if isConfigMissing(err) && meta.WasDeleted(mg) && !isUser(c.kind, mg) {
+		return NothingToDelete(), nil // The ProviderConfig did not have to wait for this resource.
 	}
 	if err != nil {
 		return nil, state.track(err)
 	}
-	return &trackedClient[T]{trackedConnector: c, external: external, state: state}, nil
+	return &trackedClient{trackedConnector: c, external: external, state: state}, nil
 }
 
 // NothingToDelete returns the external client of a deleted resource that has no object in Kea. The
 // client observes nothing, so the runtime removes the finalizer.
-func NothingToDelete[T Resource]() managed.TypedExternalClient[T] {
-	return managed.TypedExternalClientFns[T]{
-		ObserveFn: func(context.Context, T) (managed.ExternalObservation, error) {
+func NothingToDelete() ExternalClient {
+	return managed.TypedExternalClientFns[Resource]{
+		ObserveFn: func(context.Context, Resource) (managed.ExternalObservation, error) {
 			return managed.ExternalObservation{}, nil
 		},
 		DisconnectFn: func(context.Context) error { return nil },
@@ -53,15 +53,15 @@ func NothingToDelete[T Resource]() managed.TypedExternalClient[T] {
 
 // trackedClient records the results of an external client in the reconcile state, and makes sure
 // that the stored resource knows about every change in Kea.
-type trackedClient[T Resource] struct {
-	*trackedConnector[T]
+type trackedClient struct {
+	*trackedConnector
 
-	external managed.TypedExternalClient[T]
+	external ExternalClient
 	state    *reconcileState
 }
 
 // Observe implements managed.TypedExternalClient.
-func (c *trackedClient[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
+func (c *trackedClient) Observe(ctx context.Context, mg Resource) (managed.ExternalObservation, error) {
 	o, err := c.external.Observe(ctx, mg)
 	if err != nil || meta.WasDeleted(mg) {
 		return o, c.state.track(err)
@@ -81,9 +81,9 @@ func nextWrite(o managed.ExternalObservation, policy managed.ManagementPoliciesC
 
 // prepareWrite makes the finalizer's patch record that the resource may have an object in Kea. An
 // Update needs the record as much as a Create does, because adoption starts with an Update.
-func (c *trackedClient[T]) prepareWrite(mg T) {
+func (c *trackedClient) prepareWrite(mg Resource) {
 	// The stored object decides: the status that was just observed is lost if the provider is killed.
-	if c.kind.creationState(c.state.stored) < CreationStarted && meta.GetExternalCreatePending(mg).IsZero() {
+	if c.kind.CreationState(c.state.stored) < CreationStarted && meta.GetExternalCreatePending(mg).IsZero() {
 		meta.SetExternalCreatePending(mg, time.Now())
 	}
 	// A NotAllowed condition from before access was granted would suppress the finalizer.
@@ -93,7 +93,7 @@ func (c *trackedClient[T]) prepareWrite(mg T) {
 }
 
 // Create implements managed.TypedExternalClient.
-func (c *trackedClient[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
+func (c *trackedClient) Create(ctx context.Context, mg Resource) (managed.ExternalCreation, error) {
 	creation, err := c.external.Create(ctx, mg)
 	err = errors.Join(err, c.saveSpec(ctx, mg))
 	ready := mg.GetCondition(xpv2.TypeReady)
@@ -105,7 +105,7 @@ func (c *trackedClient[T]) Create(ctx context.Context, mg T) (managed.ExternalCr
 }
 
 // Update implements managed.TypedExternalClient.
-func (c *trackedClient[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
+func (c *trackedClient) Update(ctx context.Context, mg Resource) (managed.ExternalUpdate, error) {
 	update, err := c.external.Update(ctx, mg)
 	err = errors.Join(err, c.saveSpec(ctx, mg))
 	c.state.rerun = err == nil && isReady(mg) && !isReady(c.state.stored)
@@ -114,20 +114,20 @@ func (c *trackedClient[T]) Update(ctx context.Context, mg T) (managed.ExternalUp
 
 // saveSpec saves what Create or Update changed in the spec, which the runtime would drop. It does so
 // even during shutdown: a late-initialized value that stayed behind would look like user input.
-func (c *trackedClient[T]) saveSpec(ctx context.Context, mg T) error {
+func (c *trackedClient) saveSpec(ctx context.Context, mg Resource) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
 	defer cancel()
 	return c.kube.save(ctx, mg)
 }
 
 // Delete implements managed.TypedExternalClient.
-func (c *trackedClient[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
+func (c *trackedClient) Delete(ctx context.Context, mg Resource) (managed.ExternalDelete, error) {
 	deletion, err := c.external.Delete(ctx, mg)
 	c.state.deleted, c.state.rerun = err == nil, err == nil
 	return deletion, c.state.track(err)
 }
 
 // Disconnect implements managed.TypedExternalClient.
-func (c *trackedClient[T]) Disconnect(ctx context.Context) error { return c.external.Disconnect(ctx) }
+func (c *trackedClient) Disconnect(ctx context.Context) error { return c.external.Disconnect(ctx) }
 
 func isReady(r Resource) bool { return r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue }

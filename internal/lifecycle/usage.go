@@ -24,19 +24,19 @@ import (
 
 // isUser reports whether a resource needs its provider configuration to delete its object from Kea.
 // A resource that is not allowed counts only if its object was created.
-func (k kind) isUser(r Resource) bool {
-	return meta.FinalizerExists(r, managed.FinalizerName) && (k.creationState(r) == Created || !isDenied(r))
+func isUser(k Kind, r Resource) bool {
+	return meta.FinalizerExists(r, managed.FinalizerName) && (k.CreationState(r) == Created || !isDenied(r))
 }
 
 // isNew reports whether a resource has yet to start using its provider configuration. A terminating
 // configuration accepts no new users.
-func (k kind) isNew(r Resource) bool { return !k.isUser(r) || k.creationState(r) < CreationStarted }
+func isNew(k Kind, r Resource) bool { return !isUser(k, r) || k.CreationState(r) < CreationStarted }
 
 // UsageTracker counts the resources that use each provider configuration, from the events of the
 // shared cache. Its methods are safe for concurrent use.
 type UsageTracker struct {
 	// kinds contains the registered kinds. It does not change after the manager has started.
-	kinds []kind
+	kinds Kinds
 	// lacks reports whether a kind is not served or may not be watched. The tracker does not wait for
 	// such a kind, because the permission may never be granted. lacks may be nil.
 	lacks func(gate.CRD) bool
@@ -76,26 +76,25 @@ func NewUsageTracker() *UsageTracker {
 // Register adds a kind whose resources use provider configurations. Call it before the manager
 // starts. The returned function starts counting the resources. It blocks for up to syncLimit until
 // the cache is filled, and may be called again after an error.
-func Register[T Resource](u *UsageTracker, of Kind[T]) (count func(context.Context, cache.Informers) error) {
-	k := of.untyped()
+func (u *UsageTracker) Register(k Kind) (count func(context.Context, cache.Informers) error) {
 	u.kinds = append(u.kinds, k)
 	return func(ctx context.Context, c cache.Informers) error { return u.watch(ctx, c, k) }
 }
 
-func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k kind) error {
-	if u.IsCounted(k.gvk.Kind) {
+func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k Kind) error {
+	if u.IsCounted(k.Info().Name) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncLimit)
 	defer cancel()
-	informer, err := c.GetInformer(ctx, k.empty())
+	informer, err := c.GetInformer(ctx, k.Info().New())
 	if err != nil {
-		return fmt.Errorf("cannot fill the cache of %ss: %w", k.gvk.Kind, err)
+		return fmt.Errorf("cannot fill the cache of %ss: %w", k.Info().Name, err)
 	}
 	u.reset(k)
 	handler, err := informer.AddEventHandler(u.handler(k))
 	if err != nil {
-		return fmt.Errorf("cannot watch %ss to count the users of provider configurations: %w", k.gvk.Kind, err)
+		return fmt.Errorf("cannot watch %ss to count the users of provider configurations: %w", k.Info().Name, err)
 	}
 	if !toolscache.WaitForCacheSync(ctx.Done(), handler.HasSynced) {
 		_ = informer.RemoveEventHandler(handler)
@@ -107,11 +106,11 @@ func (u *UsageTracker) watch(ctx context.Context, c cache.Informers, k kind) err
 
 // reset drops the counts of a failed watch. The next watch would not report the resources that were
 // deleted in between.
-func (u *UsageTracker) reset(k kind) {
+func (u *UsageTracker) reset(k Kind) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for who, ref := range u.configs {
-		if who.kind == k.gvk.Kind {
+		if who.kind == k.Info().Name {
 			u.add(ref.Value(), who.kind, -1)
 			delete(u.configs, who)
 		}
@@ -119,24 +118,24 @@ func (u *UsageTracker) reset(k kind) {
 }
 
 // handler returns a handler that counts the resources of a kind.
-func (u *UsageTracker) handler(k kind) toolscache.ResourceEventHandler {
+func (u *UsageTracker) handler(k Kind) toolscache.ResourceEventHandler {
 	set := func(o any) {
 		r, ok := o.(Resource)
 		if !ok {
 			return
 		}
 		ref := connection.Ref{}
-		if k.isUser(r) {
+		if isUser(k, r) {
 			ref = connection.RefOf(r)
 		}
-		u.set(user{k.gvk.Kind, types.NamespacedName{Namespace: r.GetNamespace(), Name: r.GetName()}}, ref)
+		u.set(user{k.Info().Name, types.NamespacedName{Namespace: r.GetNamespace(), Name: r.GetName()}}, ref)
 	}
 	return toolscache.ResourceEventHandlerFuncs{
 		AddFunc:    set,
 		UpdateFunc: func(_, now any) { set(now) },
 		DeleteFunc: func(o any) {
 			if name, err := toolscache.DeletionHandlingObjectToName(o); err == nil {
-				u.set(user{k.gvk.Kind, types.NamespacedName{Namespace: name.Namespace, Name: name.Name}}, connection.Ref{})
+				u.set(user{k.Info().Name, types.NamespacedName{Namespace: name.Namespace, Name: name.Name}}, connection.Ref{})
 			}
 		},
 	}
@@ -184,16 +183,19 @@ func (u *UsageTracker) add(ref connection.Ref, kind string, n int64) {
 
 // setCounted records that all resources of a kind are counted. Until every kind is counted, a
 // provider configuration may have unknown users.
-func (u *UsageTracker) setCounted(k kind) {
+func (u *UsageTracker) setCounted(k Kind) {
 	u.mu.Lock()
-	u.counted[k.gvk.Kind] = true
-	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k kind) bool { return !u.counted[k.gvk.Kind] && (u.lacks == nil || !u.lacks(k.crd)) })
+	u.counted[k.Info().Name] = true
+	u.known = u.known || !slices.ContainsFunc(u.kinds, func(k Kind) bool { return !u.counted[k.Info().Name] && (u.lacks == nil || !u.lacks(k.Info().CRD)) })
 	known, all := u.known, slices.Collect(maps.Keys(u.counts))
 	u.mu.Unlock()
 	if known {
 		u.announce(all...)
 	}
 }
+
+// Kinds returns the registered kinds.
+func (u *UsageTracker) Kinds() Kinds { return u.kinds }
 
 // IsCounted reports whether the cache has all resources of a kind.
 func (u *UsageTracker) IsCounted(kind string) bool {
@@ -230,12 +232,15 @@ func (u *UsageTracker) Count(ref connection.Ref) (n int64, known bool) {
 	return n, u.known
 }
 
-// CountKind returns the number of resources of one kind that are known to use a provider
+// CountKinds returns the number of resources of some kinds that are known to use a provider
 // configuration.
-func (u *UsageTracker) CountKind(ref connection.Ref, kind string) int64 {
+func (u *UsageTracker) CountKinds(ref connection.Ref, kinds Kinds) (n int64) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return u.counts[ref][kind]
+	for _, k := range kinds {
+		n += u.counts[ref][k.Info().Name]
+	}
+	return n
 }
 
 // A KindCount is the number of resources of one kind that use a provider configuration, or 0 if the

@@ -14,11 +14,12 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 )
 
 // Selectable fields of every kind.
@@ -58,11 +59,11 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 			if known := u.countKinds(ref); len(known) > 0 {
 				return known, nil
 			}
-			return []KindCount{{Kind: k.gvk.Kind}}, nil
+			return []KindCount{{Kind: k.Info().Name}}, nil
 		}
-		// The roles of earlier versions do not cover KeaReservation6s. A provider with these roles
-		// has never reconciled one, so the kind must not block a configuration without DHCPv6.
-		if kerrors.IsForbidden(err) && k.gvk.Kind == v1alpha1.KeaReservation6Kind && !hasDHCP6(pc) && !u.IsCounted(k.gvk.Kind) {
+		// The roles of earlier versions cover no kind for DHCPv6. A provider with these roles
+		// has never reconciled such a kind, so the kind must not block a configuration without DHCPv6.
+		if kerrors.IsForbidden(err) && k.Info().Family == kea.DHCPv6 && !hasDHCP6(pc) && !u.IsCounted(k.Info().Name) {
 			continue
 		}
 		failed = cmp.Or(failed, err)
@@ -79,8 +80,8 @@ func hasDHCP6(pc resource.ProviderConfig) bool {
 }
 
 // kind reports whether any resource of a kind is a user. A kind without a CRD has no users.
-func (s usageList) kind(ctx context.Context, k kind) (bool, error) {
-	all := []client.ListOption{client.InNamespace(s.ref.Namespace), client.Limit(usagePageSize)}
+func (s usageList) kind(ctx context.Context, k Kind) (bool, error) {
+	all := []client.ListOption{client.InNamespace(s.ref.Namespace)}
 	its := append([]client.ListOption{client.MatchingFields{FieldConfigKind: s.ref.Kind, FieldConfigName: s.ref.Name}}, all...)
 	used, err := s.anyOf(ctx, k, its)
 	if kerrors.IsBadRequest(err) {
@@ -98,39 +99,29 @@ func (s usageList) kind(ctx context.Context, k kind) (bool, error) {
 }
 
 // anyOf reports whether a list of resources contains a user.
-func (s usageList) anyOf(ctx context.Context, k kind, opts []client.ListOption) (bool, error) {
-	for token := ""; ; {
-		l := k.emptyList()
-		if err := s.reader.List(ctx, l, append(opts, client.Continue(token))...); err != nil {
-			return false, fmt.Errorf("cannot list %ss to find users of the provider configuration: %w", k.gvk.Kind, err)
+func (s usageList) anyOf(ctx context.Context, k Kind, opts []client.ListOption) (bool, error) {
+	for o, err := range kube.List(ctx, s.reader, k.Info().NewList(), usagePageSize, opts...) {
+		if err != nil {
+			return false, fmt.Errorf("cannot list %ss to find users of the provider configuration: %w", k.Info().Name, err)
 		}
-		found := false
-		err := apimeta.EachListItem(l, func(o runtime.Object) error {
-			r, ok := o.(Resource)
-			if !ok || found || connection.RefOf(r) != s.ref || !k.isUser(r) || s.refused(k, r) {
-				return nil
-			}
-			if k.creationState(r) != Created {
-				if barred, err := s.isBarred(ctx, r.GetNamespace()); barred || err != nil {
-					return err
-				}
-			}
-			found = true
-			return nil
-		})
-		if found || err != nil {
-			return found, err
+		r := o.(Resource)
+		if connection.RefOf(r) != s.ref || !isUser(k, r) || s.refused(k, r) {
+			continue
 		}
-		if token = l.GetContinue(); token == "" {
-			return false, nil
+		if k.CreationState(r) == Created {
+			return true, nil
+		}
+		if barred, err := s.isBarred(ctx, r.GetNamespace()); !barred || err != nil {
+			return err == nil, err
 		}
 	}
+	return false, nil
 }
 
 // refused reports whether a resource was refused because it was created after the deletion of the
 // configuration.
-func (s usageList) refused(k kind, r Resource) bool {
-	return k.isNew(r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
+func (s usageList) refused(k Kind, r Resource) bool {
+	return isNew(k, r) && r.GetCreationTimestamp().After(s.config.GetDeletionTimestamp().Time)
 }
 
 // isBarred reports whether spec.access allows a namespace nothing. Otherwise, a tenant in that
@@ -150,12 +141,12 @@ func (s usageList) isBarred(ctx context.Context, namespace string) (bool, error)
 
 // crdExists reports whether the CRD of a kind exists, even if the kind is not being served. It
 // lists the CRDs because the provider may not get a single CRD when it runs without Crossplane.
-func (s usageList) crdExists(ctx context.Context, k kind) (bool, error) {
+func (s usageList) crdExists(ctx context.Context, k Kind) (bool, error) {
 	l := &metav1.PartialObjectMetadataList{}
 	l.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
-	err := s.reader.List(ctx, l, client.MatchingFields{metav1.ObjectNameField: k.crd.GroupResource().String()})
+	err := s.reader.List(ctx, l, client.MatchingFields{metav1.ObjectNameField: k.Info().CRD.GroupResource().String()})
 	if err != nil {
-		return false, fmt.Errorf("cannot list CustomResourceDefinitions to find that of %ss: %w", k.gvk.Kind, err)
+		return false, fmt.Errorf("cannot list CustomResourceDefinitions to find that of %ss: %w", k.Info().Name, err)
 	}
 	return len(l.Items) > 0, nil
 }

@@ -31,7 +31,7 @@ func TestUsageTracker(t *testing.T) {
 	u := NewUsageTracker()
 	announced := map[string]int{}
 	u.Listen(func(ref connection.Ref) { announced[ref.Name]++ })
-	h := u.handler(things(nil).untyped())
+	h := u.handler(things(nil))
 	was := func(reason string, known bool, a, b, times int) {
 		t.Helper()
 		for name, want := range map[string]int{"a": a, "b": b} {
@@ -47,7 +47,7 @@ func TestUsageTracker(t *testing.T) {
 	h.OnAdd(userOf("a"), true)
 	h.OnAdd(newThing(func(r *thing) { r.Name = "default" }), true)
 	was("Nothing is announced before all are known.", false, 1, 0, 0)
-	u.setCounted(things(nil).untyped())
+	u.setCounted(things(nil))
 	was("Then all are.", true, 1, 0, 1)
 	h.OnUpdate(userOf("a"), userOf("a", existed))
 	h.OnUpdate(userOf("a", existed), userOf("a", existed, denied))
@@ -75,12 +75,12 @@ func TestUsageTracker(t *testing.T) {
 // in use would lose its finalizer.
 func TestKinds(t *testing.T) {
 	t.Parallel()
-	one, other := things(nil).untyped(), things(nil).untyped()
-	other.gvk.Kind = "Other"
+	one, other := things(nil), things(nil)
+	other.info.Name = "Other"
 	for name, lacking := range map[string]bool{"Served": false, "Missing": true} {
 		t.Run(name, func(t *testing.T) {
 			u := NewUsageTracker()
-			u.kinds, u.lacks = []kind{one, other}, func(gate.CRD) bool { return lacking }
+			u.kinds, u.lacks = Kinds{one, other}, func(gate.CRD) bool { return lacking }
 			u.setCounted(one)
 			if _, known := u.Count(refOf("a")); known != lacking {
 				t.Errorf("Count(...) after one of two kinds: known %t, want %t", known, lacking)
@@ -98,8 +98,8 @@ func TestKinds(t *testing.T) {
 func TestWatchAgain(t *testing.T) {
 	t.Parallel()
 	u := NewUsageTracker()
-	u.handler(things(nil).untyped()).OnAdd(userOf("a"), true)
-	if err := u.watch(t.Context(), testenv.Informers(), things(nil).untyped()); err != nil {
+	u.handler(things(nil)).OnAdd(userOf("a"), true)
+	if err := u.watch(t.Context(), testenv.Informers(), things(nil)); err != nil {
 		t.Fatal(err)
 	}
 	if n, known := u.Count(refOf("a")); n != 0 || !known {
@@ -112,7 +112,7 @@ func TestWatchAgain(t *testing.T) {
 func TestWatchOnce(t *testing.T) {
 	t.Parallel()
 	u := NewUsageTracker()
-	count := Register(u, things(nil))
+	count := u.Register(things(nil))
 	lost := false
 	u.Listen(func(ref connection.Ref) {
 		n, _ := u.Count(ref)
@@ -195,13 +195,13 @@ func TestIsNew(t *testing.T) {
 		"Revoked":        {reason: "It does while it has something in Kea.", it: userOf("a", denied, existed), counts: true},
 		"Forged":         {reason: "An annotation says nothing: its owner can set it.", it: userOf("a", denied, begun), isNew: true},
 	}
-	k := things(nil).untyped()
+	k := things(nil)
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := k.isUser(tc.it); got != tc.counts {
+			if got := isUser(k, tc.it); got != tc.counts {
 				t.Errorf("%s\nisUser(...): %t", tc.reason, got)
 			}
-			if got := k.isNew(tc.it); got != tc.isNew {
+			if got := isNew(k, tc.it); got != tc.isNew {
 				t.Errorf("%s\nisNew(...): %t", tc.reason, got)
 			}
 		})
@@ -212,7 +212,7 @@ func TestIsNew(t *testing.T) {
 func TestInUseAsksSeldom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		u := NewUsageTracker()
-		count := Register(u, things(nil))
+		count := u.Register(things(nil))
 		if err := count(t.Context(), testenv.Informers(userOf("a"), userOf("a", func(r *thing) { r.Name = "b" }))); err != nil {
 			t.Fatal(err)
 		}
@@ -263,12 +263,12 @@ func TestInUseKinds(t *testing.T) {
 		l.(*v1alpha1.KeaReservationList).Items = []v1alpha1.KeaReservation{*userOf("a")}
 		return nil
 	}}).Build()
-	one, other := things(nil).untyped(), things(nil).untyped()
-	other.gvk.Kind, other.emptyList = "KeaSubnet", func() client.ObjectList { return &v1alpha1.KeaSubnetList{} }
+	one, other := things(nil), things(nil)
+	other.info.Name, other.info.NewList = "KeaSubnet", func() client.ObjectList { return &v1alpha1.KeaSubnetList{} }
 	u := NewUsageTracker()
-	u.kinds = []kind{other, one}
+	u.kinds = Kinds{other, one}
 	by, err := u.InUse(t.Context(), kube, refOf("a"), config(closing))
-	if diff := cmp.Diff([]KindCount{{Kind: one.gvk.Kind}}, by); diff != "" || err != nil {
+	if diff := cmp.Diff([]KindCount{{Kind: one.info.Name}}, by); diff != "" || err != nil {
 		t.Errorf("InUse(...) before users are known: %v; -want, +got:\n%s", err, diff)
 	}
 	u.handler(one).OnAdd(userOf("a"), true)
@@ -276,12 +276,12 @@ func TestInUseKinds(t *testing.T) {
 	u.setCounted(one)
 	u.setCounted(other)
 	by, err = u.InUse(t.Context(), kube, refOf("a"), config(closing))
-	if diff := cmp.Diff([]KindCount{{one.gvk.Kind, 1}, {"KeaSubnet", 1}}, by); diff != "" || err != nil {
+	if diff := cmp.Diff([]KindCount{{one.info.Name, 1}, {"KeaSubnet", 1}}, by); diff != "" || err != nil {
 		t.Errorf("InUse(...): %v; -want, +got:\n%s", err, diff)
 	}
 	isEmpty = true
 	u = NewUsageTracker()
-	u.kinds = []kind{other, one}
+	u.kinds = Kinds{other, one}
 	if by, err := u.InUse(t.Context(), kube, refOf("a"), config(closing)); len(by) > 0 || !kerrors.IsForbidden(err) {
 		t.Errorf("InUse(...) without other users: %v, %v", by, err)
 	}

@@ -156,8 +156,7 @@ func TestDHCPv6ChangeIsLoggedWithItsKind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.SetAddresses(ip6(1), ip6(2))
-	set.LogChange(ReservationChange(OperationCreate, "ns/vm", r, "kea1"))
+	set.LogChange(Change{Kind: "KeaReservation6", Resource: "ns/vm", Operation: OperationCreate, Servers: []string{"kea1"}, Address: "2001:db8:123::1,2001:db8:123::2", Device: r.Identifier})
 	for _, want := range []string{"kind=KeaReservation6", "address=2001:db8:123::1,2001:db8:123::2"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the log lacks %q: %s", want, &out)

@@ -71,3 +71,13 @@ func Outcome(results []Result, topic mirror.Topic) error {
 	}
 	return errors.Join(answered...)
 }
+
+// BlockedError reports that the state of Kea does not allow a spec to be applied.
+type BlockedError struct {
+	// State is a state of the kind's package decide.
+	State   string
+	Message string
+}
+
+// Error returns the message.
+func (e *BlockedError) Error() string { return e.Message }

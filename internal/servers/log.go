@@ -4,9 +4,7 @@ package servers
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 )
@@ -31,31 +29,15 @@ const (
 
 // A Change describes what the provider changed in Kea for one resource.
 type Change struct {
-	// Resource has the form "namespace/name".
-	Resource  string
-	Operation Operation
+	// Kind is the kind of the resource, and Resource its "namespace/name".
+	Kind, Resource string
+	Operation      Operation
 	// Servers are the servers that accepted the change. Their order and duplicates do not matter.
 	Servers []string
 	// Address contains the reserved addresses, separated by commas, or the subnet's prefix.
 	Address string
 	// Device is set for a reservation.
 	Device kea.Identifier
-}
-
-// ReservationChange describes a change of a host reservation.
-func ReservationChange(op Operation, resource string, r kea.Reservation, servers ...string) Change {
-	c := Change{Resource: resource, Operation: op, Servers: servers, Device: r.Identifier}
-	var addresses []string
-	for _, a := range r.Addresses() {
-		addresses = append(addresses, a.String())
-	}
-	c.Address = strings.Join(addresses, ",")
-	return c
-}
-
-// SubnetChange describes a change of a subnet.
-func SubnetChange(op Operation, resource string, prefix netip.Prefix, servers ...string) Change {
-	return Change{Resource: resource, Operation: op, Servers: servers, Address: prefix.String()}
 }
 
 // LogChange logs a change if any server accepted it. Restores are summarized, because a restart of
@@ -66,10 +48,10 @@ func (set *Set) LogChange(c Change) {
 		return
 	}
 	if c.Operation == OperationRestore {
-		set.restores.Log(fmt.Sprint(set.kindOf(c), c.serverNames()), msg, set.fieldsOf(c)...)
+		set.restores.Log(fmt.Sprint(c.Kind, c.serverNames()), msg, c.fields()...)
 		return
 	}
-	set.log.Info(msg, set.fieldsOf(c)...)
+	set.log.Info(msg, c.fields()...)
 }
 
 // Log logs a message about the server.
@@ -79,27 +61,15 @@ func (s *Server) Log(msg string, keysAndValues ...any) {
 
 // LogUnmarkedAdoption logs an adoption that wrote nothing to Kea.
 func (set *Set) LogUnmarkedAdoption(c Change) {
-	set.log.Info("Adopted without an ownership marker", set.fieldsOf(c)...)
+	set.log.Info("Adopted without an ownership marker", c.fields()...)
 }
 
 func (c Change) serverNames() []string {
 	return slices.Compact(slices.Sorted(slices.Values(c.Servers)))
 }
 
-// kindOf returns the kind of the resource that a change was made for.
-func (set *Set) kindOf(c Change) string {
-	switch {
-	case c.Device.IsZero():
-		return "KeaSubnet"
-	case set.family == kea.DHCPv6:
-		return "KeaReservation6"
-	default:
-		return "KeaReservation"
-	}
-}
-
-func (set *Set) fieldsOf(c Change) []any {
-	fields := []any{"kind", set.kindOf(c), "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
+func (c Change) fields() []any {
+	fields := []any{"kind", c.Kind, "resource", c.Resource, "operation", string(c.Operation), "servers", c.serverNames(), "address", c.Address}
 	switch {
 	case c.Device.Type == kea.TypeHWAddress:
 		fields = append(fields, "hwAddress", c.Device.Value)

@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/logs"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 	"github.com/vitistack/provider-kea/internal/servers/snapshot"
 )
@@ -85,6 +86,8 @@ type Set struct {
 	// the servers. Neither field changes.
 	Cluster string
 	Mirror  *mirror.Mirror
+	// DryRun is nil unless writes are only planned. It may be set on the result of ReadOnce.
+	DryRun *dryrun.Run
 
 	family       kea.Family
 	newRestorers []NewRestorer

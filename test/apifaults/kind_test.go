@@ -14,7 +14,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -43,24 +42,21 @@ type controller struct {
 	forget func(resource.Managed)
 }
 
-// controllerOf returns a kind.newController from the functions that a controller package exports.
-func controllerOf[T lifecycle.Resource](
-	empty T, kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
-) func(client.Client, event.Recorder, lifecycle.Options) (controller, error) {
+// controllerOf returns the kind.newController of a kind.
+func controllerOf(of lifecycle.Kind) func(client.Client, event.Recorder, lifecycle.Options) (controller, error) {
 	return func(kube client.Client, recorder event.Recorder, o lifecycle.Options) (controller, error) {
 		informers := testenv.Informers()
-		informer, err := informers.GetInformer(context.Background(), empty)
+		informer, err := informers.GetInformer(context.Background(), of.Info().New())
 		if err != nil {
 			return controller{}, err
 		}
-		lister := lifecycle.NewLister(informers, empty, topics)
-		of := kindOf(o.Sets, lister)
+		lister := lifecycle.NewLister(informers, of)
 		return controller{
 			Reconciler: lifecycle.NewReconciler(kube, o, lister, of, recorder),
 			cache:      informer.(toolscache.SharedInformer).GetStore(),
 			forget: func(mg resource.Managed) {
-				if set, ok := o.Sets.Running(connection.DefaultRef); ok {
-					of.Forget(mg.(T), set)
+				if set, ok := o.Families.Of(of.Info().Family).Running(connection.DefaultRef); ok {
+					of.Forget(mg.(lifecycle.Resource), set)
 				}
 			},
 		}, lister.Fill(context.Background())

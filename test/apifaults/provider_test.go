@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	managed "github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -48,9 +49,10 @@ type item struct {
 
 // startProvider starts a provider with the settings that cmd/provider would use.
 func (fx *fixture) startProvider() {
-	p := &provider{sets: connection.NewSets(), queue: map[string]*item{}}
+	families := managed.Kinds.NewFamilies()
+	p := &provider{sets: families.DHCP4, queue: map[string]*item{}}
 	if fx.kind.family == kea.DHCPv6 {
-		p.sets = connection.NewFamilies().DHCP6
+		p.sets = families.DHCP6
 	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
 	fx.provider = p
@@ -68,7 +70,7 @@ func (fx *fixture) startProvider() {
 	var err error
 	p.controller, err = fx.kind.newController(intercepted, fx, lifecycle.Options{
 		Logger: logging.NewNopLogger(), Poll: 10 * time.Minute, ManagementPolicies: true,
-		Metrics: lifecycle.NewMetrics(), Sets: p.sets, Usage: lifecycle.NewUsageTracker(),
+		Metrics: lifecycle.NewMetrics(), Families: families, Usage: lifecycle.NewUsageTracker(),
 	})
 	if err != nil {
 		fx.t.Fatal(err)

@@ -17,7 +17,7 @@ import (
 var reservations6 = kind{
 	name: v1alpha1.KeaReservation6Kind, family: kea.DHCPv6,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaReservation6List{} },
-	newController: controllerOf(&v1alpha1.KeaReservation6{}, keareservation.Kind, keareservation.TopicsOf),
+	newController: controllerOf(keareservation.V6),
 	commands:      "reservation-",
 	owned:         ownedReservations,
 	scripts: append(reservationScripts(), script{

@@ -12,9 +12,9 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
@@ -23,7 +23,7 @@ const mac = "00:02:12:34:56:78"
 var reservations = kind{
 	name:          v1alpha1.KeaReservationKind,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaReservationList{} },
-	newController: controllerOf(&v1alpha1.KeaReservation{}, keareservation.Kind, keareservation.TopicsOf),
+	newController: controllerOf(keareservation.V4),
 	commands:      "reservation-",
 	owned:         ownedReservations,
 	scripts:       reservationScripts(),
@@ -121,7 +121,8 @@ func reserve(name string, changes ...func(resource.Managed)) func(*fixture) {
 
 func address(a string) func(resource.Managed) {
 	return func(mg resource.Managed) {
-		convert.SetSpecAddresses(mg, []netip.Addr{ip(inFamily(convert.FamilyOf(mg), a))})
+		r := keareservation.Parse(mg.(lifecycle.Resource))
+		r.SetAddresses([]netip.Addr{ip(inFamily(r.Family, a))})
 	}
 }
 
@@ -153,7 +154,7 @@ func expected(a string) func(resource.Managed) {
 		mg.SetFinalizers([]string{managed.FinalizerName})
 		meta.SetExternalName(mg, mac)
 		meta.SetExternalCreatePending(mg, time.Now())
-		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: convert.SpecOf(mg).IPAddress})
+		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeyExpectedAddress: keareservation.Parse(mg.(lifecycle.Resource)).Addresses[0].String()})
 	}
 }
 

@@ -21,7 +21,7 @@ const prefix = "10.20.0.0/24"
 var subnets = kind{
 	name:          v1alpha1.KeaSubnetKind,
 	newList:       func() resource.ManagedList { return &v1alpha1.KeaSubnetList{} },
-	newController: controllerOf(&v1alpha1.KeaSubnet{}, keasubnet.Kind, keasubnet.TopicsOf),
+	newController: controllerOf(keasubnet.V4),
 	commands:      "subnet4-",
 	owned:         ownedSubnets,
 	scripts: []script{{

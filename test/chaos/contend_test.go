@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -42,7 +42,7 @@ func (fx *fixture) contend(args []string) error {
 		if err := fx.client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil {
 			return err
 		}
-		if !slices.Contains(convert.StatusOf(r).Addresses(), addressIn(owner.family, owner.addresses[0])) {
+		if !slices.Contains(keareservation.Parse(r).Status.Addresses, addressIn(owner.family, owner.addresses[0])) {
 			return errors.New("the owner has not published its address")
 		}
 		return nil
@@ -99,13 +99,13 @@ type owners map[slot]lifecycle.Resource
 
 func (o owners) record(all []lifecycle.Resource) (err error) {
 	for _, r := range all {
-		for _, a := range convert.StatusOf(r).Addresses() {
+		for _, a := range keareservation.Parse(r).Status.Addresses {
 			at := slot{r.GetProviderConfigReference().Name, a}
-			device, _ := convert.DeviceOf(r)
+			device := keareservation.Parse(r).Device
 			keeps := func(owner lifecycle.Resource) bool {
-				ownersDevice, _ := convert.DeviceOf(owner)
+				ownersDevice := keareservation.Parse(owner).Device
 				return owner.GetUID() == o[at].GetUID() && ownersDevice != device && owner.GetDeletionTimestamp() == nil &&
-					slices.Contains(convert.SpecOf(owner).Addresses(), a)
+					slices.Contains(keareservation.Parse(owner).Addresses, a)
 			}
 			if o[at] != nil && o[at].GetUID() != r.GetUID() && slices.ContainsFunc(all, keeps) {
 				err = errors.Join(err, fmt.Errorf("%s passed from %s to %s", a, nameOf(o[at]), nameOf(r)))

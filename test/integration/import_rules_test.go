@@ -15,8 +15,12 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
 // edgeTexts returns texts on both sides of each limit of the CRDs' text fields.
@@ -97,7 +101,7 @@ func edgeSubnets(t *testing.T) (out []kea.SubnetConfig) {
 			values = []any{"0.0.0.0", "255.255.255.255"} // Kea accepts only addresses.
 		}
 		jsonName, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		_, manages, err := convert.SubnetSpec(reencode[subnetParams](t, object{jsonName: sample}))
+		_, manages, err := keasubnet.SubnetSpec(reencode[subnetParams](t, object{jsonName: sample}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -183,7 +187,7 @@ func TestImportRules(t *testing.T) {
 	t.Parallel()
 	fx := bareFixture(t, "")
 	prefix := netip.MustParsePrefix(subnet)
-	check := func(inKea json.Marshaler, imported, literal client.Object, omitted []convert.Omission) {
+	check := func(inKea json.Marshaler, imported, literal client.Object, omitted []imports.Omission) {
 		t.Helper()
 		raw, _ := inKea.MarshalJSON()
 		if err := fx.client.Create(t.Context(), imported, client.DryRunAll); err != nil {
@@ -196,17 +200,24 @@ func TestImportRules(t *testing.T) {
 			t.Errorf("the import of %.200q omits %v, but the API server answers %v", raw, omitted, err)
 		}
 	}
+	validator := func(k lifecycle.Kind) func(any) error {
+		validate, err := manifest.ParameterValidator(k)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return validate
+	}
 	subnets := edgeSubnets(t)
 	if len(subnets) < 300 {
 		t.Fatalf("got %d subnets, want samples for every field", len(subnets))
 	}
 	for _, s := range subnets {
 		s.ID, s.Prefix = 1, prefix
-		spec, omitted, err := convert.ImportSubnet(s, "", nil, nil, manifest.ValidateParameters[subnetParams])
+		spec, omitted, err := keasubnet.ImportSubnet(s, "", nil, nil, validator(keasubnet.V4))
 		if err != nil {
 			t.Fatal(err)
 		}
-		literal := reencode[subnetParams](t, convert.SubnetStatus(s))
+		literal := reencode[subnetParams](t, keasubnet.SubnetStatus(s))
 		literal.OptionData = literalOptions(s.OptionData)
 		for i, p := range s.Pools {
 			literal.Pools[i].OptionData = literalOptions(p.OptionData)
@@ -215,12 +226,11 @@ func TestImportRules(t *testing.T) {
 	}
 	for _, r := range edgeReservations() {
 		r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress(mac), addr("10.123.0.10")
-		validate := func(s convert.ReservationSpec) error { return manifest.ValidateParameters(s.KeaReservationParameters) }
-		spec, omitted, err := convert.ImportReservation(kea.DHCPv4, r, prefix, nil, validate)
+		_, spec, omitted, err := keareservation.ImportReservation(kea.DHCPv4, r, prefix, nil, validator(keareservation.V4))
 		if err != nil {
 			t.Fatal(err)
 		}
-		check(r, fx.reservation("imported", spec.KeaReservationParameters), fx.reservation("literal", params{
+		check(r, fx.reservation("imported", *spec.(*params)), fx.reservation("literal", params{
 			HWAddress: mac, Hostname: &r.Hostname, NextServer: &r.NextServer, ServerHostname: &r.ServerHostname, BootFileName: &r.BootFileName,
 			ClientClasses: r.ClientClasses, OptionData: literalOptions(r.OptionData),
 		}), omitted)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -112,8 +113,8 @@ func TestDHCP6Servers(t *testing.T) {
 	r6 = fx.staticIPv6()
 	fx.create(r6)
 	fx.await(r6, isReady)
-	orphans, err := providerconfig.OrphanLister{Reader: fx.client}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
-	if got := orphans.Reservations; err != nil || len(got) != 1 || got[0].Kind != v1alpha1.KeaReservation6Kind || got[0].Device != orphan.Identifier {
+	orphans, err := providerconfig.OrphanLister{Kinds: controller.Kinds, Reader: fx.client}.List(t.Context(), connection.Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name})
+	if got := orphans.Reservations; err != nil || len(got) != 1 || got[0].Kind.Name != v1alpha1.KeaReservation6Kind || got[0].Device != orphan.Identifier {
 		t.Errorf("the orphans are %+v (error: %v), want the KeaReservation6 of %s", got, err, other)
 	}
 	testenv.Eventually(t, "one orphan in status.dhcp6", func(ctx context.Context) error {

@@ -113,8 +113,8 @@ func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) e
 	desired.LateInitialized, desired.MayWithdraw = pinned, true
 	_, err := apply.Reserve(ctx, set, desired)
 	r.desired.Begun, r.desired.MayWithdraw, r.desired.History = true, true, ownership.History{}
-	if blocked, ok := errors.AsType[*apply.BlockedError](err); ok {
-		if pinned && blocked.State != reservation.Refused {
+	if blocked, ok := errors.AsType[*servers.BlockedError](err); ok {
+		if pinned && blocked.State != string(reservation.Refused) {
 			r.desired.SetAddresses(nil)
 		}
 		return nil

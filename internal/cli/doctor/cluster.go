@@ -18,6 +18,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
@@ -31,6 +32,7 @@ var ClusterCodes = []string{codeCRDs, codePermissions}
 
 // A Cluster checks whether a cluster meets the needs of the provider's controllers.
 type Cluster struct {
+	Kinds lifecycle.Kinds
 	Kube  kubernetes.Interface
 	CRDs  extclient.Interface
 	Needs []gate.Need
@@ -47,10 +49,10 @@ func (c Cluster) Check(ctx context.Context) []findings.Finding {
 			{Code: codePermissions, Severity: findings.Skipped, Message: "the required permissions depend on the installed CRDs, which could not be read"},
 		}
 	}
-	return append(crdFindings(missing), c.checkPermissions(ctx, gate.Permissions(c.Needs, missing))...)
+	return append(c.crdFindings(missing), c.checkPermissions(ctx, gate.Permissions(c.Needs, missing))...)
 }
 
-func crdFindings(missing []gate.CRD) []findings.Finding {
+func (c Cluster) crdFindings(missing []gate.CRD) []findings.Finding {
 	var out []findings.Finding
 	var optional []string
 	for _, crd := range missing {
@@ -63,7 +65,9 @@ func crdFindings(missing []gate.CRD) []findings.Finding {
 			Code: codeCRDs, Severity: findings.Error, Message: "the cluster does not serve " + name, Items: []string{name}, NamesItems: true,
 			Remedy: crd.Remedy, Paste: "kubectl get customresourcedefinition " + name,
 		}
-		if crd.GroupResource() == gate.KeaSubnets.GroupResource() {
+		if slices.ContainsFunc(c.Kinds, func(k lifecycle.Kind) bool {
+			return k.Info().CRD.GroupResource() == crd.GroupResource() && k.Info().Object == lifecycle.Subnet
+		}) {
 			f.Severity, f.Message = findings.Warning, f.Message+", so the provider manages only reservations"
 		}
 		out = append(out, f)

@@ -13,6 +13,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -31,6 +32,7 @@ func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 		t.Fatal(err)
 	}
 	defer set.Close()
+	o.Kinds = controller.Kinds
 	result, err := Import(t.Context(), []*servers.Set{set}, o)
 	var notes strings.Builder
 	if err != nil || result.WriteNotes(&notes) != nil {

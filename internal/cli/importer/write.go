@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -17,13 +16,13 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
-// WriteYAML writes one YAML document for each manifest, subnets first.
+// WriteYAML writes one YAML document for each manifest.
 func (r Result) WriteYAML(to io.Writer) error {
 	w := yamlWriter{out: bufio.NewWriter(to)}
-	for _, manifest := range r.manifests() {
+	for _, manifest := range r.Manifests {
 		raw, err := json.Marshal(manifest)
 		if err == nil {
 			err = w.document(raw)
@@ -35,11 +34,11 @@ func (r Result) WriteYAML(to io.Writer) error {
 	return flush(w.out)
 }
 
-// WriteJSON writes the manifests as a List, subnets first, with one line for each manifest.
+// WriteJSON writes the manifests as a List, with one line for each manifest.
 func (r Result) WriteJSON(to io.Writer) error {
 	out := bufio.NewWriter(to)
 	put(out, `{"apiVersion":"v1","kind":"List","items":[`)
-	for i, manifest := range r.manifests() {
+	for i, manifest := range r.Manifests {
 		raw, err := json.Marshal(manifest)
 		if err != nil {
 			return fmt.Errorf("cannot encode a manifest: %w", err)
@@ -56,34 +55,21 @@ func (r Result) WriteJSON(to io.Writer) error {
 // WriteNotes writes one line for each note, and a summary.
 func (r Result) WriteNotes(to io.Writer) error {
 	out := bufio.NewWriter(to)
-	counts := map[NoteKind]int{}
+	counts := map[imports.NoteKind]int{}
 	for _, n := range r.Notes {
 		counts[n.Kind]++
 		put(out, n.String(), "\n")
 	}
 	// A count of zero would be misleading for servers that were not read.
-	if slices.Contains(r.Families, kea.DHCPv4) {
-		put(out, fmt.Sprintf("KeaSubnets: %d, KeaReservations: %d, ", len(r.Subnets), len(r.Reservations)))
+	manifests := map[string]int{}
+	for _, m := range r.Manifests {
+		manifests[m.Kind]++
 	}
-	if slices.Contains(r.Families, kea.DHCPv6) {
-		put(out, fmt.Sprintf("KeaReservation6s: %d, ", len(r.Reservations6)))
+	for _, kind := range r.Kinds {
+		put(out, fmt.Sprintf("%ss: %d, ", kind, manifests[kind]))
 	}
-	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d\n", counts[Skipped], counts[Omitted]))
+	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d\n", counts[imports.Skipped], counts[imports.Omitted]))
 	return flush(out)
-}
-
-func (r Result) manifests() []any {
-	out := make([]any, 0, len(r.Subnets)+len(r.Reservations)+len(r.Reservations6))
-	for _, m := range r.Subnets {
-		out = append(out, m)
-	}
-	for _, m := range r.Reservations {
-		out = append(out, m)
-	}
-	for _, m := range r.Reservations6 {
-		out = append(out, m)
-	}
-	return out
 }
 
 // put writes texts. A bufio.Writer keeps its first error for Flush.

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
 // lookAlikes are strings that YAML reads as something else unless they are quoted.
@@ -26,12 +27,12 @@ var lookAlikes = []string{
 // TestTextStaysText checks that both formats reproduce any text, and print only printable characters.
 func TestTextStaysText(t *testing.T) {
 	check := func(t rapid.TB, text string) {
-		want := newManifest(Options{}, v1alpha1.KeaSubnetKind, "a", v1alpha1.KeaSubnetParameters{
+		want := newManifest(Options{}, v1alpha1.KeaSubnetKind, imports.Spec{Name: "a", ForProvider: &v1alpha1.KeaSubnetParameters{
 			Comment: &text, ClientClasses: []string{text, text}, EvaluateAdditionalClasses: []string{}, Relay: &v1alpha1.SubnetRelay{},
 			Pools: []v1alpha1.SubnetPool{{OptionData: []v1alpha1.OptionData{{Data: text, ClientClasses: []string{text}}, {Code: new(int32(1))}}}},
-		})
+		}})
 		var asYAML, asJSON strings.Builder
-		r := Result{Subnets: []*Manifest[v1alpha1.KeaSubnetParameters]{want}}
+		r := Result{Manifests: []*Manifest{want}}
 		if err := errors.Join(r.WriteYAML(&asYAML), r.WriteJSON(&asJSON)); err != nil {
 			t.Fatal(err)
 		}
@@ -41,13 +42,13 @@ func TestTextStaysText(t *testing.T) {
 			t.Fatalf("%v:\n%s", err, &asYAML)
 		}
 		for _, list := range []string{asJSON.String(), `{"items": [` + string(converted) + `]}`} {
-			var got struct {
-				Items []*Manifest[v1alpha1.KeaSubnetParameters]
-			}
+			// The decoder fills in the type that ForProvider points to.
+			got := struct{ Items []*Manifest }{[]*Manifest{{}}}
+			got.Items[0].Spec.ForProvider = &v1alpha1.KeaSubnetParameters{}
 			if err := json.Unmarshal([]byte(list), &got); err != nil {
 				t.Fatalf("%v:\n%s", err, list)
 			}
-			if diff := cmp.Diff(r.Subnets, got.Items); diff != "" {
+			if diff := cmp.Diff(r.Manifests, got.Items); diff != "" {
 				t.Errorf("%q: -want, +got:\n%s", text, diff)
 			}
 		}
@@ -71,7 +72,7 @@ func TestEmptyList(t *testing.T) {
 }
 
 func TestNoteIsOneLine(t *testing.T) {
-	note := Note{Kind: Skipped, Subject: "a\nb", Reason: "\x1b[2J\xff"}
+	note := imports.Note{Kind: imports.Skipped, Subject: "a\nb", Reason: "\x1b[2J\xff"}
 	if got, want := note.String(), "skipped: a b:  [2J\ufffd"; got != want {
 		t.Errorf("String() = %q, want %q", got, want)
 	}

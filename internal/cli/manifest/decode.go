@@ -19,13 +19,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 const listKind = "List"
 
 // apiVersion is the API version of the managed resources.
-var apiVersion = v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().String()
+var apiVersion = v1alpha1.SchemeGroupVersion.String()
 
 // A decoder converts documents to resources. Each goroutine has its own.
 type decoder struct {
@@ -98,8 +97,7 @@ func (d *decoder) decodeValue(source Source, value any) {
 	case d.schemas[kind] != nil:
 		d.decodeResource(source, object, kind)
 	case group == v1alpha1.Group && !strings.Contains(kind, v1alpha1.ProviderConfigKind):
-		d.report(source, fmt.Sprintf("unknown kind %q in %s: use %s, %s or %s",
-			kind, group, v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind))
+		d.report(source, fmt.Sprintf("unknown kind %q in %s: use %s", kind, group, d.Kinds.List("", "or")))
 	default:
 		d.out.OtherKinds[kind]++
 	}
@@ -133,14 +131,9 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 	v := validation{problems: problems}
 	v.validate(d.schemas[kind], object, stored)
 
-	var r lifecycle.Resource = &v1alpha1.KeaReservation{ObjectMeta: meta}
-	switch kind {
-	case v1alpha1.KeaSubnetKind:
-		r = &v1alpha1.KeaSubnet{ObjectMeta: meta}
-	case v1alpha1.KeaReservation6Kind:
-		r = &v1alpha1.KeaReservation6{ObjectMeta: meta}
-	}
+	r := d.Kinds.Named(kind).Info().New()
 	if len(v.problems) == 0 {
+		object["metadata"] = meta
 		text, err := json.Marshal(object)
 		if err = cmp.Or(err, json.Unmarshal(text, r)); err != nil {
 			v.report("", err.Error())

@@ -10,32 +10,27 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// ValidateParameters returns the reasons why the API server would reject a new resource with this
-// spec.forProvider, or nil. Field paths in the error are relative to spec.forProvider.
-func ValidateParameters[P v1alpha1.KeaReservationParameters | v1alpha1.KeaReservation6Parameters | v1alpha1.KeaSubnetParameters](parameters P) error {
-	all, err := schemas()
+// ParameterValidator returns a function that returns the reasons why the API server would reject a new
+// resource of a kind, given a pointer to its spec.forProvider. Field paths are relative to that field.
+func ParameterValidator(k lifecycle.Kind) (func(forProvider any) error, error) {
+	s, err := schemaOf(k)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	kind := v1alpha1.KeaReservationKind
-	switch any(&parameters).(type) {
-	case *v1alpha1.KeaSubnetParameters:
-		kind = v1alpha1.KeaSubnetKind
-	case *v1alpha1.KeaReservation6Parameters:
-		kind = v1alpha1.KeaReservation6Kind
-	}
-	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&parameters)
-	if err != nil {
-		return fmt.Errorf("cannot encode spec.forProvider: %w", err)
-	}
-	var v validation
-	v.validate(all[kind].properties["spec"].properties["forProvider"], object, nil)
-	if len(v.problems) == 0 {
-		return nil
-	}
-	slices.Sort(v.problems)
-	return errors.New(strings.Join(slices.Compact(v.problems), "; "))
+	return func(forProvider any) error {
+		object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(forProvider)
+		if err != nil {
+			return fmt.Errorf("cannot encode spec.forProvider: %w", err)
+		}
+		var v validation
+		v.validate(s.properties["spec"].properties["forProvider"], object, nil)
+		if len(v.problems) == 0 {
+			return nil
+		}
+		slices.Sort(v.problems)
+		return errors.New(strings.Join(slices.Compact(v.problems), "; "))
+	}, nil
 }

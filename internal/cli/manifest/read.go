@@ -11,12 +11,12 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // Options configure Read.
 type Options struct {
+	Kinds lifecycle.Kinds
 	// Recursive includes the subdirectories of a directory.
 	Recursive bool
 	// Stdin is read for the path "-".
@@ -35,14 +35,7 @@ type Key struct{ Kind, Namespace, Name string }
 
 // KeyOf returns the key of a managed resource.
 func KeyOf(r lifecycle.Resource) Key {
-	kind := v1alpha1.KeaReservationKind
-	switch r.(type) {
-	case *v1alpha1.KeaSubnet:
-		kind = v1alpha1.KeaSubnetKind
-	case *v1alpha1.KeaReservation6:
-		kind = v1alpha1.KeaReservation6Kind
-	}
-	return Key{kind, r.GetNamespace(), r.GetName()}
+	return Key{lifecycle.KindName(r), r.GetNamespace(), r.GetName()}
 }
 
 // String returns for example "KeaSubnet default/office".
@@ -92,9 +85,11 @@ func Read(paths []string, o Options) (Manifests, error) {
 	if len(documents) == 0 {
 		return Manifests{}, errors.New("the input contains no objects: check the argument of -f")
 	}
-	compiled, err := schemas()
-	if err != nil {
-		return Manifests{}, err
+	compiled := map[string]*schema{}
+	for _, k := range o.Kinds {
+		if compiled[k.Info().Name], err = schemaOf(k); err != nil {
+			return Manifests{}, err
+		}
 	}
 
 	var decoders []*decoder

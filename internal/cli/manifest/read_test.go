@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -177,7 +178,7 @@ func TestRead(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			tc.options.Stdin = strings.NewReader(tc.input)
-			if diff := cmp.Diff(tc.want, describe(Read([]string{Stdin}, tc.options))); diff != "" {
+			if diff := cmp.Diff(tc.want, describe(read([]string{Stdin}, tc.options))); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
@@ -185,7 +186,7 @@ func TestRead(t *testing.T) {
 }
 
 func TestDefaultsAndInvalidName(t *testing.T) {
-	m, err := Read([]string{Stdin}, Options{Stdin: strings.NewReader(host("a", "clientClasses: []"))})
+	m, err := read([]string{Stdin}, Options{Stdin: strings.NewReader(host("a", "clientClasses: []"))})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +194,7 @@ func TestDefaultsAndInvalidName(t *testing.T) {
 	if got := fmt.Sprint(spec.ManagementPolicies, *spec.ProviderConfigReference); got != "[*] {ClusterProviderConfig default}" || spec.ForProvider.ClientClasses == nil {
 		t.Errorf("want the defaults of the CRD and an empty list of classes, got %s and %#v", got, spec.ForProvider.ClientClasses)
 	}
-	got := describe(Read([]string{Stdin}, Options{Stdin: strings.NewReader(host("VM_1"))}))
+	got := describe(read([]string{Stdin}, Options{Stdin: strings.NewReader(host("VM_1"))}))
 	if len(got) != 1 || !strings.Contains(got[0], `metadata.name: Invalid value: "VM_1"`) {
 		t.Errorf("want the name rejected, got %q", got)
 	}
@@ -243,7 +244,7 @@ func TestLargeList(t *testing.T) {
 			} else if got := len(split("f", []byte(tc.input))); got != n {
 				t.Errorf("want %d documents, got %d", n, got)
 			}
-			if diff := cmp.Diff(want, describe(Read([]string{Stdin}, Options{Stdin: strings.NewReader(tc.input)}))); diff != "" {
+			if diff := cmp.Diff(want, describe(read([]string{Stdin}, Options{Stdin: strings.NewReader(tc.input)}))); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
@@ -276,7 +277,7 @@ func TestPaths(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			m, err := Read(strings.Fields(tc.paths), Options{Recursive: tc.recursive})
+			m, err := read(strings.Fields(tc.paths), Options{Recursive: tc.recursive})
 			var got []string
 			for _, o := range m.Objects {
 				got = append(got, o.Source.File)
@@ -289,4 +290,10 @@ func TestPaths(t *testing.T) {
 			}
 		})
 	}
+}
+
+// read is Read for the provider's kinds.
+func read(paths []string, o Options) (Manifests, error) {
+	o.Kinds = controller.Kinds
+	return Read(paths, o)
 }

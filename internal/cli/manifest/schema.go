@@ -19,8 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/charts"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // A schema validates one value. It implements the OpenAPI keywords that the CRDs use, and
@@ -37,32 +36,25 @@ type schema struct {
 	rules        []rule
 }
 
-// crdFiles names the embedded CRD of each kind.
-var crdFiles = map[string]string{
-	v1alpha1.KeaReservationKind:  "provider-kea/crds/kea.crossplane.io_keareservations.yaml",
-	v1alpha1.KeaReservation6Kind: "provider-kea/crds/kea.crossplane.io_keareservation6s.yaml",
-	v1alpha1.KeaSubnetKind:       "provider-kea/crds/kea.crossplane.io_keasubnets.yaml",
+// schemas caches the schema of each *lifecycle.Info.
+var schemas sync.Map
+
+func schemaOf(k lifecycle.Kind) (*schema, error) {
+	if s, cached := schemas.Load(k.Info()); cached {
+		return s.(*schema), nil
+	}
+	s, err := loadSchema(k.Info().Definition)
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the schema of %s: %w", k.Info().Name, err)
+	}
+	schemas.Store(k.Info(), s)
+	return s, nil
 }
 
-// schemas returns the schema of each kind.
-var schemas = sync.OnceValues(func() (map[string]*schema, error) {
+func loadSchema(text []byte) (*schema, error) {
 	env, err := newEnvironment()
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the CEL environment: %w", err)
-	}
-	out := map[string]*schema{}
-	for kind, file := range crdFiles {
-		if out[kind], err = loadSchema(env, file); err != nil {
-			return nil, fmt.Errorf("cannot load the schema of %s: %w", kind, err)
-		}
-	}
-	return out, nil
-})
-
-func loadSchema(env *cel.Env, file string) (*schema, error) {
-	text, err := charts.CRDs.ReadFile(file)
-	if err != nil {
-		return nil, err
 	}
 	var crd extv1.CustomResourceDefinition
 	if err := yaml.Unmarshal(text, &crd); err != nil {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vitistack/provider-kea/internal/controller"
 )
 
 // TestSchemaKeywords fails if a CRD uses a keyword that the validation would silently ignore.
@@ -42,11 +44,11 @@ func TestSchemaKeywords(t *testing.T) {
 			check(path+"[]", s.items)
 		}
 	}
-	all, err := schemas()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for kind, s := range all {
-		check(kind, s)
+	for _, k := range controller.Kinds {
+		s, err := schemaOf(k)
+		if err != nil {
+			t.Fatal(err)
+		}
+		check(k.Info().Name, s)
 	}
 }

@@ -10,12 +10,12 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -33,8 +33,8 @@ type Cluster struct {
 }
 
 // ReadCluster reads the cluster of a target. It works before the provider's CRDs are installed.
-func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
-	stored, err := ReadResources(ctx, t)
+func ReadCluster(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds) (*Cluster, error) {
+	stored, err := ReadResources(ctx, t, kinds)
 	if err != nil {
 		return nil, err
 	}
@@ -46,19 +46,14 @@ func ReadCluster(ctx context.Context, t *connection.Target) (*Cluster, error) {
 }
 
 // ReadResources returns the managed resources of all namespaces in the cluster of a target.
-func ReadResources(ctx context.Context, t *connection.Target) (map[manifest.Key]lifecycle.Resource, error) {
+func ReadResources(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds) (map[manifest.Key]lifecycle.Resource, error) {
 	stored := map[manifest.Key]lifecycle.Resource{}
-	store := func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r }
-	if err := list(ctx, t.Kube, "KeaSubnets", &v1alpha1.KeaSubnetList{}, store); err != nil {
-		return nil, err
-	}
-	if err := list(ctx, t.Kube, "KeaReservations", &v1alpha1.KeaReservationList{}, store); err != nil {
-		return nil, err
-	}
-	// A user without kea-dhcp6 servers needs no permission for their kind.
-	err := list(ctx, t.Kube, "KeaReservation6s", &v1alpha1.KeaReservation6List{}, store)
-	if err != nil && (t.DHCP6 != nil || !kerrors.IsForbidden(err)) {
-		return nil, err
+	for _, k := range kinds {
+		err := list(ctx, t.Kube, k.Info().Name+"s", k.Info().NewList(), func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r })
+		// A user without the servers of a family needs no permission for its kinds.
+		if err != nil && (t.Of(k.Info().Family) != nil || !kerrors.IsForbidden(err)) {
+			return nil, err
+		}
 	}
 	return stored, nil
 }
@@ -96,25 +91,16 @@ func (c *Cluster) labelsOf(namespace string) map[string]string {
 const pageSize = 2000
 
 // list calls visit with every object of a kind. A kind whose CRD is missing has no objects.
-func list[T metav1.Object](ctx context.Context, kube client.Reader, kind string, empty client.ObjectList, visit func(T)) error {
-	for token := ""; ; {
-		page := empty.DeepCopyObject().(client.ObjectList)
-		err := kube.List(ctx, page, client.Limit(pageSize), client.Continue(token))
+func list[T metav1.Object](ctx context.Context, reader client.Reader, kind string, empty client.ObjectList, visit func(T)) error {
+	for o, err := range kube.List(ctx, reader, empty, pageSize) {
 		if apimeta.IsNoMatchError(err) {
 			return nil
-		}
-		if err == nil {
-			err = apimeta.EachListItem(page, func(o runtime.Object) error {
-				o.(T).SetManagedFields(nil)
-				visit(o.(T))
-				return nil
-			})
 		}
 		if err != nil {
 			return fmt.Errorf("cannot list %s: %w", kind, err)
 		}
-		if token = page.GetContinue(); token == "" {
-			return nil
-		}
+		o.SetManagedFields(nil)
+		visit(o.(T))
 	}
+	return nil
 }

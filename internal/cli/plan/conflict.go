@@ -3,95 +3,66 @@
 package plan
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
-	reservation "github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// claims are the values that only one resource can have in Kea.
-type claims struct {
+// A claim is a value that only one resource can have in Kea: a subnet's prefix, or a device or an address
+// in a subnet.
+type claim struct {
 	family   kea.Family
-	subnetID int64
-	// prefix is set for a KeaSubnet, and device for a reservation. Only byAddress sets address.
-	prefix  netip.Prefix
-	device  kea.Identifier
-	address netip.Addr
+	prefix   netip.Prefix
+	subnetID uint32
+	device   kea.Identifier
+	address  netip.Addr
 }
 
-// claimsOf returns the values that a reconciled resource has or asks for.
-func claimsOf(r lifecycle.Resource) (c claims) {
-	switch r := r.(type) {
-	case *v1alpha1.KeaSubnet:
-		c.prefix, c.subnetID = prefixOf(r), ptr.Deref(cmp.Or(r.Spec.ForProvider.SubnetID, r.Status.AtProvider.SubnetID), 0)
-	default:
-		c.family, c.subnetID = convert.FamilyOf(r), ptr.Deref(convert.StatusOf(r).SubnetID, 0)
-		c.device, _ = convert.DeviceOf(r)
-	}
-	return c
+// byAddress returns the claim to an address of a reservation.
+func byAddress(o lifecycle.Object, address netip.Addr) claim {
+	return claim{subnetID: o.SubnetID, address: address}
 }
 
-// addressesOf returns the addresses that a reconciled resource has or asks for.
-func addressesOf(r lifecycle.Resource) []netip.Addr {
-	if _, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
-		return nil
+// byObject returns the claim to an object of a kind.
+func byObject(k lifecycle.Kind, o lifecycle.Object) claim {
+	if o.IsSubnet() {
+		return claim{prefix: o.Subnet.Prefix}
 	}
-	if wanted := convert.SpecOf(r).Addresses(); len(wanted) > 0 {
-		return wanted
-	}
-	status := convert.StatusOf(r)
-	if leased, err := netip.ParseAddr(ptr.Deref(status.Lease, v1alpha1.Lease{}).IPAddress); err == nil && status.IPAddress == "" {
-		return []netip.Addr{leased}
-	}
-	return status.Addresses()
-}
-
-// byAddress returns the claims that identify an address of a reservation in Kea.
-func byAddress(c claims, address netip.Addr) claims {
-	return claims{subnetID: c.subnetID, address: address}
-}
-
-// byObject returns the claims that identify the object in Kea.
-func byObject(c claims) claims {
-	if c.prefix.IsValid() {
-		return claims{prefix: c.prefix}
-	}
-	return claims{family: c.family, subnetID: c.subnetID, device: c.device}
+	return claim{family: k.Info().Family, subnetID: o.SubnetID, device: o.Device}
 }
 
 // warnOfDuplicates warns each resource whose object an older resource also manages. This happens only
 // if the object has no ownership marker. others are resources that exist but are not planned.
-func warnOfDuplicates(config connection.Ref, items []*item, others []lifecycle.Resource) {
-	oldest := map[claims]lifecycle.Resource{}
-	add := func(r lifecycle.Resource, c claims) {
-		if first := oldest[byObject(c)]; first == nil || lifecycle.Older(r, first) {
-			oldest[byObject(c)] = r
+func (o Options) warnOfDuplicates(items []*item, others []lifecycle.Resource) {
+	oldest := map[claim]lifecycle.Resource{}
+	add := func(r lifecycle.Resource, c claim) {
+		if first := oldest[c]; first == nil || lifecycle.Older(r, first) {
+			oldest[c] = r
 		}
 	}
 	for _, r := range others {
-		if connection.RefOf(r) == config && !lifecycle.ObserveOnly(r) && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
-			add(r, claimsOf(r))
+		if connection.RefOf(r) == o.Config && !lifecycle.ObserveOnly(r) && !meta.WasDeleted(r) && r.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue {
+			k := o.Kinds.Of(r)
+			add(r, byObject(k, k.Describe(r)))
 		}
 	}
 	holding := slices.DeleteFunc(slices.Clone(items), func(it *item) bool {
 		return it.entry.Action != Unchanged || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource)
 	})
 	for _, it := range holding {
-		add(it.resource, it.claims)
+		add(it.resource, byObject(it.kind, it.object))
 	}
 	for _, it := range holding {
-		if first := oldest[byObject(it.claims)]; first != it.resource {
+		if first := oldest[byObject(it.kind, it.object)]; first != it.resource {
 			warnings := slices.DeleteFunc(it.entry.Warnings, func(w string) bool { return w == unmarkedAdoption })
 			warnings = append(warnings, printable(it.entry.Kind+" "+lifecycle.Name(first)+" also manages this object, "+
 				"which stays in Kea until both resources are deleted: keep only one of the resources"))
@@ -106,21 +77,21 @@ func linkConflicts(items []*item) {
 	if !slices.ContainsFunc(items, func(it *item) bool { return it.entry.Action == Blocked }) {
 		return
 	}
-	holders, subnets := map[claims]*item{}, []*item(nil)
+	holders, subnets := map[claim]*item{}, []*item(nil)
 	for _, it := range items {
 		if it.entry.Action == Blocked || it.reconciles == 0 || lifecycle.ObserveOnly(it.resource) {
 			continue
 		}
-		holders[byObject(it.claims)] = it
-		if it.claims.prefix.IsValid() {
+		holders[byObject(it.kind, it.object)] = it
+		if it.object.IsSubnet() {
 			subnets = append(subnets, it)
 		}
-		for _, a := range it.addresses {
-			holders[byAddress(it.claims, a)] = it
+		for _, a := range it.object.Addresses {
+			holders[byAddress(it.object, a)] = it
 		}
 	}
-	subnetWith := func(conflicts func(claims) bool) *item {
-		if i := slices.IndexFunc(subnets, func(s *item) bool { return conflicts(s.claims) }); i >= 0 {
+	subnetWith := func(conflicts func(lifecycle.Object) bool) *item {
+		if i := slices.IndexFunc(subnets, func(s *item) bool { return conflicts(s.object) }); i >= 0 {
 			return subnets[i]
 		}
 		return nil
@@ -131,17 +102,17 @@ func linkConflicts(items []*item) {
 		var contested netip.Addr
 		switch it.entry.Reason {
 		case string(v1alpha1.ReasonAddressConflict):
-			for _, a := range it.addresses {
-				if h := holders[byAddress(it.claims, a)]; h != nil {
+			for _, a := range it.object.Addresses {
+				if h := holders[byAddress(it.object, a)]; h != nil {
 					holder, contested = h, a
 				}
 			}
 		case string(v1alpha1.ReasonOwnedByAnother):
-			holder = holders[byObject(it.claims)]
+			holder = holders[byObject(it.kind, it.object)]
 		case string(v1alpha1.ReasonSubnetOverlaps):
-			holder = subnetWith(func(c claims) bool { return c.prefix.Overlaps(it.claims.prefix) })
+			holder = subnetWith(func(o lifecycle.Object) bool { return o.Matches(it.object) })
 		case string(v1alpha1.ReasonSubnetIDInUse):
-			holder = subnetWith(func(c claims) bool { return c.subnetID == it.claims.subnetID })
+			holder = subnetWith(func(o lifecycle.Object) bool { return o.SubnetID == it.object.SubnetID })
 		}
 		if holder == nil {
 			continue
@@ -150,7 +121,7 @@ func linkConflicts(items []*item) {
 		if holder.entry.Action == Create && it.entry.Reason == string(v1alpha1.ReasonAddressConflict) {
 			// The controller's message describes the other reservation as existing.
 			it.entry.Message = "another resource in this plan also asks for " + contested.String() +
-				reservation.InFamily(it.claims.family, ": choose another spec.forProvider.ipAddress")
+				": choose " + decide.NamesOf(it.kind.Info().Family).AnotherAddress
 		}
 		if holder.entry.Action == Create && !warned[holder] {
 			warned[holder] = true

@@ -12,10 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
-	subnetapply "github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 )
 
@@ -26,6 +24,7 @@ const unmarkedAdoption = "the resource adopts the object without a write, so del
 type reconciled struct {
 	// resource has the predicted status.
 	resource lifecycle.Resource
+	object   lifecycle.Object
 	// observed means that the status shows an object in Kea.
 	observed bool
 	write    dryrun.Write
@@ -35,15 +34,16 @@ type reconciled struct {
 
 // entry translates the result of a reconcile for the report.
 func (r reconciled) entry(ref Reference) Entry {
-	e := Entry{Reference: ref, Object: objectOf(r.resource)}
+	e := Entry{Reference: ref, Object: printable(r.object.String())}
 	_, invalid := errors.AsType[*lifecycle.SpecError](r.err)
+	_, blocked := errors.AsType[*servers.BlockedError](r.err) // The Ready condition shows the reason.
 	switch {
 	case errors.Is(r.err, lifecycle.ErrPaused):
 		e.Action, e.Reason = Skipped, string(xpv2.ReasonReconcilePaused)
 		e.Message = "the annotation crossplane.io/paused or an empty spec.managementPolicies pauses the resource"
 	case invalid:
 		e.Action, e.Reason, e.Message = Blocked, string(xpv2.ReasonReconcileError), printable(r.err.Error())
-	case r.err != nil && !isObstacle(r.err):
+	case r.err != nil && !blocked:
 		e.Action, e.Message = Unknown, printable(r.err.Error())
 	default:
 		r.addWrite(&e)
@@ -66,13 +66,6 @@ func (e *Entry) update(next Entry) {
 		}
 	}
 	*e = next
-}
-
-// isObstacle reports whether a write failed for a reason that the Ready condition shows.
-func isObstacle(err error) bool {
-	_, reservation := errors.AsType[*apply.BlockedError](err)
-	_, subnet := errors.AsType[*subnetapply.BlockedError](err)
-	return reservation || subnet
 }
 
 func (r reconciled) addWrite(e *Entry) {
@@ -140,16 +133,4 @@ func (r reconciled) addWarnings(e *Entry) {
 	if len(e.Servers) > 0 && slices.Contains(competing, lease.Reason) && !slices.ContainsFunc(e.Warnings, isPart) {
 		e.Warnings = append(e.Warnings, lease.Message)
 	}
-}
-
-// objectOf describes the object in Kea that a resource names.
-func objectOf(r lifecycle.Resource) string {
-	if s, isSubnet := r.(*v1alpha1.KeaSubnet); isSubnet {
-		return "subnet " + prefixOf(s).String()
-	}
-	p, device := convert.SpecOf(r), claimsOf(r).device.ExternalName()
-	if p.SubnetID != nil {
-		return fmt.Sprintf("%s in subnet-id %d", device, *p.SubnetID)
-	}
-	return printable(device + " in " + p.Subnet)
 }

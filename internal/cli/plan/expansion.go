@@ -18,20 +18,14 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
-
-// Composition contains the provider's flags for VitiStack's objects.
-type Composition struct {
-	StrictProvider, ManageSubnets bool
-	DefaultConfig                 connection.Ref
-}
 
 // An expansion applies the decisions of package expand to the stored resources, as the
 // NetworkNamespace and NetworkConfiguration controllers would.
@@ -57,7 +51,7 @@ func newExpansion(o Options, stack *VitiStack) *expansion {
 
 // put adds or replaces a resource.
 func (e *expansion) put(r lifecycle.Resource) *item {
-	it := newItem(r, nil)
+	it := e.newItem(r, nil)
 	e.items[manifest.KeyOf(r)] = it
 	return it
 }
@@ -100,7 +94,7 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 	e.remarks = append(e.remarks, entry)
 }
 
-func (e *expansion) expand(c Composition) error {
+func (e *expansion) expand(c composition.Policy) error {
 	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
 	e.expandNetworks(expand.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets})
 
@@ -230,8 +224,9 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.P
 	for _, removal := range p.Remove {
 		r := removal.DeepCopyObject().(expand.Child)
 		r.SetDeletionTimestamp(&metav1.Time{Time: e.now})
-		entry := e.put(r).entry
-		entry.Action, entry.Object, entry.Message = Delete, objectOf(r), "the NetworkConfiguration no longer needs this "+entry.Kind
+		it := e.put(r)
+		entry := it.entry
+		entry.Action, entry.Object, entry.Message = Delete, it.kind.Describe(r).String(), "the NetworkConfiguration no longer needs this "+entry.Kind
 		if removal.Indirect {
 			entry.Message += "; the deletion waits for confirmation if it exceeds --max-removal-percent"
 		}

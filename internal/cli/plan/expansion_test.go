@@ -7,10 +7,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 )
 
 // TestExpandSeveralNetworks plans a machine with two networks that Kea serves and a static network.
@@ -28,8 +30,8 @@ func TestExpandSeveralNetworks(t *testing.T) {
 		false: {"vm-020000000001 in 10.20.0.0/24", "vm-020000000002 in 10.30.0.0/24"},
 		true:  {"spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"},
 	} {
-		e := newExpansion(Options{Config: connection.DefaultRef, Cluster: &Cluster{}}, stack)
-		if err := e.expand(Composition{DefaultConfig: connection.DefaultRef, StrictProvider: strict}); err != nil {
+		e := newExpansion(Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: &Cluster{}}, stack)
+		if err := e.expand(composition.Policy{DefaultConfig: connection.DefaultRef, StrictProvider: strict}); err != nil {
 			t.Fatal(err)
 		}
 		var got []string

@@ -3,29 +3,25 @@
 package plan
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
-	"net/netip"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // An item is a resource to plan, in the form in which the API server would store it.
 type item struct {
+	kind     lifecycle.Kind
 	resource lifecycle.Resource
 	entry    *Entry
-	// claims describes the resource's object in Kea after its last reconcile.
-	claims claims
-	// addresses are the addresses that a reservation has or asks for.
-	addresses []netip.Addr
+	// object describes the resource's object in Kea after its last reconcile.
+	object lifecycle.Object
 	// refusal is the message of the stored Refused condition, which a reconcile overwrites.
 	refusal string
 	// reconciles counts how often the resource has been reconciled.
@@ -33,13 +29,13 @@ type item struct {
 	queued     bool
 }
 
-func newItem(r lifecycle.Resource, source *manifest.Source) *item {
+func (o Options) newItem(r lifecycle.Resource, source *manifest.Source) *item {
 	key := manifest.KeyOf(r)
 	ref := Reference{Kind: key.Kind, Namespace: key.Namespace, Name: key.Name, Source: source}
 	if c := metav1.GetControllerOfNoCopy(r); c != nil {
 		ref.Controller = printable(c.Kind + " " + c.Name)
 	}
-	return &item{resource: r, entry: &Entry{Reference: ref}, refusal: storedRefusal(r)}
+	return &item{kind: o.Kinds.Of(r), resource: r, entry: &Entry{Reference: ref}, refusal: storedRefusal(r)}
 }
 
 // asCreated fills in the metadata that the API server sets on a new resource.
@@ -50,27 +46,11 @@ func asCreated(r lifecycle.Resource, now time.Time) {
 
 // asApplied turns a manifest into the result of applying it to a stored resource. Like kubectl
 // apply, it keeps what the provider has added: the status, annotations and the address.
-func asApplied(r, stored lifecycle.Resource) {
-	var sameSpec bool
-	switch r := r.(type) {
-	case *v1alpha1.KeaReservation:
-		s := stored.(*v1alpha1.KeaReservation)
-		if r.Spec.ForProvider.IPAddress == "" {
-			r.Spec.ForProvider.IPAddress = s.Spec.ForProvider.IPAddress
-		}
-		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec) && managesSameLists(r, s)
-	case *v1alpha1.KeaReservation6:
-		s := stored.(*v1alpha1.KeaReservation6)
-		if r.Spec.ForProvider.IPAddresses == nil {
-			r.Spec.ForProvider.IPAddresses = s.Spec.ForProvider.IPAddresses
-		}
-		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec) && managesSameLists(r, s)
-	case *v1alpha1.KeaSubnet:
-		s := stored.(*v1alpha1.KeaSubnet)
-		r.Status, sameSpec = s.Status, equality.Semantic.DeepEqual(r.Spec, s.Spec)
-	}
+func asApplied(k lifecycle.Kind, r, stored lifecycle.Resource) {
+	k.KeepLateInitialized(r, stored)
+	lifecycle.ShareStatus(r, stored)
 	r.SetGeneration(stored.GetGeneration())
-	if !sameSpec {
+	if !sameSpec(r, stored) {
 		r.SetGeneration(stored.GetGeneration() + 1)
 	}
 	r.SetUID(stored.GetUID())
@@ -79,10 +59,12 @@ func asApplied(r, stored lifecycle.Resource) {
 	r.SetAnnotations(mergedAnnotations(r.GetAnnotations(), stored.GetAnnotations()))
 }
 
-// managesSameLists distinguishes an empty list of classes, which is managed, from no list. DeepEqual
-// ignores that difference.
-func managesSameLists(a, b lifecycle.Resource) bool {
-	return (convert.SpecOf(a).ClientClasses == nil) == (convert.SpecOf(b).ClientClasses == nil)
+// sameSpec compares the specs as JSON, as the API server does. An empty list of classes, which is
+// managed, then differs from no list.
+func sameSpec(a, b lifecycle.Resource) bool {
+	x, _ := json.Marshal(lifecycle.SpecOf(a)) // An API type can always be encoded.
+	y, _ := json.Marshal(lifecycle.SpecOf(b))
+	return bytes.Equal(x, y)
 }
 
 // mergedAnnotations returns the stored annotations with those of a manifest applied. An annotation

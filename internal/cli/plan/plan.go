@@ -14,13 +14,10 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -29,6 +26,7 @@ import (
 
 // Options contain what every plan needs.
 type Options struct {
+	Kinds lifecycle.Kinds
 	// Servers is the result of servers.ReadOnce. A plan modifies its mirror, so it serves one plan.
 	Servers *servers.Set
 	// Servers6 is the same for kea-dhcp6. It is nil if no such server was selected.
@@ -49,6 +47,13 @@ func (o Options) sets() []*servers.Set {
 	return []*servers.Set{o.Servers, o.Servers6}
 }
 
+// startDryRun makes the external clients apply their writes to the mirror instead of Kea.
+func (o Options) startDryRun() {
+	for _, set := range o.sets() {
+		set.DryRun = dryrun.New()
+	}
+}
+
 // serversOf returns the servers of a family, or nil if there are none.
 func (o Options) serversOf(family kea.Family) *servers.Set {
 	if family == kea.DHCPv6 {
@@ -59,7 +64,7 @@ func (o Options) serversOf(family kea.Family) *servers.Set {
 
 // Files plans the resources in manifests, and modifies them.
 func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, error) {
-	ctx = dryrun.With(ctx)
+	o.startDryRun()
 	var stored map[manifest.Key]lifecycle.Resource
 	if o.Cluster != nil {
 		stored = maps.Clone(o.Cluster.Stored)
@@ -69,12 +74,12 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	for i := range in.Objects {
 		r := in.Objects[i].Resource
 		if key := manifest.KeyOf(r); stored[key] != nil {
-			asApplied(r, stored[key])
+			asApplied(o.Kinds.Of(r), r, stored[key])
 			delete(stored, key)
 		} else {
 			asCreated(r, now)
 		}
-		items[i] = newItem(r, &in.Objects[i].Source)
+		items[i] = o.newItem(r, &in.Objects[i].Source)
 	}
 	report := o.newReport()
 	if len(in.OtherKinds) > 0 {
@@ -99,14 +104,14 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	if err := o.run(ctx, items, others, report); err != nil {
 		return nil, err
 	}
-	report.summarize()
+	report.summarize(o.Kinds)
 	return report, nil
 }
 
 // Resources plans the resources in the cluster, and those that the provider would create for
 // VitiStack's objects. If namespace is not empty, the report covers only that namespace.
-func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, namespace string) (*Report, error) {
-	ctx = dryrun.With(ctx)
+func Resources(ctx context.Context, o Options, stack *VitiStack, c composition.Policy, namespace string) (*Report, error) {
+	o.startDryRun()
 	e := newExpansion(o, stack)
 	if err := e.expand(c); err != nil {
 		return nil, err
@@ -123,7 +128,7 @@ func Resources(ctx context.Context, o Options, stack *VitiStack, c Composition, 
 	if namespace != "" && len(report.Entries) == 0 {
 		report.note("Namespace %q does not exist or has no resources to plan. Check --namespace.", namespace)
 	}
-	report.summarize()
+	report.summarize(o.Kinds)
 	return report, nil
 }
 
@@ -135,17 +140,17 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 			it.entry.Action, it.entry.Message = Skipped, printable(fmt.Sprintf("uses %s, but the plan is for %s", ref.Path(), o.Config.Path()))
 		case meta.WasDeleted(it.resource) && it.entry.Action != Delete:
 			it.entry.Action, it.entry.Message = Skipped, "the resource is being deleted, which the plan does not cover"
-		case o.serversOf(convert.FamilyOf(it.resource)) == nil && it.entry.Action == "":
+		case o.serversOf(it.kind.Info().Family) == nil && it.entry.Action == "":
 			o.reportNoDHCP6(it.entry)
 		}
 	}
-	newPlanner(o, o.Servers, keasubnet.Kind, keasubnet.TopicsOf).run(ctx, items, others)
-	newPlanner(o, o.Servers, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf).run(ctx, items, others)
-	newPlanner(o, o.Servers6, keareservation.Kind[*v1alpha1.KeaReservation6], keareservation.TopicsOf).run(ctx, items, others)
+	for _, k := range o.Kinds {
+		newPlanner(o, k).run(ctx, items, others)
+	}
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("cannot finish the plan: %w", err)
 	}
-	warnOfDuplicates(o.Config, items, others)
+	o.warnOfDuplicates(items, others)
 	linkConflicts(items)
 	for _, it := range items {
 		o.warnOfRefusal(it)
@@ -154,7 +159,7 @@ func (o Options) run(ctx context.Context, items []*item, others []lifecycle.Reso
 	return nil
 }
 
-// reportNoDHCP6 fills in the entry of a KeaReservation6 for which no servers were read.
+// reportNoDHCP6 fills in the entry of a resource for DHCPv6 for which no servers were read.
 func (o Options) reportNoDHCP6(e *Entry) {
 	if o.Cluster != nil && o.Cluster.isConfigStored {
 		e.Action, e.Reason = Blocked, string(xpv2.ReasonReconcileError)
@@ -165,10 +170,15 @@ func (o Options) reportNoDHCP6(e *Entry) {
 }
 
 // summarize sorts the entries by kind, keeping their order within a kind, and counts them.
-func (r *Report) summarize() {
-	kinds := []string{
-		vitistack.NetworkNamespaceKind, v1alpha1.KeaSubnetKind, vitistack.NetworkConfigurationKind,
-		v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind,
+// VitiStack's objects precede the resources that they are expanded into.
+func (r *Report) summarize(managed lifecycle.Kinds) {
+	var kinds []string
+	for _, k := range managed {
+		owner := vitistack.NetworkConfigurationKind
+		if k.Info().Object == lifecycle.Subnet {
+			owner = vitistack.NetworkNamespaceKind
+		}
+		kinds = append(kinds, owner, k.Info().Name)
 	}
 	slices.SortStableFunc(r.Entries, func(a, b *Entry) int { return cmp.Compare(slices.Index(kinds, a.Kind), slices.Index(kinds, b.Kind)) })
 	for _, e := range r.Entries {
@@ -186,17 +196,13 @@ func (o Options) newReport() *Report {
 	for _, set := range o.sets() {
 		r.addServers(set)
 	}
-	r.namesServers = map[string]bool{
-		v1alpha1.KeaSubnetKind:       len(o.Servers.All()) > 1,
-		v1alpha1.KeaReservationKind:  hasSeveralStores(o.Servers),
-		v1alpha1.KeaReservation6Kind: hasSeveralStores(o.Servers6),
+	r.namesServers = map[string]bool{}
+	for _, k := range o.Kinds {
+		// Servers that share a hosts-database receive one write of a reservation.
+		set := o.serversOf(k.Info().Family)
+		r.namesServers[k.Info().Name] = set != nil && len(set.All()) > 1 && (k.Info().Object != lifecycle.Reservation || !set.IsShared())
 	}
 	return r
-}
-
-// hasSeveralStores reports whether the servers can receive different writes of a reservation.
-func hasSeveralStores(set *servers.Set) bool {
-	return set != nil && len(set.All()) > 1 && !set.IsShared()
 }
 
 // addServers adds the servers of one family.

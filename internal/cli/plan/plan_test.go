@@ -22,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -42,7 +43,7 @@ func configOf(uid string, keas ...*keatest.Server) servers.Config {
 // The servers may belong to either family.
 func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server) *plan.Report {
 	t.Helper()
-	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
+	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: strings.NewReader(text), Namespace: "dhcp"})
 	if err != nil {
 		t.Fatalf("%#v", err)
 	}
@@ -50,7 +51,7 @@ func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server
 	if in == nil {
 		uid = ""
 	}
-	o := plan.Options{Config: connection.DefaultRef, Cluster: in, ManagementPolicies: true}
+	o := plan.Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: in, ManagementPolicies: true}
 	for family, set := range map[kea.Family]**servers.Set{kea.DHCPv4: &o.Servers, kea.DHCPv6: &o.Servers6} {
 		own := slices.DeleteFunc(slices.Clone(keas), func(k *keatest.Server) bool { return k.ClientConfig().Family != family })
 		if len(own) == 0 {

@@ -22,40 +22,34 @@ import (
 const maxReconciles = 16
 
 // A planner reconciles the resources of one kind until nothing changes any more.
-type planner[T lifecycle.Resource] struct {
+type planner struct {
 	Options
 
 	// set contains the servers of the kind. If it is nil, all items of the kind have an action.
 	set  *servers.Set
-	kind lifecycle.Kind[T]
-	// topics returns what a resource depends on in Kea.
-	topics func(T) []mirror.Topic
+	kind lifecycle.Kind
 
 	// rivals contains all known resources by their external key.
-	rivals map[mirror.Topic][]T
+	rivals map[mirror.Topic][]lifecycle.Resource
 	// claimants contains the resources that name an address, by the topic of the address. An
 	// allocation skips these addresses, even if their resources are planned later or not at all.
-	claimants map[mirror.Topic][]T
+	claimants map[mirror.Topic][]lifecycle.Resource
 	// dependents contains the reconciled items that a change of a topic may affect.
 	dependents map[mirror.Topic][]*item
 	grants     map[string]ownership.Grant
 	queue      []*item
 }
 
-func newPlanner[T lifecycle.Resource](o Options, set *servers.Set,
-	kind func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
-) *planner[T] {
-	p := &planner[T]{
-		Options: o, set: set, topics: topics,
-		rivals: map[mirror.Topic][]T{}, claimants: map[mirror.Topic][]T{},
+func newPlanner(o Options, k lifecycle.Kind) *planner {
+	return &planner{
+		Options: o, kind: k, set: o.serversOf(k.Info().Family),
+		rivals: map[mirror.Topic][]lifecycle.Resource{}, claimants: map[mirror.Topic][]lifecycle.Resource{},
 		dependents: map[mirror.Topic][]*item{}, grants: map[string]ownership.Grant{},
 	}
-	p.kind = kind(connection.NewSets(), p)
-	return p
 }
 
 // With implements lifecycle.Finder.
-func (p *planner[T]) With(topic mirror.Topic) []T {
+func (p *planner) With(topic mirror.Topic) []lifecycle.Resource {
 	if rivals, isKey := p.rivals[topic]; isKey {
 		return rivals
 	}
@@ -63,8 +57,8 @@ func (p *planner[T]) With(topic mirror.Topic) []T {
 }
 
 // run plans the items of the planner's kind that have no action yet. others are resources that
-// exist but are not planned. The context must carry a dry run.
-func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.Resource) {
+// exist but are not planned.
+func (p *planner) run(ctx context.Context, items []*item, others []lifecycle.Resource) {
 	for _, r := range others {
 		p.index(r)
 	}
@@ -80,7 +74,7 @@ func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.
 	p.drain(ctx)
 	// A resource that moves frees its address. An allocation frees none, so one retry is sufficient.
 	for _, it := range items {
-		if _, own := it.resource.(T); own && it.entry.Reason == string(v1alpha1.ReasonNoFreeAddress) {
+		if it.kind == p.kind && it.entry.Reason == string(v1alpha1.ReasonNoFreeAddress) {
 			p.enqueue(it)
 		}
 	}
@@ -88,7 +82,7 @@ func (p *planner[T]) run(ctx context.Context, items []*item, others []lifecycle.
 }
 
 // drain reconciles the queued items until the queue is empty.
-func (p *planner[T]) drain(ctx context.Context) {
+func (p *planner) drain(ctx context.Context) {
 	for len(p.queue) > 0 && ctx.Err() == nil {
 		it := p.queue[0]
 		p.queue, it.queued = p.queue[1:], false
@@ -97,9 +91,8 @@ func (p *planner[T]) drain(ctx context.Context) {
 }
 
 // index reports whether a resource has the planner's kind, and lets With find the resource if so.
-func (p *planner[T]) index(r lifecycle.Resource) bool {
-	mg, ok := r.(T)
-	if !ok {
+func (p *planner) index(mg lifecycle.Resource) bool {
+	if lifecycle.KindName(mg) != p.kind.Info().Name {
 		return false
 	}
 	key := p.kind.ExternalKey(mg)
@@ -107,7 +100,7 @@ func (p *planner[T]) index(r lifecycle.Resource) bool {
 	if subnet, err := p.kind.Subnet(mg); err != nil || p.grantOf(mg.GetNamespace()).Denies(subnet) {
 		return true // A resource cannot claim addresses in a subnet that it may not use.
 	}
-	for _, topic := range p.topics(mg) {
+	for _, topic := range p.kind.Topics(mg) {
 		if topic != key && !topic.IsSubnet() {
 			p.claimants[topic] = append(p.claimants[topic], mg)
 		}
@@ -117,8 +110,8 @@ func (p *planner[T]) index(r lifecycle.Resource) bool {
 
 // endClaim removes a resource from the claimants of an address that its write has reserved or freed.
 // The mirror now shows whether the address is in use, whereas the resource's status is outdated.
-func (p *planner[T]) endClaim(mg T, address mirror.Topic) {
-	isSelf := func(other T) bool {
+func (p *planner) endClaim(mg lifecycle.Resource, address mirror.Topic) {
+	isSelf := func(other lifecycle.Resource) bool {
 		return other.GetName() == mg.GetName() && other.GetNamespace() == mg.GetNamespace()
 	}
 	if p.claimants[address] = slices.DeleteFunc(p.claimants[address], isSelf); len(p.claimants[address]) == 0 {
@@ -126,7 +119,7 @@ func (p *planner[T]) endClaim(mg T, address mirror.Topic) {
 	}
 }
 
-func (p *planner[T]) enqueue(items ...*item) {
+func (p *planner) enqueue(items ...*item) {
 	for _, it := range items {
 		if !it.queued && it.reconciles < maxReconciles {
 			p.queue, it.queued = append(p.queue, it), true
@@ -135,31 +128,31 @@ func (p *planner[T]) enqueue(items ...*item) {
 }
 
 // wake enqueues the items that depend on a topic. They register again when they are reconciled.
-func (p *planner[T]) wake(topic mirror.Topic) {
+func (p *planner) wake(topic mirror.Topic) {
 	p.enqueue(p.dependents[topic]...)
 	delete(p.dependents, topic)
 }
 
-func (p *planner[T]) reconcile(ctx context.Context, it *item) {
-	run := dryrun.From(ctx)
+func (p *planner) reconcile(ctx context.Context, it *item) {
+	run := p.set.DryRun
 	run.Write = dryrun.Write{}
-	mg := it.resource.(T)
+	mg := it.resource
 	key := p.kind.ExternalKey(mg)
 	contested := len(p.rivals[key]) > 1
 	if !contested {
 		// Rivals read each other's status. Any other status is needed only while the resource is
 		// blocked, and keeping it would double the memory of a large plan.
-		mg = mg.DeepCopyObject().(T)
+		mg = mg.DeepCopyObject().(lifecycle.Resource)
 	}
-	outcome, err := p.kind.ReconcileOnce(ctx, mg, p.set, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
+	outcome, err := lifecycle.ReconcileOnce(ctx, p.kind, p, mg, p.set, p.grantOf(mg.GetNamespace()), p.ManagementPolicies)
 	if _, invalid := errors.AsType[*lifecycle.SpecError](err); invalid {
 		mg.SetConditions(xpv2.ReconcileError(err))
 	}
-	result := reconciled{resource: mg, observed: p.kind.CreationState(mg) == lifecycle.Created, write: run.Write, outcome: outcome, err: err}
+	result := reconciled{resource: mg, object: p.kind.Describe(mg), observed: p.kind.CreationState(mg) == lifecycle.Created, write: run.Write, outcome: outcome, err: err}
 	entry := result.entry(it.entry.Reference)
 	reasonChanged := entry.Reason != it.entry.Reason
 	it.entry.update(entry)
-	it.claims, it.addresses = claimsOf(mg), addressesOf(mg)
+	it.object = result.object
 	it.reconciles++
 
 	if contested && (len(run.Write.Servers) > 0 || lifecycle.Adopts(mg) && reasonChanged) {
@@ -174,7 +167,7 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 	switch {
 	case entry.Action == Blocked:
 		it.resource = mg
-		for _, topic := range p.topics(mg) {
+		for _, topic := range p.kind.Topics(mg) {
 			p.dependents[topic] = append(p.dependents[topic], it)
 		}
 		if reasonChanged && result.observed {
@@ -186,7 +179,7 @@ func (p *planner[T]) reconcile(ctx context.Context, it *item) {
 }
 
 // grantOf returns the rights of a namespace. Without a cluster, everything is allowed.
-func (p *planner[T]) grantOf(namespace string) ownership.Grant {
+func (p *planner) grantOf(namespace string) ownership.Grant {
 	if p.Cluster == nil {
 		// The servers were read before the cluster UID was known, so Mirror.Owners needs the UID to find
 		// the deleted resource that a manifest inherits from.
@@ -194,7 +187,7 @@ func (p *planner[T]) grantOf(namespace string) ownership.Grant {
 	}
 	grant, known := p.grants[namespace]
 	if !known {
-		grant = connection.GrantOf(p.Cluster.config.Access, p.Cluster.labelsOf(namespace), p.kind.Allows)
+		grant = connection.GrantOf(p.Cluster.config.Access, p.Cluster.labelsOf(namespace), p.kind.Info().Allows)
 		grant.FormerClusters = p.Cluster.config.FormerClusterUIDs
 		p.grants[namespace] = grant
 	}

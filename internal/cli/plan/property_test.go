@@ -15,12 +15,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
 	"github.com/vitistack/provider-kea/internal/cli/plan/plantest"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -90,15 +88,16 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 	report := planOf(t, string(scenario.Manifests(t)), &plan.Cluster{}, keas...)
 
 	ctx, cancel := context.WithCancel(t.Context())
-	sets := connection.NewSets()
+	sets := controller.Kinds.NewFamilies().DHCP4
 	defer func() { cancel(); sets.Wait() }()
 	set, _, err := sets.Open(ctx, connection.DefaultRef, configOf(cluster, keas...), "1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	synctest.Wait()
-	reconcileAll(t, sets, set, scenario.Resources, keasubnet.Kind, keasubnet.TopicsOf)
-	reconcileAll(t, sets, set, scenario.Resources, keareservation.Kind[*v1alpha1.KeaReservation], keareservation.TopicsOf)
+	for _, k := range controller.Kinds {
+		reconcileAll(t, k, set, scenario.Resources)
+	}
 
 	var errs []error
 	for i, c := range clients {
@@ -116,34 +115,32 @@ func followPlan(t *testing.T, seed uint64) *plan.Report {
 }
 
 // resources is a lifecycle.Finder that, like the provider's cache, follows changes of the resources.
-type resources[T lifecycle.Resource] struct {
-	all    []T
-	topics func(T) []mirror.Topic
+type resources struct {
+	kind lifecycle.Kind
+	all  []lifecycle.Resource
 }
 
-func (r *resources[T]) With(topic mirror.Topic) []T {
-	return slices.DeleteFunc(slices.Clone(r.all), func(mg T) bool { return !slices.Contains(r.topics(mg), topic) })
+func (r resources) With(topic mirror.Topic) []lifecycle.Resource {
+	return slices.DeleteFunc(slices.Clone(r.all), func(mg lifecycle.Resource) bool { return !slices.Contains(r.kind.Topics(mg), topic) })
 }
 
 // reconcileAll reconciles the resources of a kind in order, often enough for any chain of moves.
-func reconcileAll[T lifecycle.Resource](t *testing.T, sets *connection.Sets, set *servers.Set, all []lifecycle.Resource,
-	kindOf func(*connection.Sets, lifecycle.Finder[T]) lifecycle.Kind[T], topics func(T) []mirror.Topic,
-) {
-	var own []T
-	for _, r := range all {
-		if mg, ok := r.(T); ok {
+func reconcileAll(t *testing.T, kind lifecycle.Kind, set *servers.Set, all []lifecycle.Resource) {
+	var own []lifecycle.Resource
+	for _, mg := range all {
+		if lifecycle.KindName(mg) == kind.Info().Name {
 			mg.SetGeneration(1)
 			mg.SetCreationTimestamp(metav1.Now())
 			own = append(own, mg)
 		}
 	}
-	kind := kindOf(sets, &resources[T]{all: slices.Clone(own), topics: topics})
+	finder := resources{kind, slices.Clone(own)}
 	// Races between resources are decided in the order that the plan assumes.
 	rank := map[bool]int{true: 0, false: 1}
-	slices.SortStableFunc(own, func(a, b T) int { return rank[lifecycle.Adopts(a)] - rank[lifecycle.Adopts(b)] })
+	slices.SortStableFunc(own, func(a, b lifecycle.Resource) int { return rank[lifecycle.Adopts(a)] - rank[lifecycle.Adopts(b)] })
 	for range 5 {
 		for _, mg := range own {
-			_, _ = kind.ReconcileOnce(t.Context(), mg, set, ownership.Grant{}, true) // The status shows the result.
+			_, _ = lifecycle.ReconcileOnce(t.Context(), kind, finder, mg, set, ownership.Grant{}, true) // The status shows the result.
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -33,8 +32,8 @@ func (o Options) warnOfRefusal(it *item) {
 	if it.refusal != "" {
 		e.Warnings = append(e.Warnings, printable("this spec has already been refused: "+it.refusal))
 	}
-	family := convert.FamilyOf(it.resource)
-	for _, option := range optionsOf(it.resource) {
+	family := it.kind.Info().Family
+	for _, option := range it.object.Options {
 		if option.Name == "" || cmp.Or(option.Space, family.Space()) != family.Space() {
 			continue // Hook libraries and Kea itself define options in other spaces.
 		}
@@ -51,17 +50,4 @@ func (o Options) warnOfRefusal(it *item) {
 				"so Kea will probably refuse the write: correct the name, or define the option in Kea", option.Name))
 		}
 	}
-}
-
-// optionsOf returns the options in a spec, including those of pools.
-func optionsOf(r lifecycle.Resource) (out []v1alpha1.OptionData) {
-	s, isSubnet := r.(*v1alpha1.KeaSubnet)
-	if !isSubnet {
-		return convert.SpecOf(r).OptionData
-	}
-	out = slices.Clone(s.Spec.ForProvider.OptionData)
-	for _, p := range s.Spec.ForProvider.Pools {
-		out = append(out, p.OptionData...)
-	}
-	return out
 }

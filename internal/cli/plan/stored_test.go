@@ -14,8 +14,10 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
+	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -24,16 +26,16 @@ import (
 // clusterWith returns a cluster that stores one reservation with a Ready condition.
 func clusterWith(t *testing.T, text string, ready xpv2.Condition) *plan.Cluster {
 	t.Helper()
-	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: strings.NewReader(text), Namespace: "dhcp"})
+	in, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: strings.NewReader(text), Namespace: "dhcp"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := in.Objects[0].Resource
 	r.SetGeneration(1)
 	r.SetCreationTimestamp(metav1.NewTime(time.Now().Add(-time.Hour)))
-	var status convert.ReservationStatus
+	var status keareservation.Status
 	status.SubnetID = new(int64(1))
-	convert.SetStatus(r, status)
+	keareservation.Parse(r).SetStatus(status)
 	r.SetConditions(ready.WithObservedGeneration(1))
 	return &plan.Cluster{Stored: map[manifest.Key]lifecycle.Resource{manifest.KeyOf(r): r}}
 }
@@ -100,8 +102,8 @@ func TestEmptyNamespace(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer set.Close()
-	o := plan.Options{Servers: set, Config: connection.DefaultRef, Cluster: &plan.Cluster{}}
-	report, err := plan.Resources(t.Context(), o, &plan.VitiStack{}, plan.Composition{}, "typo")
+	o := plan.Options{Kinds: controller.Kinds, Servers: set, Config: connection.DefaultRef, Cluster: &plan.Cluster{}}
+	report, err := plan.Resources(t.Context(), o, &plan.VitiStack{}, composition.Policy{}, "typo")
 	if err != nil {
 		t.Fatal(err)
 	}

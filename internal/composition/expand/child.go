@@ -4,7 +4,7 @@ package expand
 
 import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -102,6 +102,5 @@ func HWAddressOf(r Child) kea.Identifier {
 
 // IdentifierOf returns the identifier under which Kea stores a child's reservation.
 func IdentifierOf(r Child) kea.Identifier {
-	id, _ := convert.DeviceOf(r) // The API server has validated the identifier.
-	return id
+	return keareservation.Parse(r).Device // The API server has validated the identifier.
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -72,7 +72,7 @@ func (s *Situation) FirstOther(at *Target, mac kea.Identifier) *OtherChild {
 // text returns the message for a device that c blocks. wanted reports whether c's owner still needs
 // the reservation.
 func (c *OtherChild) text(mac kea.Identifier, wanted bool) string {
-	kind := KindOf(convert.FamilyOf(c.Child))
+	kind := KindOf(keareservation.Parse(c.Child).Family)
 	switch {
 	case !wanted:
 		return fmt.Sprintf("%s is still used by %s %s of NetworkConfiguration %s: waiting for that %s to be deleted", mac, kind, lifecycle.Name(c), c.Owner.Name, kind)

@@ -42,7 +42,7 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 		return nil, fmt.Errorf("cannot add VitiStack's kinds to a scheme: %w", err)
 	}
 	vitistack.AddNetworkNamespaces(scheme, version)
-	c, err := cached.WithFastWatches(&vitistack.NetworkConfiguration{})(mgr.GetConfig(), cache.Options{
+	c, err := cache.New(mgr.GetConfig(), cache.Options{
 		Scheme:           scheme,
 		Mapper:           mgr.GetRESTMapper(),
 		HTTPClient:       mgr.GetHTTPClient(),

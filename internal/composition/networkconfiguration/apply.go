@@ -18,7 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
@@ -105,7 +105,7 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, family kea.Family, 
 	if len(expand.AddressesOf(mg).Pinned) > 0 {
 		return nil
 	}
-	address := r.children[family].expected(ctx, mg)
+	address := keareservation.ExpectedAddress(ctx, r.children[family].Controller, mg)
 	if !address.IsValid() {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (r *reconciler) addExpectedAddress(ctx context.Context, family kea.Family, 
 }
 
 func (r *reconciler) remove(ctx context.Context, observed expand.Child) error {
-	kind := expand.KindOf(convert.FamilyOf(observed))
+	kind := expand.KindOf(keareservation.Parse(observed).Family)
 	// The preconditions make the delete fail if the name now belongs to another object, or if this
 	// duplicate has acquired the address since it was read.
 	err := r.kube.Delete(ctx, observed, client.Preconditions{UID: new(observed.GetUID()), ResourceVersion: new(observed.GetResourceVersion())})

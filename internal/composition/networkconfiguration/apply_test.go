@@ -4,7 +4,6 @@ package networkconfiguration
 
 import (
 	"context"
-	"net/netip"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // TestRemoveAsRead checks that a duplicate KeaReservation is not deleted if it acquired the address
@@ -67,7 +66,7 @@ func TestCreateWaitsForCache(t *testing.T) {
 				},
 			}).Build()
 			r := &reconciler{kube: kube, children: map[kea.Family]*childKind{
-				kea.DHCPv6: {expected: func(context.Context, expand.Child) netip.Addr { return netip.Addr{} }},
+				kea.DHCPv6: {Controller: &lifecycle.Controller{}},
 			}}
 			u := &unstructured.Unstructured{}
 			u.SetGroupVersionKind(v1alpha1.KeaReservation6GroupVersionKind)

@@ -5,12 +5,10 @@ package networkconfiguration
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"time"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
-	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
@@ -22,28 +20,19 @@ import (
 // A childKind gives the reconciler access to either KeaReservations or KeaReservation6s. Its
 // functions read only caches.
 type childKind struct {
-	withMAC      func(kea.Identifier) []expand.Child
-	controlledBy func(*vitistack.NetworkConfiguration) []expand.Child
+	*lifecycle.Controller
+
+	withMAC func(kea.Identifier) []expand.Child
 	// count returns the number of resources that use a provider configuration.
 	count func(connection.Ref) int
-	// expected is Options.ExpectedAddress.
-	expected func(context.Context, expand.Child) netip.Addr
-
 	sets  *connection.Sets
 	guard *guard
 }
 
-func newChildKind[T expand.Child](all *lifecycle.Lister[T], withMAC func(kea.Identifier) []T, expected func(context.Context, T) netip.Addr, sets *connection.Sets, g *guard) *childKind {
-	return &childKind{
-		withMAC: func(mac kea.Identifier) []expand.Child { return expand.Children(withMAC(mac)) },
-		controlledBy: func(nc *vitistack.NetworkConfiguration) []expand.Child {
-			return expand.Children(all.ControlledBy(nc.Namespace, nc.UID))
-		},
-		count:    func(ref connection.Ref) int { return len(all.Of(ref)) },
-		expected: func(ctx context.Context, r expand.Child) netip.Addr { return expected(ctx, r.(T)) },
-		sets:     sets,
-		guard:    g,
-	}
+func (s *starter) newChildKind(c *lifecycle.Controller, withMAC func(kea.Identifier) []expand.Child) *childKind {
+	family := c.Kind.Info().Family
+	count := func(ref connection.Ref) int { return len(c.Lister.Of(ref)) }
+	return &childKind{Controller: c, withMAC: withMAC, count: count, sets: s.options.Families.Of(family), guard: s.guards[family]}
 }
 
 // servers returns the running servers of a provider configuration, or nil.
@@ -54,7 +43,7 @@ func (k *childKind) servers(ref connection.Ref) *servers.Set {
 
 // ipv6ByMAC indexes KeaReservation6s by the hardware address of their interface. The lister's index
 // of devices does not suffice, because it has some of them under a DUID.
-var ipv6ByMAC = cached.NewIndex("mac", func(r *v1alpha1.KeaReservation6) []string {
+var ipv6ByMAC = cached.NewIndex("mac", func(r expand.Child) []string {
 	return []string{expand.HWAddressOf(r).String()}
 })
 
@@ -67,18 +56,18 @@ func (s *starter) childKinds(ctx context.Context) (map[kea.Family]*childKind, er
 	ctx, done := context.WithTimeout(ctx, indexLimit)
 	defer done()
 	o := s.options
-	if err := o.Reservations.Fill(ctx); err != nil {
+	if err := o.Reservations.Lister.Fill(ctx); err != nil {
 		return nil, err
 	}
-	withMAC := func(mac kea.Identifier) []*v1alpha1.KeaReservation {
-		return o.Reservations.With(mirror.DeviceTopic(mac))
+	withMAC := func(mac kea.Identifier) []expand.Child {
+		return o.Reservations.Lister.With(mirror.DeviceTopic(mac))
 	}
-	out := map[kea.Family]*childKind{kea.DHCPv4: newChildKind(o.Reservations, withMAC, o.ExpectedAddress, o.Sets, s.guards[kea.DHCPv4])}
+	out := map[kea.Family]*childKind{kea.DHCPv4: s.newChildKind(o.Reservations, withMAC)}
 	if !s.hasIPv6() {
 		return out, nil
 	}
 
-	if err := o.IPv6.Reservations.Fill(ctx); err != nil {
+	if err := o.Reservations6.Lister.Fill(ctx); err != nil {
 		return nil, err
 	}
 	if s.ipv6ByMAC == nil {
@@ -88,7 +77,7 @@ func (s *starter) childKinds(ctx context.Context) (map[kea.Family]*childKind, er
 		}
 	}
 	store := s.ipv6ByMAC
-	withMAC6 := func(mac kea.Identifier) []*v1alpha1.KeaReservation6 { return ipv6ByMAC.Find(store, mac.String()) }
-	out[kea.DHCPv6] = newChildKind(o.IPv6.Reservations, withMAC6, o.IPv6.ExpectedAddress, o.IPv6.Sets, s.guards[kea.DHCPv6])
+	withMAC6 := func(mac kea.Identifier) []expand.Child { return ipv6ByMAC.Find(store, mac.String()) }
+	out[kea.DHCPv6] = s.newChildKind(o.Reservations6, withMAC6)
 	return out, nil
 }

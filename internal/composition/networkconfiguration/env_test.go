@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/netip"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
@@ -31,10 +30,10 @@ import (
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -107,18 +106,9 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o.Reservations = lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation{}, func(r *v1alpha1.KeaReservation) []mirror.Topic {
-		device, _ := kea.ParseHWAddress(r.Spec.ForProvider.HWAddress) // The API server refuses what cannot be read.
-		return []mirror.Topic{mirror.DeviceTopic(device)}
-	})
-	o.ExpectedAddress = func(context.Context, *v1alpha1.KeaReservation) netip.Addr { return netip.Addr{} }
-	o.KeepIf = func(_, _ func(*v1alpha1.KeaReservation) bool) {}
-	o.Sets = connection.NewFamilies().DHCP4
-	o.IPv6 = IPv6Options{
-		Sets:         connection.NewFamilies().DHCP6,
-		Reservations: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaReservation6{}, func(*v1alpha1.KeaReservation6) []mirror.Topic { return nil }),
-		KeepIf:       func(_, _ func(*v1alpha1.KeaReservation6) bool) {},
-	}
+	o.Families = connection.NewFamilies()
+	o.Reservations = &lifecycle.Controller{Kind: keareservation.V4, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V4)}
+	o.Reservations6 = &lifecycle.Controller{Kind: keareservation.V6, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V6)}
 	if err := Setup(mgr, g, o); err != nil {
 		tb.Fatal(err)
 	}

@@ -5,33 +5,24 @@ package networkconfiguration
 import (
 	"context"
 	"errors"
-	"net/netip"
 	"slices"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// IPv6Options are the DHCPv6 counterparts of the fields of Options with the same names.
-type IPv6Options struct {
-	Sets            *connection.Sets
-	Reservations    *lifecycle.Lister[*v1alpha1.KeaReservation6]
-	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation6) netip.Addr
-	KeepIf          func(remade, listed func(*v1alpha1.KeaReservation6) bool)
-}
-
 // toDelete6 is needed to delete KeaReservation6s.
 var toDelete6 = gate.Need{
-	CRDs:        []gate.CRD{gate.KeaReservation6s},
+	CRDs:        []gate.CRD{keareservation.V6.Info().CRD},
 	Permissions: []gate.Permission{gate.May("delete", v1alpha1.KeaReservation6GroupResource)},
 }
 
 // ipv6CRD returns the requirement for creating KeaReservation6s.
 func ipv6CRD() gate.CRD {
-	crd := gate.KeaReservation6s
+	crd := keareservation.V6.Info().CRD
 	crd.Created = true
 	return crd
 }
@@ -63,10 +54,10 @@ func (s *starter) setupIPv6() {
 			(*handle)(ref, c)
 		}
 	}
-	s.options.IPv6.Sets.Listen(forward)
+	s.options.Families.DHCP6.Listen(forward)
 	// A DHCPv4 lease may reveal a machine's DUID.
-	s.options.Sets.Listen(func(ref connection.Ref, c mirror.Changes) {
-		if _, ok := s.options.IPv6.Sets.Running(ref); ok {
+	s.options.Families.DHCP4.Listen(func(ref connection.Ref, c mirror.Changes) {
+		if _, ok := s.options.Families.DHCP6.Running(ref); ok {
 			forward(ref, c)
 		}
 	})

@@ -14,7 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -27,6 +27,45 @@ const (
 	// does not happen while a conversion webhook is down.
 	cacheLimit = time.Second
 )
+
+// A runningController answers the questions of lifecycle.Composer.
+type runningController struct {
+	ctx        context.Context
+	reconciler *reconciler
+	// knowsMachines reports whether the cache contains all NetworkConfigurations.
+	knowsMachines func() bool
+}
+
+// informed returns the controller if it knows all NetworkConfigurations. Otherwise, starting reports
+// whether it is about to know them.
+func (s *starter) informed() (_ *runningController, starting bool) {
+	c := s.running.Load()
+	if c != nil && c.knowsMachines() {
+		return c, false
+	}
+	return nil, c != nil || s.gate.Meets(s.need)
+}
+
+// Recreates implements lifecycle.Composer. While the controller starts, it assumes that every resource of a
+// machine is recreated.
+func (s *starter) Recreates(deleted lifecycle.Resource) bool {
+	c, starting := s.informed()
+	if c == nil {
+		_, ofMachine := expand.ControllerOf(deleted)
+		return starting && ofMachine
+	}
+	return c.reconciler.remakes(c.ctx, deleted)
+}
+
+// Lists implements lifecycle.Composer. While the controller starts, it assumes that every machine exists.
+func (s *starter) Lists(deleted lifecycle.Resource) bool {
+	c, starting := s.informed()
+	if c == nil {
+		return starting
+	}
+	exists := func(nc *vitistack.NetworkConfiguration) bool { return !meta.WasDeleted(nc) }
+	return slices.ContainsFunc(c.reconciler.machines.withMAC(expand.HWAddressOf(deleted)), exists)
+}
 
 // remakes reports whether the controller is about to recreate a KeaReservation that is being
 // deleted, for the same device and target. This applies when a user deleted it, or when the garbage
@@ -46,7 +85,7 @@ func (r *reconciler) remakes(ctx context.Context, gone expand.Child) bool {
 		}
 		situations, err := r.situationsOf(ctx, nc, newNetworksOf(r.vitistack))
 		recreates := func(s *expand.Situation) bool {
-			return s.Family() == convert.FamilyOf(gone) && r.policy.Recreates(s, mac, gone)
+			return s.Family() == keareservation.Parse(gone).Family && r.policy.Recreates(s, mac, gone)
 		}
 		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, recreates))
 	}

@@ -6,10 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"golang.org/x/sync/errgroup"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -78,23 +76,8 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	g.Go(func() error { return c.Start(ctx) })
 	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
 	g.Go(func() error { return s.awaitIPv6Change(ctx, hasIPv6) })
-	remakes := func(gone expand.Child) bool {
-		if !machinesKnown.HasSynced() {
-			_, ofMachine := expand.ControllerOf(gone)
-			return ofMachine
-		}
-		return r.remakes(ctx, gone)
-	}
-	listed := func(gone expand.Child) bool {
-		exists := func(nc *vitistack.NetworkConfiguration) bool { return !meta.WasDeleted(nc) }
-		return !machinesKnown.HasSynced() || slices.ContainsFunc(r.machines.withMAC(expand.HWAddressOf(gone)), exists)
-	}
-	s.options.KeepIf(forKind[*v1alpha1.KeaReservation](remakes), forKind[*v1alpha1.KeaReservation](listed))
-	defer s.options.KeepIf(nil, nil)
-	if hasIPv6 {
-		s.options.IPv6.KeepIf(forKind[*v1alpha1.KeaReservation6](remakes), forKind[*v1alpha1.KeaReservation6](listed))
-		defer s.options.IPv6.KeepIf(nil, nil)
-	}
+	s.running.Store(&runningController{ctx, r, machinesKnown.HasSynced})
+	defer s.running.Store(nil)
 	if err := g.Wait(); err != nil && !errors.Is(err, errIPv6Changed) {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
@@ -198,9 +181,4 @@ func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (cont
 		}
 	}
 	return c, nil
-}
-
-// forKind adapts a test of any child to one kind.
-func forKind[T expand.Child](test func(expand.Child) bool) func(T) bool {
-	return func(r T) bool { return test(r) }
 }

@@ -3,9 +3,7 @@
 package networkconfiguration
 
 import (
-	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -21,6 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -43,23 +42,12 @@ type Options struct {
 	// without spec.ipAllocation. Otherwise both default to Kea.
 	StrictProvider bool
 
-	// Sets provides the Kea servers of each provider configuration and their known reservations.
-	Sets *connection.Sets
+	// Families provides the Kea servers of each provider configuration and their known reservations.
+	Families connection.Families
 
-	// Reservations lists KeaReservations from the cache.
-	Reservations *lifecycle.Lister[*v1alpha1.KeaReservation]
-
-	// ExpectedAddress returns the address that a new KeaReservation will most likely get, or the
-	// zero Addr if that is unknown. It must read only caches.
-	ExpectedAddress func(context.Context, *v1alpha1.KeaReservation) netip.Addr
-
-	// KeepIf registers two functions that report whether a KeaReservation that is being deleted will
-	// be recreated, and whether a NetworkConfiguration still lists its device. The controller calls
-	// KeepIf when it starts, and again with nil when it stops.
-	KeepIf func(remade, listed func(*v1alpha1.KeaReservation) bool)
-
-	// IPv6 provides the KeaReservation6s.
-	IPv6 IPv6Options
+	// Reservations and Reservations6 are the controllers of KeaReservations and KeaReservation6s. Setup
+	// becomes their Composer.
+	Reservations, Reservations6 *lifecycle.Controller
 
 	// Shard limits the controller to NetworkConfigurations whose provider configuration is in the
 	// shard.
@@ -99,11 +87,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	}
 	if o.markedBy == nil {
 		o.markedBy = func(at *expand.Target, device kea.Identifier) string {
-			sets := o.Sets
-			if at.Family == kea.DHCPv6 {
-				sets = o.IPv6.Sets
-			}
-			set, _ := sets.Running(at.Config)
+			set, _ := o.Families.Of(at.Family).Running(at.Config)
 			return expand.MarkedBy(set, at, device)
 		}
 	}
@@ -120,12 +104,14 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		events:  network.NewRecorder(vitistack.NetworkConfigurationKind, recorder, o.Logger),
 	}
 	// With Crossplane's activation policies, the KeaReservation CRD may also be installed later.
-	ours := gate.KeaReservations
+	ours := keareservation.V4.Info().CRD
 	ours.Created = true
 	// Also wait for everything that the KeaReservation controller needs. New KeaReservations carry
 	// a finalizer that only that controller removes.
 	uses := gate.ToConnect(gate.ProviderConfigs, gate.ClusterProviderConfigs)
-	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}, Run: s.run})
+	s.need = gate.Need{CRDs: slices.Concat(vitistackCRDs(), []gate.CRD{ours}, uses.CRDs), Permissions: slices.Concat(toServe, uses.Permissions)}
+	g.AddWhileServed(gate.Part{Name: "NetworkConfigurations", Need: s.need, Run: s.run})
+	o.Reservations.Composer, o.Reservations6.Composer = s, s
 	// The controller can run without toRelease and toDelete, but then leaves finalizers and
 	// KeaReservations behind. Report all missing permissions together, even while the
 	// KeaReservation CRD is missing.
@@ -165,6 +151,9 @@ type starter struct {
 	log     logging.Logger
 	events  *network.Recorder
 	gate    *gate.Gate
+	need    gate.Need
+	// running is nil while the controller does not run.
+	running atomic.Pointer[runningController]
 	// guards has a guard per family, so that IPv6 removals do not use up the budget of IPv4.
 	guards map[kea.Family]*guard
 
@@ -175,4 +164,13 @@ type starter struct {
 	ipv6ByMAC toolscache.Indexer
 	// onKeaChange is the running controller's handler for changes in Kea, or nil.
 	onKeaChange atomic.Pointer[func(connection.Ref, mirror.Changes)]
+}
+
+// Needs returns the requirements of the controller beyond those of the KeaReservation controller.
+func Needs() []gate.Need {
+	return []gate.Need{
+		{CRDs: vitistackCRDs(), Permissions: slices.Concat(toServe, toRelease)},
+		{Permissions: toDelete},
+		toDelete6,
+	}
 }

@@ -79,7 +79,7 @@ func (c caches) ReservationsWith(mac kea.Identifier) []expand.Child {
 }
 
 func (c caches) ControlledBy(nc *vitistack.NetworkConfiguration) []expand.Child {
-	return c.r.children[c.family].controlledBy(nc)
+	return c.r.children[c.family].Lister.ControlledBy(nc.Namespace, nc.UID)
 }
 
 func (c caches) MarkedBy(at *expand.Target, device kea.Identifier) string {

@@ -19,7 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
@@ -422,7 +422,7 @@ func conditionText(r expand.Child, mac kea.Identifier, c xpv2.Condition) string 
 	case c.Message != "":
 		return fmt.Sprintf("%s: %s", mac, c.Message)
 	case c.Reason != "" && c.Reason != xpv2.ReasonCreating:
-		return fmt.Sprintf("%s: %s %s is not ready: %s", mac, expand.KindOf(convert.FamilyOf(r)), r.GetName(), c.Reason)
+		return fmt.Sprintf("%s: %s %s is not ready: %s", mac, expand.KindOf(keareservation.Parse(r).Family), r.GetName(), c.Reason)
 	}
 	return beingMade(mac)
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -54,7 +55,7 @@ type reconciler struct {
 	networks  toolscache.Store
 	// kube reads from the manager's cache, and writes.
 	kube    client.Client
-	subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
+	subnets *lifecycle.Lister
 
 	policy expand.SubnetPolicy
 	unread *unread
@@ -101,7 +102,7 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	}
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
-	all := r.subnets.All()
+	all := convert.Each(r.subnets.All(), func(s lifecycle.Resource) *v1alpha1.KeaSubnet { return s.(*v1alpha1.KeaSubnet) })
 	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
 	case p.Existing != nil:
 		return nil, r.update(ctx, nn, p.Existing, *at)

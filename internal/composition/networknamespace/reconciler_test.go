@@ -22,11 +22,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -102,7 +102,7 @@ func newLagging(t *testing.T) (*reconciler, *lagging) {
 		Servers: []servers.ServerConfig{{Name: "kea1", Kea: keatest.NewOffline(t, keatest.Options{}).ClientConfig()}},
 	}, "1")
 	t.Cleanup(func() { sets.Close(connection.DefaultRef); sets.Wait() })
-	subnets := lifecycle.NewLister(informers, &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil })
+	subnets := lifecycle.NewLister(informers, keasubnet.V4)
 	cache, errCache := cached.AddIndexers(t.Context(), informers, &v1alpha1.KeaSubnet{})
 	if err := errors.Join(errOpen, errCache, subnets.Fill(t.Context())); err != nil {
 		t.Fatal(err)

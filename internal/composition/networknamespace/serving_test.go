@@ -28,11 +28,11 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -90,7 +90,7 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 	}
 	err = Setup(mgr, g, Options{
 		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets,
-		Subnets: lifecycle.NewLister(mgr.GetCache(), &v1alpha1.KeaSubnet{}, func(*v1alpha1.KeaSubnet) []mirror.Topic { return nil }),
+		Subnets: lifecycle.NewLister(mgr.GetCache(), keasubnet.V4),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -49,7 +50,7 @@ type Options struct {
 	Sets *connection.Sets
 
 	// Subnets are all KeaSubnets.
-	Subnets *lifecycle.Lister[*v1alpha1.KeaSubnet]
+	Subnets *lifecycle.Lister
 
 	// RateLimiter of the controller's queue; nil is controller-runtime's default.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
@@ -63,7 +64,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		return err
 	}
 	s := &starter{Options: o, mgr: mgr, unread: newUnread(o.Sets), events: network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger)}
-	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), gate.KeaSubnets
+	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), keasubnet.V4.Info().CRD
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.
 	subnets.Created = true
 	g.AddWhileServed(gate.Part{

@@ -61,7 +61,7 @@ func TestAdoptsFirst(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
-			desired, err := (&shared[*v1alpha1.KeaReservation]{all: cacheOf(t, mg, tc.rival), sets: connection.NewSets()}).desiredWithPrecedence(mg, lifecycle.Scope{})
+			desired, err := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
 			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Spare, tc.spare) {
 				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Spare is %q, %v", tc.reason, desired.Adopt, desired.Spare, err)
 			}
@@ -79,7 +79,7 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	}
 	rival.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "mine"}
 	ctx, cancel := context.WithCancel(t.Context())
-	sets := connection.NewSets()
+	sets := lifecycle.Kinds{V4}.NewFamilies().DHCP4
 	k := keatest.NewOffline(t, keatest.Options{})
 	open := func(ref connection.Ref, err error) {
 		cfg := servers.Config{Interval: time.Hour, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig(), Err: err}}}
@@ -91,7 +91,7 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	open(connection.RefOf(rival), errors.New("no Secret"))
 	set, _ := sets.Running(connection.RefOf(rival))
 	set.AwaitTried(ctx)
-	desired, err := (&shared[*v1alpha1.KeaReservation]{all: cacheOf(t, mg, rival), sets: sets}).desiredWithPrecedence(mg, lifecycle.Scope{})
+	desired, err := environmentOf(sets, cacheOf(t, mg, rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
 	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Spare, want) {
 		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Spare is %q, %v, want it to take over, and %q spared", desired.Adopt, desired.Spare, err, want)
 	}

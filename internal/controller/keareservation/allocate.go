@@ -6,21 +6,25 @@ import (
 	"net/netip"
 	"slices"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/servers/allocation"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // namedByAnother returns reservation.Allocation.Named for a KeaReservation. It considers the resources
 // that use the same Kea servers. The spec of a resource counts only if the resource may use the
 // subnet; otherwise a tenant could exhaust the pools of another tenant.
-func (s *shared[T]) namedByAnother(mg T, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
+func (s environment) namedByAnother(mg *Reservation, scope lifecycle.Scope) func(netip.Prefix, netip.Addr) bool {
 	return func(subnet netip.Prefix, address netip.Addr) bool {
-		return slices.ContainsFunc(s.all.With(mirror.AddressTopic(address)), func(other T) bool {
-			names := convert.StatusOf(other).IPAddress == address.String() || convert.SpecOf(other).IPAddress == address.String() && scope.MayUse(other, subnet)
-			return names && lifecycle.Name(other) != lifecycle.Name(mg) && slices.Contains(s.sets.Sharing(connection.RefOf(mg)), connection.RefOf(other))
+		return slices.ContainsFunc(s.with(mirror.AddressTopic(address)), func(other *Reservation) bool {
+			names := slices.Contains(other.Status.Addresses, address) || slices.Contains(other.Addresses, address) && scope.MayUse(other.Resource, subnet)
+			return names && lifecycle.Name(other) != lifecycle.Name(mg) && slices.Contains(s.Sets.Sharing(connection.RefOf(mg.Resource)), connection.RefOf(other.Resource))
 		})
 	}
 }
@@ -28,15 +32,15 @@ func (s *shared[T]) namedByAnother(mg T, scope lifecycle.Scope) func(netip.Prefi
 // publishedByAnother returns reservation.Desired.PublishedBy for a resource. It considers the resources
 // that use the same Kea servers and may use the subnet. The ownership rules apply to resources of the
 // same device instead.
-func (s *shared[T]) publishedByAnother(mg T, scope lifecycle.Scope) func(kea.Subnet, netip.Addr) string {
+func (s environment) publishedByAnother(mg *Reservation, scope lifecycle.Scope) func(kea.Subnet, netip.Addr) string {
 	return func(subnet kea.Subnet, address netip.Addr) string {
 		var names []string
 		topic := mirror.AddressTopic(address)
-		for _, other := range s.all.With(topic) {
-			p := convert.StatusOf(other)
+		for _, other := range s.with(topic) {
+			p := &other.Status
 			inSubnet := p.Subnet == subnet.Prefix.String() || convert.SubnetID(p.SubnetID) == subnet.ID
 			if inSubnet && externalKeyOf(other) != externalKeyOf(mg) && slices.Contains(publishedBy(other), topic) &&
-				slices.Contains(s.sets.Sharing(connection.RefOf(mg)), connection.RefOf(other)) && scope.MayUse(other, subnet.Prefix) {
+				slices.Contains(s.Sets.Sharing(connection.RefOf(mg.Resource)), connection.RefOf(other.Resource)) && scope.MayUse(other.Resource, subnet.Prefix) {
 				names = append(names, lifecycle.Name(other))
 			}
 		}
@@ -49,7 +53,7 @@ func (s *shared[T]) publishedByAnother(mg T, scope lifecycle.Scope) func(kea.Sub
 
 // publishedBy returns the topics of the addresses in the status of a resource, unless the resource
 // only observes the reservation or has not adopted it.
-func publishedBy(mg lifecycle.Resource) []mirror.Topic {
+func publishedBy(mg *Reservation) []mirror.Topic {
 	var out []mirror.Topic
 	if last := lastObservedOf(mg); last != nil {
 		for _, a := range last.Addresses() {
@@ -57,4 +61,22 @@ func publishedBy(mg lifecycle.Resource) []mirror.Topic {
 		}
 	}
 	return out
+}
+
+// shortageStatus returns status.atProvider.problems.addressShortage, which is nil without a shortage.
+func shortageStatus(u allocation.Usage) *v1alpha1.AddressShortage {
+	if u.Total == 0 {
+		return nil
+	}
+	return &v1alpha1.AddressShortage{Reserved: int64(u.Reserved), Leased: int64(u.Leased)} //nolint:gosec // An IPv4 subnet has at most 2^32 addresses.
+}
+
+// lastShortage returns the shortage that the status reports for the current spec, or the zero value.
+func lastShortage(mg *Reservation) allocation.Usage {
+	s := mg.Status.AddressShortage
+	if s == nil || mg.GetCondition(xpv2.TypeReady).ObservedGeneration != mg.GetGeneration() {
+		return allocation.Usage{}
+	}
+	reserved, leased := uint64(s.Reserved), uint64(s.Leased) //nolint:gosec // The counts come from shortageStatus.
+	return allocation.Usage{Total: reserved + leased, Reserved: reserved, Leased: leased}
 }

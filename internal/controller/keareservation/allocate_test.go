@@ -34,9 +34,9 @@ func TestPublishedByAnother(t *testing.T) {
 			other.Name, other.Spec.ForProvider.HWAddress = "other", "02:00:00:00:00:99"
 			other.Status.AtProvider.Subnet, other.Status.AtProvider.IPAddress = subnet.Prefix.String(), ip50.String()
 			tc.change(other)
-			s := &shared[*resource]{all: cacheOf(t, mg, other), sets: connection.NewSets()}
+			s := environmentOf(connection.NewSets(), cacheOf(t, mg, other))
 			scope := lifecycle.Scope{MayUse: func(lifecycle.Resource, netip.Prefix) bool { return !tc.denied }}
-			if got := s.publishedByAnother(mg, scope)(subnet, ip50); (got != "") != tc.want {
+			if got := s.publishedByAnother(Parse(mg), scope)(subnet, ip50); (got != "") != tc.want {
 				t.Errorf("publishedByAnother(...) = %q, want a resource: %t", got, tc.want)
 			}
 		})

@@ -28,10 +28,10 @@ func TestDesiredClasses(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			desired, err := desiredOf(wanted(func(mg *v1alpha1.KeaReservation) {
+			desired, err := desiredOf(Parse(wanted(func(mg *v1alpha1.KeaReservation) {
 				mg.Spec.ForProvider.ClientClasses = tc.spec
 				mg.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", ClientClasses: tc.spec}}
-			}))
+			})))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -54,7 +54,7 @@ func TestDesiredOf(t *testing.T) {
 			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
 		}, {Name: "root-path", Data: "10.0.0.5:/srv,ro"}}
 	})
-	desired, err := desiredOf(mg)
+	desired, err := desiredOf(Parse(mg))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,7 @@ func TestTopicsOfReservation6(t *testing.T) {
 	mg := reservation6("2001:DB8::0A", "2001:db8::b")
 	mg.Status.AtProvider.IPAddresses = []string{"2001:db8::a", "2001:db8::c"}
 	want := []mirror.Topic{"id/hw-address/" + apiMAC, "ip/2001:db8::a", "ip/2001:db8::b", "ip/2001:db8::c", "subnet/2001:db8::/64"}
-	if got := TopicsOf(mg); !slices.Equal(got, want) {
+	if got := V6.Topics(mg); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -51,7 +51,7 @@ func TestTopicsOfReservation6(t *testing.T) {
 func TestPinAllAddresses(t *testing.T) {
 	for inKea, want := range map[int]int{1: 1, maxAddresses: maxAddresses, maxAddresses + 1: 0} {
 		mg := reservation6()
-		if pin(mg, reserved6(inKea)); len(mg.Spec.ForProvider.IPAddresses) != want {
+		if pin(Parse(mg), reserved6(inKea)); len(mg.Spec.ForProvider.IPAddresses) != want {
 			t.Errorf("with %d addresses in Kea, the spec has %v, want %d addresses", inKea, mg.Spec.ForProvider.IPAddresses, want)
 		}
 	}
@@ -60,12 +60,12 @@ func TestPinAllAddresses(t *testing.T) {
 // TestPrefixesOutlastMissingSubnet checks that the status keeps the only record of a delegated prefix.
 func TestPrefixesOutlastMissingSubnet(t *testing.T) {
 	mg := reservation6("2001:db8::1")
-	setStatus(mg, reserved6(1), time.Now(), afterWrite)
+	setStatus(Parse(mg), reserved6(1), time.Now(), afterWrite)
 	var missing apply.Observation
 	missing.State = decide.SubnetNotFound
-	setStatus(mg, missing, time.Now(), beforeWrite)
-	setStatus(mg, missing, time.Now(), beforeWrite)
-	if last := lastObservedOf(mg); last == nil || len(last.DelegatedPrefixes()) != 1 {
+	setStatus(Parse(mg), missing, time.Now(), beforeWrite)
+	setStatus(Parse(mg), missing, time.Now(), beforeWrite)
+	if last := lastObservedOf(Parse(mg)); last == nil || len(last.DelegatedPrefixes()) != 1 {
 		t.Errorf("the status is %+v, want the delegated prefix", mg.Status.AtProvider)
 	}
 }

@@ -9,38 +9,43 @@ import (
 	"slices"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// connector creates the external client of a resource.
-type connector[T Resource] struct {
-	*shared[T]
+// An environment is the lifecycle.Env of one of the two kinds.
+type environment struct {
+	lifecycle.Env
 
-	openScope lifecycle.ScopeOpener
-	recorder  event.Recorder
+	kind *kind
 }
 
-// Connect returns a client for the Kea servers of the resource's ProviderConfig.
-func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
+// with returns the resources that depend on a topic.
+func (s environment) with(topic mirror.Topic) []*Reservation {
+	return convert.Each(s.All.With(topic), Parse)
+}
+
+// Connect implements lifecycle.Kind.
+func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (lifecycle.ExternalClient, error) {
+	c, mg := environment{env, k}, Parse(r)
 	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated && !c.inherits(mg) {
-		return lifecycle.NothingToDelete[T](), nil
+		return lifecycle.NothingToDelete(), nil
 	}
-	scope, err := c.openScope(ctx, mg)
+	scope, err := c.OpenScope(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	if hasExpectedAddress(mg) {
-		convert.SetSpecAddresses(mg, nil) // The lease may have changed. Observe fills in the address again.
+		mg.SetAddresses(nil) // The lease may have changed. Observe fills in the address again.
 	}
 	desired, err := c.desiredWithPrecedence(mg, scope)
 	if err != nil {
@@ -48,18 +53,20 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, err
 	}
 	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
-	desired.HasHeir, desired.IsNamed = c.hasHeir(connection.RefOf(mg), scope.Servers), c.isNamed
+	desired.HasHeir, desired.IsNamed = c.hasHeir(connection.RefOf(mg.Resource), scope.Servers), c.isNamed
 	desired.PublishedBy = c.publishedByAnother(mg, scope)
 	if desired.Allocation != nil {
 		desired.Allocation.Named = c.namedByAnother(mg, scope)
 	}
-	return &external[T]{connector: c, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(convert.ConditionsOf(mg).Conditions)}, nil
+	return &external{environment: c, mg: mg, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions)}, nil
 }
 
 // external manages one host reservation in Kea during one reconcile.
-type external[T Resource] struct {
-	*connector[T]
+type external struct {
+	environment
 
+	// mg is the resource that was passed to Connect. The reconciler passes the same object to each method.
+	mg      *Reservation
 	scope   lifecycle.Scope
 	desired decide.Desired
 	// last and conditions describe the resource before this reconcile.
@@ -71,7 +78,8 @@ type external[T Resource] struct {
 
 // Observe compares the reservation in Kea with the spec. A reservation that is blocked or waits for
 // a lease is reported as existing and up to date, with the reason in the Ready condition.
-func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
+func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.ExternalObservation, error) {
+	mg := e.mg
 	if meta.WasDeleted(mg) {
 		remains, err := e.remains(ctx, mg)
 		return managed.ExternalObservation{ResourceExists: remains}, err
@@ -103,26 +111,27 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 }
 
 // Create adds the reservation to every server.
-func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.reserve(ctx, mg, true)
+func (e *external) Create(ctx context.Context, _ lifecycle.Resource) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, e.reserve(ctx, e.mg, true)
 }
 
 // Update adopts or corrects the reservation, and restores it on the servers that lost it.
-func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.reserve(ctx, mg, false)
+func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.ExternalUpdate, error) {
+	return managed.ExternalUpdate{}, e.reserve(ctx, e.mg, false)
 }
 
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
-func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
+func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.ExternalDelete, error) {
+	mg := e.mg
 	switch {
 	case e.hasSuccessor(mg):
-		if err := e.handOver(ctx, mg); err == nil || len(e.desired.Abandon) == 0 {
+		if abandoned, err := e.handOver(mg).Run(ctx); !abandoned {
 			return managed.ExternalDelete{}, err
 		}
 	case e.awaitsSuccessor(mg):
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
 	}
-	e.desired.Deleted, e.desired.KeepsLease = mg.GetDeletionTimestamp().Time, e.machineRemains(mg, e.desired.Device)
+	e.desired.Deleted, e.desired.KeepsLease = mg.GetDeletionTimestamp().Time, e.machineRemains(mg)
 	err := apply.Release(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
@@ -131,22 +140,18 @@ func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete,
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
-func (e *external[T]) Disconnect(context.Context) error {
+func (e *external) Disconnect(context.Context) error {
 	e.scope.Close()
 	return nil
 }
 
 // remains reports whether Delete has work to do or an error to report.
-func (e *external[T]) remains(ctx context.Context, mg T) (bool, error) {
+func (e *external) remains(ctx context.Context, mg *Reservation) (bool, error) {
 	switch {
 	case e.hasSuccessor(mg):
-		if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
-			return true, nil
-		}
-		wait := e.rivals(mg).CheckHandOver(e.scope, e.sameSubnet(mg))
-		return wait != nil, lifecycle.WaitQuietly(mg, wait)
+		return e.handOver(mg).Remains(ctx)
 	case e.awaitsSuccessor(mg):
-		return true, lifecycle.WaitQuietly(mg, e.errAwaitingSuccessor())
+		return true, lifecycle.WaitQuietly(mg.Resource, e.errAwaitingSuccessor())
 	default:
 		return apply.Remains(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg)), nil
 	}
@@ -155,7 +160,7 @@ func (e *external[T]) remains(ctx context.Context, mg T) (bool, error) {
 // read observes the reservation, without access to Kea if the resource may not use its subnet. adds
 // tells Refresh that a missing reservation is added next. Server errors are hidden from a resource
 // whose rights are not known yet.
-func (e *external[T]) read(ctx context.Context, adds bool) (apply.Observation, error) {
+func (e *external) read(ctx context.Context, adds bool) (apply.Observation, error) {
 	grant, subnet := e.desired.Grant, e.desired.Subnet
 	if grant.Denies(subnet) {
 		return apply.Observation{Observation: decide.Observe(nil, e.desired, ownership.Owner{})}, nil
@@ -172,22 +177,22 @@ func (e *external[T]) read(ctx context.Context, adds bool) (apply.Observation, e
 }
 
 // reserve writes the reservation and reads it back into the status, even if the write fails.
-func (e *external[T]) reserve(ctx context.Context, mg T, creating bool) error {
+func (e *external) reserve(ctx context.Context, mg *Reservation, creating bool) error {
 	desired := e.desired
-	desired.SetAddresses(convert.SpecOf(mg).Addresses())
+	desired.SetAddresses(mg.Addresses)
 	desired.LateInitialized = e.pinned
 	// Observe has put any address that Kea already had into the status. Every other address is new.
-	desired.SetPublished(convert.StatusOf(mg).Addresses())
+	desired.SetPublished(mg.Status.Addresses)
 	desired.MayWithdraw = true
 	result, err := apply.Reserve(ctx, e.scope.Servers, desired)
 	if result.Adopted {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, "reservation"))
+		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation))
 	}
 	for _, text := range result.Warnings {
-		e.recorder.Event(mg, lifecycle.ContentLost(text))
+		e.Recorder.Event(mg.Resource, lifecycle.ContentLost(text))
 	}
 	if e.unpins(err, creating) {
-		convert.SetSpecAddresses(mg, nil)
+		mg.SetAddresses(nil)
 		desired.SetAddresses(nil)
 	}
 
@@ -207,15 +212,15 @@ func (e *external[T]) reserve(ctx context.Context, mg T, creating bool) error {
 }
 
 // setStatus puts an observation into the status, and records an event for newly lost options.
-func (e *external[T]) setStatus(mg T, o apply.Observation, m moment) {
-	reported := convert.StatusOf(mg).LostOptions
+func (e *external) setStatus(mg *Reservation, o apply.Observation, m moment) {
+	reported := mg.Status.LostOptions
 	setStatus(mg, o, time.Now(), m)
-	lifecycle.ReportLosses(e.recorder, mg, "reservation", reported, convert.StatusOf(mg).LostOptions)
+	lifecycle.ReportLosses(e.Recorder, mg.Resource, lifecycle.Reservation, reported, mg.Status.LostOptions)
 }
 
 // stopWaiting ends the lease polling for a resource that lost access to its subnet. A resource that
 // never had access must not end the polling for another resource with the same device.
-func (e *external[T]) stopWaiting(mg T) {
+func (e *external) stopWaiting(mg *Reservation) {
 	if e.scope.Servers != nil && lacksLease(mg) {
 		apply.StopWaiting(e.scope.Servers, e.desired)
 	}
@@ -223,7 +228,7 @@ func (e *external[T]) stopWaiting(mg T) {
 
 // exists reports whether there is something to observe, update or leave alone. A reservation that
 // waits or is blocked is no reason to create one.
-func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
+func exists(mg *Reservation, o apply.Observation, last lastKnown) bool {
 	switch {
 	case o.State == decide.NotAllowed:
 		return true
@@ -247,6 +252,6 @@ func exists(mg lifecycle.Resource, o apply.Observation, last lastKnown) bool {
 
 // upToDate reports whether there is nothing to update. Without a reservation in Kea, an update would be a
 // create.
-func upToDate(mg lifecycle.Resource, o apply.Observation) bool {
+func upToDate(mg *Reservation, o apply.Observation) bool {
 	return len(o.Steps) == 0 && !o.Releases || lifecycle.ObserveOnly(mg) || (o.Observed == nil && !lifecycle.Allows(mg, xpv2.ManagementActionCreate))
 }

@@ -25,7 +25,7 @@ import (
 func setOf(t *testing.T, k *keatest.Server) (*connection.Sets, *servers.Set) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	sets := connection.NewSets()
+	sets := lifecycle.Kinds{V4}.NewFamilies().DHCP4
 	t.Cleanup(func() { cancel(); sets.Wait() })
 	set, _, err := sets.Open(ctx, connection.DefaultRef, servers.Config{
 		Storage: servers.StorageAuto, Interval: 30 * time.Second, Cluster: "c1", Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}},
@@ -44,19 +44,20 @@ func (l *eventLog) Event(_ runtime.Object, e event.Event)    { *l = append(*l, e
 func (l *eventLog) WithAnnotations(...string) event.Recorder { return l }
 
 // connect returns the external client of a resource in a fixed scope.
-func connect(t *testing.T, s *shared[*v1alpha1.KeaReservation], scope lifecycle.Scope, recorder event.Recorder, mg *v1alpha1.KeaReservation) *external[*v1alpha1.KeaReservation] {
+func connect(t *testing.T, s environment, scope lifecycle.Scope, recorder event.Recorder, mg *v1alpha1.KeaReservation) *external {
 	t.Helper()
 	scope.CheckNew = func() error { return nil }
-	open := func(context.Context, lifecycle.Resource) (lifecycle.Scope, error) { return scope, nil }
-	e, err := s.kind().Connector(open, recorder).Connect(t.Context(), mg)
+	s.OpenScope = func(context.Context, lifecycle.Resource) (lifecycle.Scope, error) { return scope, nil }
+	s.Recorder = recorder
+	e, err := V4.Connect(t.Context(), s.Env, mg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return e.(*external[*v1alpha1.KeaReservation])
+	return e.(*external)
 }
 
 // observeAndUpdate calls the client as the managed reconciler does for an existing reservation.
-func observeAndUpdate(t *testing.T, e *external[*v1alpha1.KeaReservation], mg *v1alpha1.KeaReservation) {
+func observeAndUpdate(t *testing.T, e *external, mg *v1alpha1.KeaReservation) {
 	t.Helper()
 	o, err := e.Observe(t.Context(), mg)
 	if err == nil && !o.ResourceUpToDate && lifecycle.Allows(mg, xpv2.ManagementActionUpdate) {
@@ -90,7 +91,7 @@ func TestAdoptionEvent(t *testing.T) {
 				mg := wanted(tc.change)
 				var events eventLog
 				for range 2 {
-					observeAndUpdate(t, connect(t, &shared[*v1alpha1.KeaReservation]{sets: sets, all: cacheOf(t, mg)}, lifecycle.Scope{Servers: set}, &events, mg), mg)
+					observeAndUpdate(t, connect(t, environmentOf(sets, cacheOf(t, mg)), lifecycle.Scope{Servers: set}, &events, mg), mg)
 				}
 				if diff := cmp.Diff(tc.want, events); diff != "" {
 					t.Errorf("events: -want, +got:\n%s", diff)
@@ -111,7 +112,7 @@ func TestContentLost(t *testing.T) {
 		sets, set := setOf(t, k)
 		mg := wanted(address(ip50.String()))
 		var events eventLog
-		all := &shared[*v1alpha1.KeaReservation]{sets: sets, all: cacheOf(t, mg)}
+		all := environmentOf(sets, cacheOf(t, mg))
 		observeAndUpdate(t, connect(t, all, lifecycle.Scope{Servers: set}, &events, mg), mg)
 		k.Restart()
 		time.Sleep(10 * time.Second)

@@ -27,7 +27,7 @@ func FuzzDesired(f *testing.F) {
 			mg.Spec.ForProvider.SubnetID = &id
 		}
 		mg.Annotations = map[string]string{v1alpha1.AnnotationKeyAbandon: abandon}
-		desired, err := desiredOf(mg)
+		desired, err := desiredOf(Parse(mg))
 		if err != nil {
 			if most := 300 + 4*(len(subnet)+len(hw)+len(address)); len(err.Error()) > most || strings.Contains(err.Error(), "\n") {
 				t.Errorf("got %v", err)
@@ -46,7 +46,7 @@ func FuzzDesired(f *testing.F) {
 			t.Errorf("servers are called %q", desired.Abandon)
 		}
 		meta.SetExternalName(mg, external)
-		if err := setExternalName(mg); err == nil && meta.GetExternalName(mg) != desired.Device.Value {
+		if err := V4.SetExternalName(mg); err == nil && meta.GetExternalName(mg) != desired.Device.Value {
 			t.Errorf("the external name %q is taken for %s", external, desired.Device)
 		}
 	})

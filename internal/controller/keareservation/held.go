@@ -28,15 +28,16 @@ const (
 	heldRetry = time.Minute
 )
 
-// maintainHeld runs until the context ends. Held reservations have no resource that could be reconciled.
-// It does nothing until isRunning reports that the cache contains all resources.
-func (s *shared[T]) maintainHeld(ctx context.Context, isRunning func() bool, log logging.Logger) {
+// Maintain implements lifecycle.Hooks. It releases and restores held reservations, which have no resource
+// that could be reconciled.
+func (k *kind) Maintain(ctx context.Context, env lifecycle.Env, log logging.Logger) {
+	s := environment{env, k}
 	var busy sync.Map // contains the configurations that have a goroutine
 	var running sync.WaitGroup
 	defer running.Wait()
 	for pause(ctx, heldInterval) {
-		for ref, set := range s.sets.AllRunning() {
-			if !isRunning() || !set.Mirror.HasHeld() {
+		for ref, set := range s.Sets.AllRunning() {
+			if !set.Mirror.HasHeld() {
 				continue
 			}
 			if _, isBusy := busy.LoadOrStore(ref, true); isBusy {
@@ -65,26 +66,25 @@ func pause(ctx context.Context, d time.Duration) bool {
 }
 
 // hasHeir returns reservation.HasHeir for the servers of a provider configuration.
-func (s *shared[T]) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
+func (s environment) hasHeir(ref connection.Ref, set *servers.Set) decide.HasHeir {
 	return func(resource string, subnetID uint32, device kea.Identifier) bool {
-		return slices.ContainsFunc(s.all.With(mirror.DeviceTopic(device)), func(mg T) bool {
+		return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool {
 			if meta.WasDeleted(mg) || lifecycle.ObserveOnly(mg) || !lastKnownOf(mg).allowed || !strings.HasPrefix(resource, mg.GetNamespace()+"/") {
 				return false
 			}
 			desired, err := desiredOf(mg)
-			return err == nil && slices.Contains(s.sets.Sharing(ref), connection.RefOf(mg)) && apply.IsInSubnet(set, desired, subnetID)
+			return err == nil && slices.Contains(s.Sets.Sharing(ref), connection.RefOf(mg.Resource)) && apply.IsInSubnet(set, desired, subnetID)
 		})
 	}
 }
 
 // isNamed reports whether a resource that is not being deleted names a device.
-func (s *shared[T]) isNamed(device kea.Identifier) bool {
-	return slices.ContainsFunc(s.all.With(mirror.DeviceTopic(device)), func(mg T) bool { return !meta.WasDeleted(mg) })
+func (s environment) isNamed(device kea.Identifier) bool {
+	return slices.ContainsFunc(s.with(mirror.DeviceTopic(device)), func(mg *Reservation) bool { return !meta.WasDeleted(mg) })
 }
 
 // machineRemains reports whether the device of a deleted resource is still in use, because it has moved to
 // another resource or to another DHCP provider.
-func (s *shared[T]) machineRemains(mg T, device kea.Identifier) bool {
-	machines := s.machines.Load()
-	return s.isNamed(device) || machines != nil && machines.listed(mg)
+func (s environment) machineRemains(mg *Reservation) bool {
+	return s.isNamed(mg.Device) || s.Composer != nil && s.Composer.Lists(mg.Resource)
 }

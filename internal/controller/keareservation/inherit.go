@@ -4,36 +4,35 @@ package keareservation
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // hasSuccessor reports whether another KeaReservation inherits the reservation of a deleted resource.
 // The address of a machine that is powered off is recorded only in Kea, so the reservation must stay.
-func (e *external[T]) hasSuccessor(mg T) bool {
+func (e *external) hasSuccessor(mg *Reservation) bool {
 	if e.desired.Grant.Denies(e.desired.Subnet) {
 		return false
 	}
-	return e.subnetID(mg) != 0 && e.rivals(mg).HasSuccessor(e.scope, e.sameSubnet(mg))
+	return e.subnetID(mg) != 0 && e.rivalsInSubnet(mg).HasSuccessor(e.scope)
 }
 
 // deletesUnmarked reports whether deleting the resource deletes a reservation that has no marker.
-func (e *external[T]) deletesUnmarked(mg T) bool {
-	return e.last.reserved && !e.rivals(mg).HeldByAnother(e.sameSubnet(mg))
+func (e *external) deletesUnmarked(mg *Reservation) bool {
+	return e.last.reserved && !e.rivalsInSubnet(mg).HeldByAnother()
 }
 
-// sameSubnet returns a function that reports whether another KeaReservation names the subnet of mg.
-func (e *external[T]) sameSubnet(mg T) func(T) bool {
+// rivalsInSubnet returns the rivals whose subnet the servers resolve to the subnet of mg.
+func (e *external) rivalsInSubnet(mg *Reservation) lifecycle.Rivals {
 	subnet := e.subnetID(mg)
-	return func(other T) bool { return e.subnetID(other) == subnet }
+	return e.rivals(mg, func(other *Reservation) bool { return e.subnetID(other) == subnet })
 }
 
 // longestWait limits the wait for a successor, because a quota or an admission policy may refuse it.
@@ -41,20 +40,19 @@ const longestWait = 10 * time.Minute
 
 // awaitsSuccessor reports whether the deletion waits for a successor that is about to be created.
 // Leaving the reservation before the successor exists could orphan it.
-func (e *external[T]) awaitsSuccessor(mg T) bool {
-	machines := e.machines.Load()
-	return machines != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && machines.remade(mg)
+func (e *external) awaitsSuccessor(mg *Reservation) bool {
+	return e.Composer != nil && len(e.desired.Abandon) == 0 && time.Since(mg.GetDeletionTimestamp().Time) < longestWait && e.Composer.Recreates(mg.Resource)
 }
 
 // errAwaitingSuccessor explains why a deleted resource stays.
-func (e *external[T]) errAwaitingSuccessor() error {
-	return errors.New(decide.InFamily(e.desired.Family, "cannot free the address yet: a NetworkConfiguration lists the device, or is being restored, and its new KeaReservation will keep the address. "+
-		"The address is freed after ten minutes if no KeaReservation is created; to free it sooner, remove the device from the NetworkConfiguration"))
+func (e *external) errAwaitingSuccessor() error {
+	return fmt.Errorf("cannot free the address yet: a NetworkConfiguration lists the device, or is being restored, and its new %[1]s will keep the address. "+
+		"The address is freed after ten minutes if no %[1]s is created; to free it sooner, remove the device from the NetworkConfiguration", e.kind.info.Name)
 }
 
 // subnetID returns the ID of a resource's subnet on the first server that has the subnet, or 0 if no
 // server has it. The resource need not have been observed yet.
-func (e *external[T]) subnetID(mg T) uint32 {
+func (e *external) subnetID(mg *Reservation) uint32 {
 	desired, err := desiredOf(mg)
 	if err != nil || e.scope.Servers == nil {
 		return 0
@@ -62,32 +60,25 @@ func (e *external[T]) subnetID(mg T) uint32 {
 	return apply.SubnetID(e.scope.Servers, desired)
 }
 
-// missingForSuccessor reports whether Kea lacks the reservation that the successor is to inherit. A
-// resource that was restored from a backup can be garbage-collected before it has written to Kea.
-func (e *external[T]) missingForSuccessor(ctx context.Context) (bool, error) {
-	o, err := e.read(ctx, false)
-	if err != nil {
-		return false, fmt.Errorf("cannot tell whether the reservation is there for the %s that replaces this one: %w",
-			decide.InFamily(e.desired.Family, v1alpha1.KeaReservationKind), err)
+// handOver returns the hand-over to a successor. The reservation can be missing, because a resource that
+// was restored from a backup can be garbage-collected before it has written to Kea.
+func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
+	return lifecycle.HandOver{
+		Rivals: e.rivalsInSubnet(mg), Scope: e.scope,
+		IsMissing: func(ctx context.Context) (bool, error) {
+			o, err := e.read(ctx, false)
+			return err == nil && e.desired.Address.IsValid() && o.Observed == nil && o.State == decide.Pending, err
+		},
+		Restore: func(ctx context.Context) error {
+			_, err := apply.Reserve(ctx, e.scope.Servers, e.desired)
+			return err
+		},
 	}
-	return e.desired.Address.IsValid() && o.Observed == nil && o.State == decide.Pending, nil
-}
-
-// handOver leaves the reservation to the successor, and creates it first if it is missing.
-func (e *external[T]) handOver(ctx context.Context, mg T) error {
-	missing, err := e.missingForSuccessor(ctx)
-	if missing {
-		_, err = apply.Reserve(ctx, e.scope.Servers, e.desired)
-	}
-	if err != nil {
-		return err
-	}
-	return e.rivals(mg).CheckHandOver(e.scope, e.sameSubnet(mg))
 }
 
 // inherits reports whether a predecessor left a reservation to the resource.
-func (s *shared[T]) inherits(mg T) bool {
-	set, _ := s.sets.Running(connection.RefOf(mg))
+func (s environment) inherits(mg *Reservation) bool {
+	set, _ := s.Sets.Running(connection.RefOf(mg.Resource))
 	desired, err := desiredOf(mg)
 	return err == nil && len(s.inherited(mg, set, desired)) > 0
 }
@@ -95,11 +86,11 @@ func (s *shared[T]) inherits(mg T) bool {
 // inherited returns the resources, as namespace/name, from which a desired reservation inherits.
 // They are in the same namespace, are deleted or being deleted, and own the device's reservation on
 // a server.
-func (s *shared[T]) inherited(mg T, set *servers.Set, desired decide.Desired) []string {
+func (s environment) inherited(mg *Reservation, set *servers.Set, desired decide.Desired) []string {
 	if set == nil {
 		return nil
 	}
 	return slices.DeleteFunc(apply.Owners(set, desired), func(owner string) bool {
-		return owner == desired.Resource || !s.rivals(mg).InheritsFrom(owner)
+		return owner == desired.Resource || !s.RivalsOf(s.kind, mg.Resource).InheritsFrom(owner)
 	})
 }

@@ -53,7 +53,7 @@ func TestInherits(t *testing.T) {
 				k.PutReservation(kea.TargetMemory, kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:78"), IPAddress: ip("10.123.0.50"), UserContext: map[string]any{
 					"crossplane": map[string]any{"cluster": "c1", "resource": lifecycle.Name(first)},
 				}})
-				sets := connection.NewSets()
+				sets := lifecycle.Kinds{V4}.NewFamilies().DHCP4
 				defer sets.Wait()
 				defer sets.Close(connection.RefOf(first))
 				set, _, err := sets.Open(t.Context(), connection.RefOf(first), servers.Config{
@@ -63,10 +63,10 @@ func TestInherits(t *testing.T) {
 					t.Fatal(err)
 				}
 				set.AwaitTried(t.Context())
-				all := &shared[*v1alpha1.KeaReservation]{all: cacheOf(t, first, other), sets: sets}
+				all := environmentOf(sets, cacheOf(t, first, other))
 				scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return !tc.closing }}
 				first.Spec.ForProvider.IPAddress = "10.123.0.50"
-				if leaves := connect(t, all, scope, nil, first).hasSuccessor(first); leaves != tc.leaves {
+				if leaves := connect(t, all, scope, nil, first).hasSuccessor(Parse(first)); leaves != tc.leaves {
 					t.Errorf("%s\nhasSuccessor(): %t", tc.reason, leaves)
 				}
 				if from := connect(t, all, scope, nil, other).desired.Grant.Inherits; slices.Contains(from, lifecycle.Name(first)) != tc.gets {
@@ -93,7 +93,7 @@ func TestHandOver(t *testing.T) {
 		k := keatest.NewOffline(t, keatest.Options{})
 		sets, set := setOf(t, k)
 		scope := lifecycle.Scope{Servers: set, Admits: func(lifecycle.Resource) bool { return true }}
-		e := connect(t, &shared[*v1alpha1.KeaReservation]{sets: sets, all: cacheOf(t, first, successor)}, scope, nil, first)
+		e := connect(t, environmentOf(sets, cacheOf(t, first, successor)), scope, nil, first)
 
 		expect := func(exists bool, reservations int) {
 			t.Helper()

@@ -3,88 +3,93 @@
 package keareservation
 
 import (
-	"net/netip"
+	"fmt"
 	"slices"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/charts"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// A Resource is a KeaReservation or a KeaReservation6.
-type Resource interface {
-	*v1alpha1.KeaReservation | *v1alpha1.KeaReservation6
-	lifecycle.Resource
+// V4 is the kind KeaReservation, and V6 is KeaReservation6.
+var (
+	V4 lifecycle.Kind = newKind(kea.DHCPv4, v1alpha1.KeaReservationGroupResource, &v1alpha1.KeaReservationList{})
+	V6 lifecycle.Kind = newKind(kea.DHCPv6, v1alpha1.KeaReservation6GroupResource, &v1alpha1.KeaReservation6List{})
+)
+
+type kind struct {
+	lifecycle.NoHooks
+
+	info lifecycle.Info
 }
 
-// Kind describes KeaReservations or KeaReservation6s to package lifecycle. sets contains the servers
-// of the kind's family, and all lists every resource of the kind.
-func Kind[T Resource](sets *connection.Sets, all lifecycle.Finder[T]) lifecycle.Kind[T] {
-	return (&shared[T]{sets: sets, all: all}).kind()
+func newKind(family kea.Family, resource schema.GroupResource, emptyList client.ObjectList) *kind {
+	crd := gate.Managed(resource)
+	crd.Optional = family == kea.DHCPv6
+	return &kind{info: lifecycle.Info{
+		Name: decide.NamesOf(family).Kind, CRD: crd, Definition: charts.CRD(resource),
+		New: func() lifecycle.Resource {
+			r, _ := newResource(family, v1alpha1.KeaReservationParameters{}, nil)
+			return r
+		},
+		NewList: func() client.ObjectList { return emptyList.DeepCopyObject().(client.ObjectList) },
+
+		Family: family, Object: lifecycle.Reservation,
+		Conditions: []xpv2.ConditionType{v1alpha1.TypeLeaseConfirmed},
+		IsBlocked:  decide.Blocks,
+	}}
 }
 
-func (s *shared[T]) kind() lifecycle.Kind[T] {
-	k := lifecycle.Kind[T]{
-		Subnet:        func(mg T) (kea.SubnetRef, error) { return convert.SubnetOf(mg) },
-		ExternalKey:   func(mg T) mirror.Topic { return externalKeyOf(mg) },
-		CreationState: func(mg T) lifecycle.CreationState { return creationStateOf(mg) },
-		IsBlocked:     isBlocked,
-		Connector: func(openScope lifecycle.ScopeOpener, recorder event.Recorder) managed.TypedExternalConnector[T] {
-			return &connector[T]{shared: s, openScope: openScope, recorder: recorder}
-		},
-		SetExternalName: func(mg T) error { return setExternalName(mg) },
-		Published:       func(mg T) []mirror.Topic { return publishedBy(mg) },
-		Expect: func(mg T, scope lifecycle.Scope) bool {
-			desired, err := desiredInScope(mg, scope)
-			return err == nil && convert.SpecOf(mg).IPAddress == "" && apply.Expect(scope.Servers, desired)
-		},
-		Forget: func(mg T, set *servers.Set) {
-			if desired, err := desiredOf(mg); err == nil {
-				apply.Forget(set, desired)
-			}
-		},
+// Info implements lifecycle.Kind.
+func (k *kind) Info() *lifecycle.Info { return &k.info }
+
+// Subnet implements lifecycle.Kind.
+func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
+	mg := Parse(r)
+	return mg.Subnet, mg.subnetErr
+}
+
+// SetExternalName implements lifecycle.Kind. The external name is the device's identifier in its canonical
+// form. Another external name is an error.
+func (*kind) SetExternalName(r lifecycle.Resource) error {
+	mg, name := Parse(r), meta.GetExternalName(r)
+	if mg.deviceErr != nil {
+		return mg.deviceErr
 	}
-	switch k := any(&k).(type) {
-	case *lifecycle.Kind[*v1alpha1.KeaReservation]:
-		k.CRD, k.GVK = gate.KeaReservations, v1alpha1.KeaReservationGroupVersionKind
-		k.New = func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} }
-		k.NewList = func() client.ObjectList { return &v1alpha1.KeaReservationList{} }
-	case *lifecycle.Kind[*v1alpha1.KeaReservation6]:
-		k.CRD, k.GVK = gate.KeaReservation6s, v1alpha1.KeaReservation6GroupVersionKind
-		k.New = func() *v1alpha1.KeaReservation6 { return &v1alpha1.KeaReservation6{} }
-		k.NewList = func() client.ObjectList { return &v1alpha1.KeaReservation6List{} }
+	if parsed, _ := kea.ParseExternalName(name); name != "" && parsed != mg.Device {
+		return fmt.Errorf("cannot use the external name %q: it must be %s, which identifies the device; correct the annotation %s or leave it out",
+			name, mg.Device.ExternalName(), meta.AnnotationKeyExternalName)
 	}
-	k.Count = lifecycle.ConditionCounter[T](s.sets, k.GVK.Kind, v1alpha1.TypeLeaseConfirmed)
-	return k
+	meta.SetExternalName(r, mg.Device.ExternalName())
+	return nil
 }
 
-func isBlocked(reason xpv2.ConditionReason) bool { return decide.Blocks(string(reason)) }
+// ExternalKey implements lifecycle.Kind. The key is the topic of the device.
+func (*kind) ExternalKey(r lifecycle.Resource) mirror.Topic { return externalKeyOf(Parse(r)) }
 
-// externalKeyOf returns the topic of the device, or "" if its identifier is invalid.
-func externalKeyOf(mg lifecycle.Resource) mirror.Topic {
-	device, err := convert.DeviceOf(mg)
-	if err != nil {
+func externalKeyOf(mg *Reservation) mirror.Topic {
+	if mg.deviceErr != nil {
 		return ""
 	}
-	return mirror.DeviceTopic(device)
+	return mirror.DeviceTopic(mg.Device)
 }
 
-// TopicsOf returns the topics that a resource depends on: its device, its subnet, and its current
-// or intended addresses. A resource that waits for an address is enqueued when the address is freed.
-func TopicsOf[T Resource](mg T) []mirror.Topic {
+// Topics implements lifecycle.Kind. A resource depends on its device, its subnet, and its current or
+// intended addresses. A resource that waits for an address is enqueued when the address is freed.
+func (*kind) Topics(r lifecycle.Resource) []mirror.Topic {
+	mg := Parse(r)
 	var out []mirror.Topic
 	add := func(t mirror.Topic, ok bool) {
 		if ok {
@@ -93,22 +98,19 @@ func TopicsOf[T Resource](mg T) []mirror.Topic {
 	}
 	device := externalKeyOf(mg)
 	add(device, device != "")
-	id, _ := convert.DeviceOf(mg)
-	if mac := id.EmbeddedMAC(); !mac.IsZero() {
+	if mac := mg.Device.EmbeddedMAC(); !mac.IsZero() {
 		out = append(out, mirror.DeviceTopic(mac).Linked())
 	}
-	last := convert.StatusOf(mg)
-	addresses := convert.SpecOf(mg).Addresses()
+	last := &mg.Status
+	addresses := mg.Addresses
 	if len(addresses) == 0 && last.Lease != nil {
-		if leased, err := netip.ParseAddr(last.Lease.IPAddress); err == nil {
-			addresses = append(addresses, leased)
-		}
+		addresses = parseAddresses(last.Lease.IPAddress)
 	}
-	for _, a := range append(addresses, last.Addresses()...) {
+	for _, a := range slices.Concat(addresses, last.Addresses) {
 		topic := mirror.AddressTopic(a)
 		add(topic, !slices.Contains(out, topic))
 	}
-	if subnet, err := convert.SubnetOf(mg); err == nil {
+	if subnet := mg.Subnet; mg.subnetErr == nil {
 		add(mirror.PrefixTopic(subnet.Prefix), subnet.Prefix.IsValid())
 		add(mirror.SubnetIDTopic(subnet.ID), !subnet.Prefix.IsValid())
 	}
@@ -124,53 +126,42 @@ func TopicsOf[T Resource](mg T) []mirror.Topic {
 	return out
 }
 
-// creationStateOf returns how far the creation has progressed. The finalizer is no evidence, because
-// the KeaReservations of a NetworkConfiguration are created with it.
-func creationStateOf(mg lifecycle.Resource) lifecycle.CreationState {
+// CreationState implements lifecycle.Kind.
+func (*kind) CreationState(r lifecycle.Resource) lifecycle.CreationState {
+	return creationStateOf(Parse(r))
+}
+
+// Describe implements lifecycle.Kind.
+func (*kind) Describe(r lifecycle.Resource) lifecycle.Object {
+	mg := Parse(r)
+	o := lifecycle.Object{Subnet: mg.Subnet, SubnetID: convert.SubnetID(mg.Status.SubnetID), Device: mg.Device, Options: mg.settings.OptionData}
 	switch {
-	case wasInKea(mg):
-		return lifecycle.Created
-	case hasBegun(mg):
-		return lifecycle.CreationStarted
-	case convert.SpecOf(mg).IPAddress != "", !meta.GetExternalCreatePending(mg).IsZero():
-		return lifecycle.MaybeCreated
-	default:
-		return lifecycle.NotCreated
+	case len(mg.Addresses) > 0:
+		o.Addresses = mg.Addresses
+	case len(mg.Status.Addresses) > 0:
+		o.Addresses = mg.Status.Addresses
+	case mg.Status.Lease != nil:
+		o.Addresses = parseAddresses(mg.Status.Lease.IPAddress)
 	}
+	return o
 }
 
-// wasInKea reports whether Kea had the reservation, with or without an address, when it was last observed.
-func wasInKea(mg lifecycle.Resource) bool {
-	p := convert.StatusOf(mg)
-	return p.IPAddress != "" || p.HWAddress != "" || p.Identifier != nil
+// NewRestorer implements lifecycle.Kind.
+func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
+
+// Published implements lifecycle.Hooks.
+func (*kind) Published(r lifecycle.Resource) []mirror.Topic { return publishedBy(Parse(r)) }
+
+// Expect implements lifecycle.Hooks. It looks up the lease of a device whose spec has no address.
+func (*kind) Expect(r lifecycle.Resource, scope lifecycle.Scope) bool {
+	mg := Parse(r)
+	desired, err := desiredInScope(mg, scope)
+	return err == nil && len(mg.Addresses) == 0 && apply.Expect(scope.Servers, desired)
 }
 
-// hasBegun reports whether a create is known to have started. The external-create-pending annotation
-// is evidence of that, unless the KeaReservation was created with the annotation.
-func hasBegun(mg lifecycle.Resource) bool {
-	return !meta.GetExternalCreatePending(mg).IsZero() && (!isFromLease(mg) || !neverReserved(mg))
-}
-
-// isFromLease reports whether the provider created a KeaReservation with the address of the device's
-// lease. A KeaReservation that was restored from a backup has the reserved address instead.
-func isFromLease(mg lifecycle.Resource) bool {
-	return mg.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(mg)
-}
-
-// hasExpectedAddress reports whether the provider copied the address in the spec from a lease and has
-// not reserved it yet. Such an address is not user input.
-func hasExpectedAddress(mg lifecycle.Resource) bool {
-	p := convert.SpecOf(mg)
-	return isFromLease(mg) && neverReserved(mg) && len(p.MoreAddresses) == 0 && p.IPAddress == mg.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress]
-}
-
-// neverReserved reports whether nothing has been reserved yet, according to the status.
-func neverReserved(mg lifecycle.Resource) bool {
-	switch mg.GetCondition(xpv2.TypeReady).Reason {
-	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAwaitingServer,
-		v1alpha1.ReasonNoLeaseToPin, v1alpha1.ReasonOtherReservation, v1alpha1.ReasonWouldLoseAddress:
-		return !wasInKea(mg)
-	default:
-		return false
+// Forget implements lifecycle.Hooks.
+func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {
+	if desired, err := desiredOf(Parse(r)); err == nil {
+		apply.Forget(set, desired)
 	}
 }

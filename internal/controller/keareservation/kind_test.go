@@ -43,7 +43,7 @@ func TestTopicsOf(t *testing.T) {
 			mg := &v1alpha1.KeaReservation{}
 			mg.Spec.ForProvider, mg.Status.AtProvider = tc.p, tc.status
 			mg.SetConditions(xpv2.Condition{Type: xpv2.TypeReady, Reason: tc.ready})
-			if diff := cmp.Diff(tc.want, TopicsOf(mg)); diff != "" {
+			if diff := cmp.Diff(tc.want, V4.Topics(mg)); diff != "" {
 				t.Errorf("%s\nTopicsOf(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -68,7 +68,7 @@ func TestCreationStateOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := creationStateOf(tc.mg); got != tc.want {
+			if got := creationStateOf(Parse(tc.mg)); got != tc.want {
 				t.Errorf("%s\ncreationStateOf(...): %d, want %d", tc.reason, got, tc.want)
 			}
 		})
@@ -119,7 +119,7 @@ func TestHasExpectedAddress(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := hasExpectedAddress(tc.mg); got != tc.want {
+			if got := hasExpectedAddress(Parse(tc.mg)); got != tc.want {
 				t.Errorf("%s\nhasExpectedAddress(...): %t", tc.reason, got)
 			}
 		})

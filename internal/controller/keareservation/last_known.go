@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -34,21 +33,21 @@ type lastKnown struct {
 	createFailed bool
 }
 
-func lastKnownOf(mg lifecycle.Resource) lastKnown {
-	p, ready := convert.StatusOf(mg), mg.GetCondition(xpv2.TypeReady)
+func lastKnownOf(mg *Reservation) lastKnown {
+	p, ready := &mg.Status, mg.GetCondition(xpv2.TypeReady)
 	// A server with the subnet had a conflicting reservation, which was left unchanged.
 	blocked := slices.ContainsFunc(p.Servers, func(s v1alpha1.ServerObservation) bool {
 		return s.State == v1alpha1.ServerStateBlocked && s.SubnetID != nil
 	})
 	out := lastKnown{
 		allowed:      ready.Reason != v1alpha1.ReasonNotAllowed,
-		reserved:     p.IPAddress != "" && (ready.Status == corev1.ConditionTrue || ready.Reason == xpv2.ReasonDeleting) && !blocked,
+		reserved:     len(p.Addresses) > 0 && (ready.Status == corev1.ConditionTrue || ready.Reason == xpv2.ReasonDeleting) && !blocked,
 		noAddress:    lacksLease(mg) && wasInKea(mg),
 		createFailed: mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionFalse && !meta.GetExternalCreatePending(mg).IsZero(),
 	}
 	switch ready.Reason {
 	case xpv2.ReasonUnavailable, v1alpha1.ReasonAddressConflict, v1alpha1.ReasonRefused, v1alpha1.ReasonIgnoredByKea, v1alpha1.ReasonWouldLoseAddress:
-		out.drifts = p.IPAddress != ""
+		out.drifts = len(p.Addresses) > 0
 	default:
 		out.drifts = out.reserved
 	}
@@ -56,6 +55,56 @@ func lastKnownOf(mg lifecycle.Resource) lastKnown {
 }
 
 // lacksLease reports whether the resource waited for a lease at its last observation.
-func lacksLease(mg lifecycle.Resource) bool {
+func lacksLease(mg *Reservation) bool {
 	return decide.State(mg.GetCondition(xpv2.TypeReady).Reason).LacksLease()
+}
+
+// creationStateOf returns how far the creation has progressed. The finalizer is no evidence, because
+// the KeaReservations of a NetworkConfiguration are created with it.
+func creationStateOf(mg *Reservation) lifecycle.CreationState {
+	switch {
+	case wasInKea(mg):
+		return lifecycle.Created
+	case hasBegun(mg):
+		return lifecycle.CreationStarted
+	case len(mg.Addresses) > 0, !meta.GetExternalCreatePending(mg).IsZero():
+		return lifecycle.MaybeCreated
+	default:
+		return lifecycle.NotCreated
+	}
+}
+
+// wasInKea reports whether Kea had the reservation, with or without an address, when it was last observed.
+func wasInKea(mg *Reservation) bool {
+	p := &mg.Status
+	return len(p.Addresses) > 0 || p.HWAddress != "" || p.Identifier != nil
+}
+
+// hasBegun reports whether a create is known to have started. The external-create-pending annotation
+// is evidence of that, unless the KeaReservation was created with the annotation.
+func hasBegun(mg *Reservation) bool {
+	return !meta.GetExternalCreatePending(mg).IsZero() && (!isFromLease(mg) || !neverReserved(mg))
+}
+
+// isFromLease reports whether the provider created a KeaReservation with the address of the device's
+// lease. A KeaReservation that was restored from a backup has the reserved address instead.
+func isFromLease(mg *Reservation) bool {
+	return mg.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress] != "" && !lifecycle.IsRestored(mg)
+}
+
+// hasExpectedAddress reports whether the provider copied the address in the spec from a lease and has
+// not reserved it yet. Such an address is not user input.
+func hasExpectedAddress(mg *Reservation) bool {
+	return isFromLease(mg) && neverReserved(mg) && len(mg.Addresses) == 1 && firstText(mg.Addresses) == mg.GetAnnotations()[v1alpha1.AnnotationKeyExpectedAddress]
+}
+
+// neverReserved reports whether nothing has been reserved yet, according to the status.
+func neverReserved(mg *Reservation) bool {
+	switch mg.GetCondition(xpv2.TypeReady).Reason {
+	case "", xpv2.ReasonCreating, v1alpha1.ReasonAwaitingLease, v1alpha1.ReasonNoFreeAddress, v1alpha1.ReasonAwaitingServer,
+		v1alpha1.ReasonNoLeaseToPin, v1alpha1.ReasonOtherReservation, v1alpha1.ReasonWouldLoseAddress:
+		return !wasInKea(mg)
+	default:
+		return false
+	}
 }

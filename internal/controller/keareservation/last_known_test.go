@@ -40,7 +40,7 @@ func TestLastKnown(t *testing.T) {
 				mg.Status.AtProvider.IPAddress, mg.Status.AtProvider.Servers = tc.ip, tc.servers
 				mg.SetConditions(tc.ready)
 			})
-			if got := lastKnownOf(mg); got.drifts != tc.drifts || got.reserved != tc.removes {
+			if got := lastKnownOf(Parse(mg)); got.drifts != tc.drifts || got.reserved != tc.removes {
 				t.Errorf("%s\nlastKnownOf(...): %+v", tc.reason, got)
 			}
 		})

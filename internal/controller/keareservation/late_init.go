@@ -3,15 +3,17 @@
 package keareservation
 
 import (
+	"context"
 	"errors"
+	"net/netip"
 	"slices"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // maxAddresses is the limit of spec.forProvider.ipAddresses. An adopted reservation with more
@@ -22,8 +24,8 @@ const maxAddresses = 16
 // write that precedes the create, unless the management policies prevent its reservation. An
 // allocated address is saved only after Kea has confirmed it. So is the address of a create that is
 // retried, because setting and clearing the field would enqueue the resource despite its backoff.
-func pin(mg lifecycle.Resource, o apply.Observation) bool {
-	if convert.SpecOf(mg).IPAddress != "" || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
+func pin(mg *Reservation, o apply.Observation) bool {
+	if len(mg.Addresses) > 0 || o.Provisional || !lifecycle.Allows(mg, xpv2.ManagementActionLateInitialize) {
 		return false
 	}
 	reserved := o.Observed != nil && o.Observed.IPAddress.IsValid() && slices.Equal(o.Observed.Addresses(), o.Addresses())
@@ -36,12 +38,12 @@ func pin(mg lifecycle.Resource, o apply.Observation) bool {
 	if !o.Address.IsValid() || len(o.Addresses()) > maxAddresses {
 		return false
 	}
-	convert.SetSpecAddresses(mg, o.Addresses())
+	mg.SetAddresses(o.Addresses())
 	return true
 }
 
 // toBeReserved reports whether the management policies let the address be reserved now.
-func toBeReserved(mg lifecycle.Resource, o apply.Observation) bool {
+func toBeReserved(mg *Reservation, o apply.Observation) bool {
 	if o.Observed == nil {
 		return lifecycle.Allows(mg, xpv2.ManagementActionCreate) && !lastKnownOf(mg).createFailed
 	}
@@ -52,12 +54,30 @@ func toBeReserved(mg lifecycle.Resource, o apply.Observation) bool {
 // Another host may have taken the address, or the device may have a different reservation or lease.
 // If Kea reserved the address without answering, the next reconcile finds it. An update reads all of
 // this first, so its address stays unless the write was blocked.
-func (e *external[T]) unpins(err error, creating bool) bool {
+func (e *external) unpins(err error, creating bool) bool {
 	if err == nil || !e.pinned {
 		return false
 	}
-	if blocked, ok := errors.AsType[*apply.BlockedError](err); ok {
-		return blocked.State != decide.Refused
+	if blocked, ok := errors.AsType[*servers.BlockedError](err); ok {
+		return blocked.State != string(decide.Refused)
 	}
 	return creating
+}
+
+// KeepLateInitialized implements lifecycle.Hooks.
+func (*kind) KeepLateInitialized(manifest, stored lifecycle.Resource) {
+	if mg := Parse(manifest); len(mg.Addresses) == 0 {
+		mg.SetAddresses(Parse(stored).Addresses)
+	}
+}
+
+// ExpectedAddress returns the address of the device's lease, which a new resource will most likely
+// reserve, or the zero Addr if no lease is known. It reads only caches.
+func ExpectedAddress(ctx context.Context, c *lifecycle.Controller, r lifecycle.Resource) netip.Addr {
+	scope, ok := c.ScopeNow(ctx, r)
+	desired, err := desiredInScope(Parse(r), scope)
+	if !ok || err != nil || scope.CheckNew() != nil {
+		return netip.Addr{}
+	}
+	return apply.ExpectedAddress(scope.Servers, desired)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // TestPin: the address of a lease is filled in once before it is reserved, not before each attempt.
@@ -49,7 +50,7 @@ func TestPin(t *testing.T) {
 				}
 			})
 			o := apply.Observation{Observation: decide.Observation{Plan: decide.Plan{State: tc.state, Address: address}, Observed: tc.observed}}
-			if got := pin(mg, o); got != (tc.want != "") || mg.Spec.ForProvider.IPAddress != tc.want {
+			if got := pin(Parse(mg), o); got != (tc.want != "") || mg.Spec.ForProvider.IPAddress != tc.want {
 				t.Errorf("%s\npin(...): %t, %q", tc.reason, got, mg.Spec.ForProvider.IPAddress)
 			}
 		})
@@ -59,7 +60,7 @@ func TestPin(t *testing.T) {
 // TestUnpins: an address that was filled in and not reserved goes.
 func TestUnpins(t *testing.T) {
 	boom := errors.New("boom")
-	blocked := func(state decide.State) error { return &apply.BlockedError{State: state, Message: "blocked"} }
+	blocked := func(state decide.State) error { return &servers.BlockedError{State: string(state), Message: "blocked"} }
 	for name, tc := range map[string]struct {
 		reason          string
 		err             error
@@ -76,7 +77,7 @@ func TestUnpins(t *testing.T) {
 		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(decide.OwnedByAnother), want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := (&external[*v1alpha1.KeaReservation]{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {
+			if got := (&external{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {
 				t.Errorf("%s\nunpins(...): %t", tc.reason, got)
 			}
 		})

@@ -14,7 +14,7 @@ import (
 // Neither a lease nor allocate gives an observe-only resource an address.
 func TestRemedyForObserveOnly(t *testing.T) {
 	t.Parallel()
-	got := remedy(wanted(policies(xpv2.ManagementActionObserve)), decide.AwaitingLease)
+	got := remedy(Parse(wanted(policies(xpv2.ManagementActionObserve))), decide.AwaitingLease)
 	if !strings.Contains(got, "spec.managementPolicies") {
 		t.Errorf("remedy(...) = %q, want a remedy that names spec.managementPolicies", got)
 	}

@@ -242,7 +242,7 @@ func TestSetStatus(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			setStatus(tc.mg, tc.o, someTime, beforeWrite)
+			setStatus(Parse(tc.mg), tc.o, someTime, beforeWrite)
 			is := func(ct xpv2.ConditionType) stands {
 				c := tc.mg.GetCondition(ct)
 				if c.ObservedGeneration != 3 {
@@ -278,7 +278,7 @@ func TestAtProvider(t *testing.T) {
 			AlwaysSend: new(true), NeverSend: new(false), CSVFormat: new(true), ClientClasses: []string{"a"},
 		}},
 	}
-	if diff := cmp.Diff(want, atProvider(wanted(policies("*")), o, someTime).KeaReservationObservation); diff != "" {
+	if diff := cmp.Diff(want, new(atProvider(Parse(wanted(policies("*"))), o, someTime)).observation4()); diff != "" {
 		t.Errorf("atProvider(...): -want, +got:\n%s", diff)
 	}
 }
@@ -301,7 +301,7 @@ func TestFirstSubnetID(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(policies("*"))
-			setStatus(mg, seen(decide.Reserved, func(o *apply.Observation) {
+			setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.Servers = true, observed(ip50), tc.servers
 			}), someTime, afterWrite)
 			if diff := cmp.Diff(tc.want, mg.Status.AtProvider.SubnetID); diff != "" {
@@ -341,7 +341,7 @@ func TestSubnetOptions(t *testing.T) {
 			o := apply.Observation{Options: tc.options}
 			o.Subnet = tc.subnet
 			var got want
-			got.Gateway, got.DNSServers = subnetOptions(last, o)
+			got.Gateway, got.DNSServers = subnetOptions(new(statusOf4(&last)), o)
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\nsubnetOptions(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -354,17 +354,17 @@ func TestLeaseOf(t *testing.T) {
 	lease := &kea.Lease{IPAddress: ip50, CLTT: someTime, ValidLifetime: time.Hour}
 	cases := map[string]struct {
 		reason string
-		before *v1alpha1.Lease
+		before *v1alpha1.Lease6
 		lease  *kea.Lease
-		want   *v1alpha1.Lease
+		want   *v1alpha1.Lease6
 	}{
-		"None":     {reason: "No lease is none.", before: &v1alpha1.Lease{IPAddress: "10.123.0.50"}},
-		"First":    {reason: "A lease is told with its end.", lease: lease, want: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Renewed":  {reason: "A renewal is not told while the end told before is to come.", before: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Minute)}},
-		"Passed":   {reason: "It is once that has passed.", before: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(-time.Minute)}, lease: lease, want: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Sooner":   {reason: "An end that comes sooner than told is told.", before: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)}, lease: lease, want: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Other":    {reason: "Another address is told at once.", before: &v1alpha1.Lease{IPAddress: "10.123.0.51", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Infinite": {reason: "A lease without end has none.", lease: &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime}, want: &v1alpha1.Lease{IPAddress: "10.123.0.50"}},
+		"None":     {reason: "No lease is none.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
+		"First":    {reason: "A lease is told with its end.", lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Renewed":  {reason: "A renewal is not told while the end told before is to come.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}},
+		"Passed":   {reason: "It is once that has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(-time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Sooner":   {reason: "An end that comes sooner than told is told.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Other":    {reason: "Another address is told at once.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.51", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Infinite": {reason: "A lease without end has none.", lease: &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime}, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -400,7 +400,7 @@ func TestExists(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := want{exists(tc.mg, tc.o, lastKnownOf(tc.mg)), upToDate(tc.mg, tc.o)}
+			got := want{exists(Parse(tc.mg), tc.o, lastKnownOf(Parse(tc.mg))), upToDate(Parse(tc.mg), tc.o)}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
@@ -427,7 +427,7 @@ func TestSetExternalName(t *testing.T) {
 					mg.SetAnnotations(map[string]string{"crossplane.io/external-name": tc.name})
 				}
 			})
-			err := setExternalName(mg)
+			err := V4.SetExternalName(mg)
 			missing := tc.name != apiMAC && meta.GetExternalName(mg) == apiMAC
 			if missing != tc.missing || (err != nil) != tc.failed {
 				t.Errorf("%s\nsetExternalName(...): %t, %v", tc.reason, missing, err)
@@ -443,7 +443,7 @@ func TestRemedyOfMachine(t *testing.T) {
 		mg.OwnerReferences = []metav1.OwnerReference{{APIVersion: "vitistack.io/v1alpha1", Kind: "NetworkConfiguration", Name: "vm", Controller: new(true)}}
 	})
 	for mg, want := range map[*v1alpha1.KeaReservation]string{byHand: "update spec.forProvider.subnet", machine: "correct status.ipv4Prefix of the machine's NetworkNamespace"} {
-		if c, _ := ready(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
+		if c, _ := ready(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), afterWrite); !strings.Contains(c.Message, want) {
 			t.Errorf("ready(...): %q, want %q in it", c.Message, want)
 		}
 	}
@@ -453,11 +453,11 @@ func TestRemedyOfMachine(t *testing.T) {
 func TestStatusKeepsLastGood(t *testing.T) {
 	for state, want := range map[decide.State]string{decide.Refused: ip50.String(), decide.Reserved: ip50.String()} {
 		mg := wanted(policies("*"))
-		setStatus(mg, seen(state, func(o *apply.Observation) {
+		setStatus(Parse(mg), seen(state, func(o *apply.Observation) {
 			o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: state, Exists: true}}
 		}), someTime, beforeWrite)
 		for range 2 {
-			setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+			setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 		}
 		if p := mg.Status.AtProvider; p.IPAddress != want || p.Subnet != mg.Spec.ForProvider.Subnet {
 			t.Errorf("after state %s: address %q in subnet %q, want %q in the spec's subnet", state, p.IPAddress, p.Subnet, want)
@@ -469,19 +469,19 @@ func TestStatusKeepsLastGood(t *testing.T) {
 func TestStatusKeepsUnmanagedFields(t *testing.T) {
 	mg := wanted(policies("*"))
 	mg.Generation = 1
-	setStatus(mg, seen(decide.Reserved, func(o *apply.Observation) {
+	setStatus(Parse(mg), seen(decide.Reserved, func(o *apply.Observation) {
 		o.Observed, o.Servers = observed(ip50), []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: decide.Reserved, Exists: true}}
 		o.Observed.BootFileName = "hand-made.0"
 	}), someTime, beforeWrite)
 	for range 2 {
-		setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+		setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
 	}
-	if r := acceptedOf(mg); r == nil || r.BootFileName != "hand-made.0" {
+	if r := acceptedOf(Parse(mg)); r == nil || r.BootFileName != "hand-made.0" {
 		t.Errorf("the reservation to restore is %+v, want the hand-made boot file", r)
 	}
 	mg.Generation++
-	setStatus(mg, seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
-	if r := acceptedOf(mg); r != nil {
+	setStatus(Parse(mg), seen(decide.SubnetNotFound, func(*apply.Observation) {}), someTime, beforeWrite)
+	if r := acceptedOf(Parse(mg)); r != nil {
 		t.Errorf("after a change of the spec, the accepted reservation is %+v, want none", r)
 	}
 }

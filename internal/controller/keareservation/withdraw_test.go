@@ -28,7 +28,7 @@ func TestMayWithdraw(t *testing.T) {
 		"AdoptedEarlier":     {published: true, want: true},
 		"ObserveOnly":        {createStarted: now, published: true, observes: true},
 	} {
-		desired, err := desiredOf(wanted(func(mg *v1alpha1.KeaReservation) {
+		desired, err := desiredOf(Parse(wanted(func(mg *v1alpha1.KeaReservation) {
 			mg.CreationTimestamp = metav1.NewTime(now)
 			if !c.createStarted.IsZero() {
 				meta.SetExternalCreatePending(mg, c.createStarted)
@@ -39,7 +39,7 @@ func TestMayWithdraw(t *testing.T) {
 			if c.observes {
 				mg.SetManagementPolicies(xpv2.ManagementPolicies{xpv2.ManagementActionObserve})
 			}
-		}))
+		})))
 		if err != nil || desired.MayWithdraw != c.want {
 			t.Errorf("%s: MayWithdraw is %t (error: %v), want %t", name, desired.MayWithdraw, err, c.want)
 		}

@@ -3,21 +3,23 @@
 package keasubnet
 
 import (
+	"fmt"
+	"net/netip"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
 // desiredOf returns the desired state of a KeaSubnet, with its history.
 func desiredOf(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
-	desired, err := convert.DesiredSubnet(mg)
-	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
+	desired, err := DesiredSubnet(mg)
+	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, V4.CreationState(mg))
 	desired.SettingsInKea = mg.Annotations[v1alpha1.AnnotationKeySettingsInKea]
 	return desired, err
 }
@@ -31,4 +33,72 @@ func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p decide.Plan) {
 	default:
 		meta.AddAnnotations(mg, map[string]string{v1alpha1.AnnotationKeySettingsInKea: kea.Printable(strings.Join(p.Unmanaged, ", "), kea.MaxMessage/2)})
 	}
+}
+
+// DesiredSubnet returns the subnet that a KeaSubnet specifies, with its last observation but without
+// the rights of the resource. It returns an error for a spec that the API server rejects.
+func DesiredSubnet(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
+	p, last := mg.Spec.ForProvider, mg.Status.AtProvider
+	desired := decide.Desired{Resource: mg.Namespace + "/" + mg.Name, ID: convert.SubnetID(p.SubnetID), SharedNetwork: p.SharedNetworkName}
+	var err error
+	if desired.Prefix, err = SubnetPrefix(p.Subnet); err != nil {
+		return desired, err
+	}
+	desired.Last.ID, desired.Last.SharedNetwork = convert.SubnetID(last.SubnetID), last.SharedNetworkName
+	desired.Last.Prefix, _ = netip.ParsePrefix(last.Subnet)
+	desired.LastConfig, desired.LastOpaque = SubnetFromStatus(last), lastOpaque(last)
+	desired.LastInherited, desired.LastMarked = last.InheritedFields, last.Marked
+	for _, text := range last.OverlappingSubnets {
+		if prefix, err := netip.ParsePrefix(text); err == nil {
+			desired.LastOverlaps = append(desired.LastOverlaps, prefix)
+		}
+	}
+	desired.Want, desired.Manages, err = SubnetSpec(p)
+	return desired, err
+}
+
+// SubnetPrefix parses spec.forProvider.subnet and clears its host bits.
+func SubnetPrefix(text string) (netip.Prefix, error) {
+	prefix, err := netip.ParsePrefix(text)
+	if err != nil || !prefix.Addr().Is4() {
+		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an IPv4 prefix: use CIDR notation, such as 10.64.3.0/24", text)
+	}
+	return prefix.Masked(), nil
+}
+
+// lastOpaque returns the options in a status whose content Kea does not return.
+func lastOpaque(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
+	out := kea.SubnetConfig{OptionData: opaqueOptions(last.OptionData)}
+	for _, p := range last.Pools {
+		if options := opaqueOptions(p.OptionData); len(options) > 0 {
+			pool := kea.PoolConfig{OptionData: options}
+			pool.Range.First, _ = netip.ParseAddr(p.First)
+			pool.Range.Last, _ = netip.ParseAddr(p.Last)
+			out.Pools = append(out.Pools, pool)
+		}
+	}
+	return out
+}
+
+func opaqueOptions(all []v1alpha1.OptionObservation) (out []kea.OptionData) {
+	for _, observed := range all {
+		if o := convert.OptionOf(v1alpha1.OptionData(observed)); o.Opaque() {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// lostOptionsOf returns the lost options in the status. If Kea and the provider restart together, the
+// status is the only remaining record of them.
+func lostOptionsOf(mg *v1alpha1.KeaSubnet) []string {
+	if names := mg.Status.AtProvider.LostOptions; len(names) > 0 {
+		return names
+	}
+	// Releases without status.atProvider.lostOptions stored the names only in a message with this wording.
+	_, rest, _ := strings.Cut(mg.GetCondition(v1alpha1.TypeWarning).Message, "the subnet was restored without ")
+	if names, _, found := strings.Cut(rest, ", whose content Kea does not return"); found {
+		return strings.Split(names, " and ")
+	}
+	return nil
 }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package keasubnet contains the external client of KeaSubnets. Package lifecycle runs the client on
-// crossplane-runtime's managed reconciler.
+// Package keasubnet is the kind KeaSubnet. kind.go and markers.go implement lifecycle.Kind, and
+// external.go is the external client. Package decide plans a change, and package apply sends it to Kea.
 //
-//	spec ──desired.go──▶ subnet.Desired ──external.go──▶ package apply ──▶ subnet.Plan ──status.go──▶ status
+//	spec ──desired.go──▶ decide.Desired ──external.go──▶ package apply ──▶ decide.Plan ──status.go──▶ status
+//
+// A subnet is converted in three directions, all driven by the table in convert_fields.go: from the
+// spec to the settings to write, from Kea to the status, and from the status back to a configuration
+// that restores a lost subnet. import.go turns the subnets in Kea into specs.
 package keasubnet

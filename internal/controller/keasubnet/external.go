@@ -19,48 +19,35 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// connector creates the external client of a KeaSubnet.
-type connector struct {
-	openScope lifecycle.ScopeOpener
-	recorder  event.Recorder
-	sets      *connection.Sets
-	subnets   lifecycle.Finder[*v1alpha1.KeaSubnet]
-}
-
-// Connect returns a client for the Kea servers of the resource's ProviderConfig.
-func (c *connector) Connect(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.TypedExternalClient[*v1alpha1.KeaSubnet], error) {
+// Connect implements lifecycle.Kind.
+func (k kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (lifecycle.ExternalClient, error) {
+	mg, rivals := r.(*v1alpha1.KeaSubnet), env.RivalsOf(k, r)
 	desired, err := desiredOf(mg)
-	rivals := lifecycle.Rivals[*v1alpha1.KeaSubnet]{Self: mg, All: c.subnets.With(externalKeyOf(mg)), Sets: c.sets, IsBlocked: isBlocked}
 	desired.IsGone = rivals.InheritsFrom
-	if meta.WasDeleted(mg) && creationStateOf(mg) == lifecycle.NotCreated {
-		if set, running := c.sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
-			return lifecycle.NothingToDelete[*v1alpha1.KeaSubnet](), nil
+	if meta.WasDeleted(mg) && k.CreationState(mg) == lifecycle.NotCreated {
+		if set, running := env.Sets.Running(connection.RefOf(mg)); err != nil || !running || !apply.Inherits(set, desired) {
+			return lifecycle.NothingToDelete(), nil
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	scope, err := c.openScope(ctx, mg)
+	scope, err := env.OpenScope(ctx, mg)
 	if err != nil {
 		return nil, err
 	}
 	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
-	desired.Adopt, desired.Spare = rivals.Adoption(samePrefix(mg))
+	desired.Adopt, desired.Spare = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
-	return &external{scope: scope, desired: desired, rivals: rivals, recorder: c.recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
-}
-
-// samePrefix returns a function that reports whether another KeaSubnet names the prefix of mg.
-func samePrefix(mg *v1alpha1.KeaSubnet) func(*v1alpha1.KeaSubnet) bool {
-	return func(other *v1alpha1.KeaSubnet) bool { return externalKeyOf(other) == externalKeyOf(mg) }
+	return &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil
 }
 
 // external manages one subnet in Kea during one reconcile.
 type external struct {
 	scope    lifecycle.Scope
 	desired  decide.Desired
-	rivals   lifecycle.Rivals[*v1alpha1.KeaSubnet]
+	rivals   lifecycle.Rivals
 	recorder event.Recorder
 	// wasReady is the Ready condition before this reconcile.
 	wasReady xpv2.Condition
@@ -68,7 +55,8 @@ type external struct {
 
 // Observe compares the subnet in Kea with the spec. A blocked subnet is reported as existing and up
 // to date, with the reason in the Ready condition, unless it must be restored or retried.
-func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalObservation, error) {
+func (e *external) Observe(ctx context.Context, r lifecycle.Resource) (managed.ExternalObservation, error) {
+	mg := r.(*v1alpha1.KeaSubnet)
 	if meta.WasDeleted(mg) {
 		remains, err := e.remains(ctx, mg)
 		return managed.ExternalObservation{ResourceExists: remains}, err
@@ -95,26 +83,26 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed
 	}
 	e.setStatus(mg, p)
 	if isHeld(mg) && lifecycle.AnnouncesAdoption(mg, e.desired.Held, e.wasReady) && apply.LogUnmarkedAdoption(e.scope.Servers, e.desired, p) {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, "subnet"))
+		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
 	}
 	return managed.ExternalObservation{ResourceExists: !missing, ResourceUpToDate: true}, nil
 }
 
 // Create adds the subnet to every server.
-func (e *external) Create(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.ensure(ctx, mg)
+func (e *external) Create(ctx context.Context, mg lifecycle.Resource) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, e.ensure(ctx, mg.(*v1alpha1.KeaSubnet))
 }
 
 // Update adopts or corrects the subnet, and adds it to the servers that lack it.
-func (e *external) Update(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.ensure(ctx, mg)
+func (e *external) Update(ctx context.Context, mg lifecycle.Resource) (managed.ExternalUpdate, error) {
+	return managed.ExternalUpdate{}, e.ensure(ctx, mg.(*v1alpha1.KeaSubnet))
 }
 
 // Delete removes the subnet from every server, unless a successor inherits it. It fails while the
 // subnet is in use.
-func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.ExternalDelete, error) {
-	if e.hasSuccessor(mg) {
-		if err := e.handOver(ctx, mg); err == nil || len(e.desired.Abandon) == 0 {
+func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.ExternalDelete, error) {
+	if e.hasSuccessor() {
+		if abandoned, err := e.handOver().Run(ctx); !abandoned {
 			return managed.ExternalDelete{}, err
 		}
 	}
@@ -123,7 +111,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.KeaSubnet) (managed.
 			return managed.ExternalDelete{}, fmt.Errorf("cannot restore the subnet, which is still in use: %w", err)
 		}
 	}
-	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.toRelease(mg), lifecycle.ConfirmsRemovals(mg))
+	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.toRelease(), lifecycle.ConfirmsRemovals(mg))
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
@@ -133,45 +121,47 @@ func (e *external) Disconnect(context.Context) error {
 }
 
 // remains reports whether Delete has work to do or an error to report.
-func (e *external) remains(ctx context.Context, mg *v1alpha1.KeaSubnet) (bool, error) {
-	if !e.hasSuccessor(mg) {
-		return apply.Remains(ctx, e.scope.Servers, e.toRelease(mg)) || e.missingForClients(ctx, mg), nil
+func (e *external) remains(ctx context.Context, mg lifecycle.Resource) (bool, error) {
+	if e.hasSuccessor() {
+		return e.handOver().Remains(ctx)
 	}
-	if missing, err := e.missingForSuccessor(ctx); missing || err != nil {
-		return true, nil
-	}
-	wait := e.rivals.CheckHandOver(e.scope, samePrefix(mg))
-	return wait != nil, lifecycle.WaitQuietly(mg, wait)
+	return apply.Remains(ctx, e.scope.Servers, e.toRelease()) || e.missingForClients(ctx, mg), nil
 }
 
 // toRelease returns the desired state for a deletion. It gives up an unmarked subnet that another
 // resource also holds, so that the subnet stays in Kea.
-func (e *external) toRelease(mg *v1alpha1.KeaSubnet) decide.Desired {
+func (e *external) toRelease() decide.Desired {
 	desired := e.desired
-	desired.Held = desired.Held && !e.rivals.HeldByAnother(samePrefix(mg))
+	desired.Held = desired.Held && !e.rivals.HeldByAnother()
 	return desired
 }
 
 // hasSuccessor reports whether another KeaSubnet inherits the subnet of a deleted resource.
-func (e *external) hasSuccessor(mg *v1alpha1.KeaSubnet) bool {
+func (e *external) hasSuccessor() bool {
 	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
-	return allowed && e.rivals.HasSuccessor(e.scope, samePrefix(mg))
+	return allowed && e.rivals.HasSuccessor(e.scope)
 }
 
-// missingForSuccessor reports whether Kea has lost the subnet that the successor is to inherit. The
-// subnet's ID and unmanaged settings are then recorded only in the status of the deleted resource.
-func (e *external) missingForSuccessor(ctx context.Context) (bool, error) {
-	p, err := e.plan(ctx)
-	if err != nil {
-		return false, fmt.Errorf("cannot check that the subnet exists for the KeaSubnet that replaces this one: %w", err)
+// handOver returns the hand-over to a successor. If Kea has lost the subnet, its ID and its unmanaged
+// settings are recorded only in the status of the deleted resource.
+func (e *external) handOver() lifecycle.HandOver {
+	return lifecycle.HandOver{
+		Rivals: e.rivals, Scope: e.scope,
+		IsMissing: func(ctx context.Context) (bool, error) {
+			p, err := e.plan(ctx)
+			return err == nil && e.restores(p), err
+		},
+		Restore: func(ctx context.Context) error {
+			_, err := apply.Ensure(ctx, e.scope.Servers, e.desired)
+			return err
+		},
 	}
-	return e.restores(p), nil
 }
 
 // missingForClients reports whether Kea has lost the subnet of a deleted resource while reservations or
 // leases block the deletion. The servers restore such a subnet by themselves, unless the provider has
 // restarted too.
-func (e *external) missingForClients(ctx context.Context, mg *v1alpha1.KeaSubnet) bool {
+func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource) bool {
 	if !e.desired.Held || lifecycle.ConfirmsRemovals(mg) || !apply.InUse(e.scope.Servers, e.desired.Last.ID) {
 		return false
 	}
@@ -182,18 +172,6 @@ func (e *external) missingForClients(ctx context.Context, mg *v1alpha1.KeaSubnet
 // restores reports whether a plan restores the subnet from the status.
 func (e *external) restores(p decide.Plan) bool {
 	return p.Observed == nil && len(p.Steps) > 0 && e.desired.Last.ID != 0 && !e.desired.NoCreate
-}
-
-// handOver leaves the subnet to the successor, and restores it first if it is missing.
-func (e *external) handOver(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
-	missing, err := e.missingForSuccessor(ctx)
-	if missing {
-		_, err = apply.Ensure(ctx, e.scope.Servers, e.desired)
-	}
-	if err != nil {
-		return err
-	}
-	return e.rivals.CheckHandOver(e.scope, samePrefix(mg))
 }
 
 // plan reads the subnet from Kea, unless the resource may not use the prefix.
@@ -208,7 +186,7 @@ func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 	adopted, err := apply.Ensure(ctx, e.scope.Servers, e.desired)
 	if adopted {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, "subnet"))
+		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
 	}
 	if p, readErr := apply.Observe(ctx, e.scope.Servers, e.desired); readErr == nil {
 		e.setStatus(mg, p)
@@ -217,6 +195,6 @@ func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
 }
 
 func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan) {
-	lifecycle.ReportLosses(e.recorder, mg, "subnet", e.desired.LostOptions, p.LostOptions)
+	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.LostOptions, p.LostOptions)
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

@@ -3,14 +3,11 @@
 package keasubnet
 
 import (
-	"strings"
-
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -24,14 +21,10 @@ func setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan, saved bool) {
 	if p.State != decide.NotAllowed {
 		mg.Status.AtProvider = atProvider(mg.Status.AtProvider, p)
 	}
-	conditions := []xpv2.Condition{ready(p), replicated(p)}
+	lifecycle.SetConditions(mg, ready(p), replicated(p))
 	if p.Observed != nil {
-		conditions = append(conditions, persisted(saved))
+		lifecycle.SetConditions(mg, persisted(saved))
 	}
-	for i := range conditions {
-		conditions[i] = conditions[i].WithObservedGeneration(mg.GetGeneration())
-	}
-	mg.SetConditions(conditions...)
 	p.Warnings = withLossWarning(p)
 	setWarnings(mg, p)
 }
@@ -47,7 +40,7 @@ func isHeld(mg *v1alpha1.KeaSubnet) bool {
 func atProvider(last v1alpha1.KeaSubnetObservation, p decide.Plan) v1alpha1.KeaSubnetObservation {
 	out := last
 	if p.Observed != nil && p.State != decide.OwnedByAnother && p.State != decide.IDsDiffer {
-		out = convert.SubnetStatus(decide.Reopened(*p.Observed))
+		out = SubnetStatus(decide.Reopened(*p.Observed))
 		out.InheritedFields, out.Marked = p.Inherited, p.Marked
 		for _, prefix := range p.Overlaps[:min(len(p.Overlaps), maxOverlaps)] {
 			out.OverlappingSubnets = append(out.OverlappingSubnets, prefix.String())
@@ -91,10 +84,8 @@ func ready(p decide.Plan) xpv2.Condition {
 
 // replicated returns the condition that reports whether the subnet is up to date on every server.
 func replicated(p decide.Plan) xpv2.Condition {
-	c := xpv2.Condition{Type: v1alpha1.TypeReplicated, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(), Reason: v1alpha1.ReasonOnEveryServer}
 	if p.State != decide.Served && p.State != decide.Pending || p.Foreign {
-		c.Status, c.Reason = corev1.ConditionUnknown, v1alpha1.ReasonNotReserved
-		return c
+		return lifecycle.NotReplicated()
 	}
 	var missing []string
 	for _, s := range p.Servers {
@@ -102,11 +93,7 @@ func replicated(p decide.Plan) xpv2.Condition {
 			missing = append(missing, s.Name+": "+s.Message)
 		}
 	}
-	if len(missing) == 0 {
-		return c
-	}
-	c.Status, c.Reason = corev1.ConditionFalse, v1alpha1.ReasonServersMissing
-	return c.WithMessage(kea.Printable("missing or out of date on "+strings.Join(missing, "; "), kea.MaxMessage))
+	return lifecycle.Replicated(missing)
 }
 
 // persisted returns the condition that reports whether Kea's configuration file contains the subnet.

@@ -33,3 +33,13 @@ func ineffective(p decide.Plan) string {
 	}
 	return ""
 }
+
+// withLossWarning returns the warnings of a plan, preceded by the warning about lost options. That
+// warning comes first so that the length limit of the condition cannot cut it off.
+func withLossWarning(p decide.Plan) []decide.Warning {
+	if len(p.LostOptions) == 0 {
+		return p.Warnings
+	}
+	loss := decide.Warning{Reason: string(v1alpha1.ReasonOptionProblem), Message: lifecycle.LossMessage(lifecycle.Subnet, p.LostOptions)}
+	return append([]decide.Warning{loss}, p.Warnings...)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -44,8 +45,8 @@ func setDHCP6Status(pc config, st status) {
 }
 
 // clearDHCP6Status removes the DHCPv6 status of a provider configuration without spec.dhcp6. If
-// KeaReservation6s still use the configuration, DHCP6Ready remains and explains what to do.
-func clearDHCP6Status(pc config, users int64) {
+// resources for DHCPv6 still use the configuration, DHCP6Ready remains and explains what to do.
+func clearDHCP6Status(pc config, kinds lifecycle.Kinds, users int64) {
 	st := pc.GetStatus()
 	st.DHCP6 = nil
 	st.Conditions = slices.DeleteFunc(st.Conditions, func(c xpv2.Condition) bool {
@@ -54,17 +55,19 @@ func clearDHCP6Status(pc config, users int64) {
 	if users == 0 {
 		return
 	}
-	c, _ := notReady(v1alpha1.ReasonDHCP6Removed, fmt.Sprintf("spec.dhcp6 is not set, but KeaReservation6s use this configuration (%d): "+
+	c, _ := notReady(v1alpha1.ReasonDHCP6Removed, fmt.Sprintf("spec.dhcp6 is not set, but %[1]s use this configuration (%[2]d): "+
 		"their reservations remain in Kea, but the provider cannot update, restore or delete them; restore spec.dhcp6, "+
-		"and to stop using DHCPv6, delete the KeaReservation6s before you remove spec.dhcp6", users))
+		"and to stop using DHCPv6, delete the %[1]s before you remove spec.dhcp6", kinds.List("s", "and"), users))
 	c.Type = v1alpha1.TypeDHCP6Ready
 	pc.SetConditions(c.WithObservedGeneration(pc.GetGeneration()))
 }
 
-// kindNotServed is the message for a configuration with spec.dhcp6 while the provider cannot
-// reconcile KeaReservation6s.
-var kindNotServed = fmt.Sprintf("the provider cannot reconcile KeaReservation6s: if the CustomResourceDefinition %s is missing, %s; otherwise, %s",
-	gate.KeaReservation6s.GroupResource(), gate.KeaReservation6s.Remedy, gate.RemedyForOwnKinds)
+// kindNotServed returns the message for a configuration with spec.dhcp6 while the provider cannot
+// reconcile a kind that uses those servers.
+func kindNotServed(kind *lifecycle.Info) string {
+	return fmt.Sprintf("the provider cannot reconcile %ss: if the CustomResourceDefinition %s is missing, %s; otherwise, %s",
+		kind.Name, kind.CRD.GroupResource(), kind.CRD.Remedy, gate.RemedyForOwnKinds)
+}
 
 // explainSameURLs adds a hint to the error of each server that is the other daemon and whose
 // URL is listed for both daemons. The API accepts such a URL, because a Control Agent serves both.

@@ -23,6 +23,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -302,7 +303,7 @@ func TestOrphanLister(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			orphans, err := OrphanLister{Reader: c, Network: connection.Network{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
+			orphans, err := OrphanLister{Kinds: controller.Kinds, Reader: c, Network: connection.Network{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
 			if !hasText(err, tc.err) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}

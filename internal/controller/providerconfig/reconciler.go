@@ -90,12 +90,15 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	res := ctrl.Result{}
-	notServed := false
-	if family == kea.DHCPv6 {
-		r.kinds.Require(gate.KeaReservation6s)
-		notServed = r.kinds.Lacks(gate.KeaReservation6s)
+	var notServed *lifecycle.Info
+	for _, k := range r.usage.Kinds().In(family) {
+		if crd := k.Info().CRD; crd.Optional {
+			if r.kinds.Require(crd); r.kinds.Lacks(crd) {
+				notServed = k.Info()
+			}
+		}
 	}
-	if a.forbidden || notServed {
+	if a.forbidden || notServed != nil {
 		res.RequeueAfter = permissionDelay
 	}
 	if a.set == nil {
@@ -121,8 +124,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	switch {
 	case a.err != nil:
 		st.addProblem(a.reason, a.err, slices.ContainsFunc(statuses, serves))
-	case notServed:
-		st.ready, st.healthy = notReady(v1alpha1.ReasonKindNotServed, kindNotServed)
+	case notServed != nil:
+		st.ready, st.healthy = notReady(v1alpha1.ReasonKindNotServed, kindNotServed(notServed))
 	}
 	r.health.record(ref, st.servers, a.err)
 	return res, r.writeStatus(ctx, pc, st)

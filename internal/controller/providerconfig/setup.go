@@ -78,8 +78,6 @@ func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logg
 	}
 	// This permission blocks no part, because the reconcilers retry until it is granted.
 	g.AlsoReport(gate.ToGetNamespaces)
-	// The gate must watch this CRD, because the status reports when it is missing.
-	g.AlsoReport(gate.ToManage(gate.KeaReservation6s))
 }
 
 // controllerName returns the name of a controller that exists once for each DHCP version, such as

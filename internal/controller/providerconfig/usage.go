@@ -18,8 +18,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -89,7 +89,7 @@ func (r *usageReconciler) release(ctx context.Context, ref connection.Ref, pc co
 	n, known := r.usage.Count(ref)
 	switch {
 	case kerrors.IsForbidden(err):
-		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, ref, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list KeaReservations, KeaReservation6s and KeaSubnets, or get namespaces: "+gate.ApplyClusterRole))
+		return ctrl.Result{RequeueAfter: permissionDelay}, r.report(ctx, ref, pc, pc.GetUsers(), terminating(pc, "cannot check whether the configuration is in use, because the provider may not list "+r.usage.Kinds().List("s", "and")+", or get namespaces: "+gate.ApplyClusterRole))
 	case err != nil:
 		return ctrl.Result{}, err
 	case len(by) > 0 && !known:
@@ -156,7 +156,8 @@ func (r *usageReconciler) report(ctx context.Context, ref connection.Ref, pc con
 	before := pc.DeepCopyObject().(config)
 	pc.SetUsers(n)
 	if pc.GetSpec().DHCP6 == nil {
-		clearDHCP6Status(pc, r.usage.CountKind(ref, v1alpha1.KeaReservation6Kind))
+		kinds := r.usage.Kinds().In(kea.DHCPv6)
+		clearDHCP6Status(pc, kinds, r.usage.CountKinds(ref, kinds))
 	}
 	pc.SetConditions(conditions...)
 	for _, c := range conditions {

@@ -28,6 +28,8 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -87,21 +89,7 @@ func usageReconcilerOf(t *testing.T, u *lifecycle.UsageTracker, deleted bool, fa
 // newUsageTracker returns a UsageTracker for KeaReservations that has not started counting yet.
 func newUsageTracker() (*lifecycle.UsageTracker, func(context.Context, cache.Informers) error) {
 	u := lifecycle.NewUsageTracker()
-	count := lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaReservation]{
-		CRD: gate.KeaReservations, GVK: v1alpha1.KeaReservationGroupVersionKind,
-		New:     func() *v1alpha1.KeaReservation { return &v1alpha1.KeaReservation{} },
-		NewList: func() client.ObjectList { return &v1alpha1.KeaReservationList{} },
-		CreationState: func(r *v1alpha1.KeaReservation) lifecycle.CreationState {
-			switch {
-			case r.Status.AtProvider.IPAddress != "":
-				return lifecycle.Created
-			case !meta.GetExternalCreatePending(r).IsZero():
-				return lifecycle.CreationStarted
-			default:
-				return lifecycle.NotCreated
-			}
-		},
-	})
+	count := u.Register(keareservation.V4)
 	return u, count
 }
 
@@ -127,7 +115,7 @@ func watched(n int) *lifecycle.UsageTracker {
 // watchedAlone returns a UsageTracker that has counted KeaReservations, but not yet KeaSubnets.
 func watchedAlone() *lifecycle.UsageTracker {
 	u, count := newUsageTracker()
-	lifecycle.Register(u, lifecycle.Kind[*v1alpha1.KeaSubnet]{CRD: gate.KeaSubnets, GVK: v1alpha1.KeaSubnetGroupVersionKind})
+	u.Register(keasubnet.V4)
 	if err := count(context.Background(), testenv.Informers()); err != nil {
 		panic(err) // The fake informers never fail.
 	}

@@ -2,7 +2,6 @@
 
 // Package cached contains helpers for informer caches that hold tens of thousands of objects:
 //   - Share and Index reduce the memory used by objects and by indexes.
-//   - WithFastWatches reduces the CPU time of filling a cache.
 //   - Writes makes a read from the cache wait for the provider's own last write.
 //   - SharedCache removes a stopped controller's event handlers from a cache that keeps running.
 //

@@ -183,11 +183,6 @@ var (
 	ProviderConfigs        = packaged("providerconfigs")
 	ClusterProviderConfigs = packaged("clusterproviderconfigs")
 
-	KeaReservations = managed(v1alpha1.KeaReservationGroupResource)
-	KeaSubnets      = managed(v1alpha1.KeaSubnetGroupResource)
-
-	KeaReservation6s = optional(managed(v1alpha1.KeaReservation6GroupResource))
-
 	// ProviderConfigUsages exists only in clusters that ran an older version of the provider,
 	// because Crossplane does not delete CRDs on upgrade.
 	ProviderConfigUsages = CRD{GroupVersionResource: v1alpha1.SchemeGroupVersion.WithResource("providerconfigusages")}
@@ -201,18 +196,13 @@ func packaged(resource string) CRD {
 	}
 }
 
-// managed returns the requirement for the CRD of a managed resource. Crossplane creates that CRD
+// Managed returns the requirement for the CRD of a managed resource. Crossplane creates that CRD
 // when the package's ManagedResourceDefinition is activated.
-func managed(r schema.GroupResource) CRD {
+func Managed(r schema.GroupResource) CRD {
 	return CRD{
 		GroupVersionResource: r.WithVersion(v1alpha1.SchemeGroupVersion.Version),
 		Remedy:               "with Crossplane, activate it in a ManagedResourceActivationPolicy; without Crossplane, apply package/crds",
 	}
-}
-
-func optional(crd CRD) CRD {
-	crd.Optional = true
-	return crd
 }
 
 // ToConnect returns the requirements for using the given kinds of provider configuration: their

@@ -164,6 +164,12 @@ func (g *Gate) Lacks(crd CRD) bool {
 	return g.crds.known() && (len(missing) > 0 || !g.isGranted(MayWatch(crd.GroupResource())...))
 }
 
+// Meets reports whether the needs of a part are met, or are not known yet.
+func (g *Gate) Meets(n Need) bool {
+	_, missing := g.crds.split(n.CRDs)
+	return !g.crds.known() || len(missing) == 0 && g.isGranted(n.Permissions...)
+}
+
 // Require declares that an optional CRD is in use. From then on, the gate reports the CRD and the
 // permissions of its parts while they are missing. Require does not block.
 func (g *Gate) Require(crd CRD) {

@@ -214,7 +214,8 @@ func TestLacks(t *testing.T) {
 
 // TestOptionalCRD checks that the gate reports what an optional kind lacks only once it is required.
 func TestOptionalCRD(t *testing.T) {
-	kind := optional(machines)
+	kind := machines
+	kind.Optional = true
 	kind.Remedy = "install it"
 	for name, tc := range map[string]struct {
 		installed bool

@@ -2,7 +2,7 @@
 
 // Package dryrun lets the executors of reservations and subnets plan a write without sending it.
 //
-// If the context carries a Run, an executor decides as usual, records the planned write in the Run,
+// If a set of servers has a Run, an executor decides as usual, records the planned write in the Run,
 // and applies its result to the mirror, so that later decisions take it into account. It then sends
 // no command for a reservation, and only read commands for a subnet.
 package dryrun
@@ -59,18 +59,8 @@ type Field struct {
 // is not shown, because it may be in use by the time the resource is applied.
 const Allocated = "(allocated)"
 
-type contextKey struct{}
-
-// With returns a context that carries a new Run.
-func With(ctx context.Context) context.Context {
-	return context.WithValue(ctx, contextKey{}, &Run{subnets: map[subnetKey]kea.SubnetConfig{}})
-}
-
-// From returns the Run of a context, or nil if writes are real.
-func From(ctx context.Context) *Run {
-	r, _ := ctx.Value(contextKey{}).(*Run)
-	return r
-}
+// New returns a Run without planned writes.
+func New() *Run { return &Run{subnets: map[subnetKey]kea.SubnetConfig{}} }
 
 // PutSubnet records the configuration of a subnet on a server.
 func (r *Run) PutSubnet(server string, c kea.SubnetConfig) {
@@ -80,9 +70,8 @@ func (r *Run) PutSubnet(server string, c kea.SubnetConfig) {
 }
 
 // ReadSubnet returns the configuration of a subnet on a server. A dry run reads each subnet once,
-// and returns the planned configuration after a write.
-func ReadSubnet(ctx context.Context, server string, client *kea.Client, id uint32) (kea.SubnetConfig, error) {
-	r := From(ctx)
+// and returns the planned configuration after a write. r may be nil.
+func (r *Run) ReadSubnet(ctx context.Context, server string, client *kea.Client, id uint32) (kea.SubnetConfig, error) {
 	if r == nil {
 		return client.SubnetConfig(ctx, id)
 	}

@@ -4,26 +4,7 @@ package mirror
 
 import (
 	"slices"
-
-	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/ownership"
 )
-
-// EachMarker calls visit for every reservation that has an ownership marker of any cluster, once per
-// server and store. visit is called with the mirror's lock held.
-func (m *Mirror) EachMarker(visit func(kea.Identifier, ownership.Owner)) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	for _, s := range m.servers {
-		for _, st := range s.stores {
-			for _, e := range st.byKey {
-				if owner, marked := e.owner(); marked {
-					visit(e.Identifier, owner)
-				}
-			}
-		}
-	}
-}
 
 // Owners returns the resources of this cluster, as "namespace/name", in the markers of a device's
 // reservations on the named servers. formerClusters contains the cluster's earlier UIDs. Owners skips

@@ -23,23 +23,8 @@ type Orphan struct {
 	HeldUntil time.Time
 }
 
-// maxOverdue is how long after its time of release a held reservation becomes an orphan.
-const maxOverdue = time.Hour
-
-// SplitHeld separates the reservations that the provider will release from the true orphans.
-func SplitHeld(all []Orphan, now time.Time) (orphans, held []Orphan) {
-	for _, o := range all {
-		if now.After(o.HeldUntil.Add(maxOverdue)) {
-			orphans = append(orphans, o)
-		} else {
-			held = append(held, o)
-		}
-	}
-	return orphans, held
-}
-
-// Orphans returns the orphans in all stores, unsorted. The result includes held reservations; see
-// SplitHeld. exists reports whether a resource exists for a device. It is called without the lock and
+// Orphans returns the orphans in all stores, unsorted. The result includes held reservations.
+// exists reports whether a resource exists for a device. It is called without the lock and
 // may block. Orphans returns its first error.
 //
 // Orphans also drops the tombstones of missing resources. Otherwise a resource that is created

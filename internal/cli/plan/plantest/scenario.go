@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/controller/convert"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -175,7 +175,7 @@ func (s *Scenario) addHost(i, j, claim int, subnetExists bool) {
 	r := &v1alpha1.KeaReservation{TypeMeta: typeMeta(v1alpha1.KeaReservationKind)}
 	p := &r.Spec.ForProvider
 	p.Subnet = netip.PrefixFrom(address(i, 0), 24).String()
-	p.HWAddress, p.Identifier = convert.ImportDevice(device)
+	p.HWAddress, p.Identifier = keareservation.FormatDevice(device)
 	switch {
 	case s.chance(50):
 		p.IPAddress = address(i, 10+claim).String()

@@ -19,6 +19,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/servers"
 )
 
 // An allocator reconciles one allocating resource as the controller does, and injects one fault into
@@ -174,7 +175,7 @@ func TestAllocationWithoutHook(t *testing.T) {
 			_, err := apply.Reserve(fx.ctx, fx.set, decide.Desired{
 				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{},
 			})
-			if blocked, ok := errors.AsType[*apply.BlockedError](err); !ok || blocked.State != decide.HookMissing || !strings.Contains(blocked.Message, hook) {
+			if blocked, ok := errors.AsType[*servers.BlockedError](err); !ok || blocked.State != string(decide.HookMissing) || !strings.Contains(blocked.Message, hook) {
 				t.Errorf("Reserve(...) = %v, want HookMissing for %s", err, hook)
 			}
 		})

@@ -11,17 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 )
-
-// BlockedError reports that the current state of Kea prevents writing a reservation.
-type BlockedError struct {
-	State   decide.State
-	Message string
-}
-
-// Error returns the message.
-func (e *BlockedError) Error() string { return e.Message }
 
 // attempts is how many plans Reserve tries. A second plan may succeed after Kea refuses a step, for
 // example with an update if another client has just added the host.
@@ -45,7 +35,7 @@ type Result struct {
 }
 
 // Reserve writes the desired reservation to all servers in parallel and reads it back. If something
-// in Kea blocks the reservation, Reserve writes nothing and returns a *BlockedError. An unavailable
+// in Kea blocks the reservation, Reserve writes nothing and returns a *servers.BlockedError. An unavailable
 // server causes no error as long as another server answers; it is updated when it returns.
 func Reserve(ctx context.Context, set *servers.Set, desired decide.Desired) (Result, error) {
 	e := newExecutor(set, desired)
@@ -62,7 +52,7 @@ func (e *executor) reserve(ctx context.Context) (warnings []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	if run := dryrun.From(ctx); run != nil {
+	if run := e.set.DryRun; run != nil {
 		return e.simulate(&run.Write)
 	}
 	for range maxRounds {
@@ -121,13 +111,13 @@ func blocked(p decide.Plan) error {
 	if !decide.InfoOf(p.State).Blocked {
 		return nil
 	}
-	return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
+	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message, kea.MaxMessage)}
 }
 
 // isRefusal reports whether Kea refused a command, rather than not answering it.
 func isRefusal(err error) bool {
 	var r *kea.RejectedError
-	var b *BlockedError
+	var b *servers.BlockedError
 	return !errors.As(err, &b) && (errors.As(err, &r) || errors.Is(err, kea.ErrNotFound))
 }
 

@@ -315,7 +315,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 		fx.printf("%s warning: %s", name, warning)
 	}
 	again := false
-	if refused, blocked := errors.AsType[*apply.BlockedError](err); err != nil && r.desired.LateInitialized && (!blocked || refused.State != decide.Refused) {
+	if refused, blocked := errors.AsType[*servers.BlockedError](err); err != nil && r.desired.LateInitialized && (!blocked || refused.State != string(decide.Refused)) {
 		// The controller takes the address out of the spec, which calls for another reconcile.
 		r.desired.Address, again = netip.Addr{}, blocked
 	}
@@ -329,7 +329,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	if again {
 		return fx.reconcileOnce(name, r)
 	}
-	if _, blocked := errors.AsType[*apply.BlockedError](err); blocked {
+	if _, blocked := errors.AsType[*servers.BlockedError](err); blocked {
 		return nil
 	}
 	return err

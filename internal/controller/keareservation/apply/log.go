@@ -3,6 +3,7 @@
 package apply
 
 import (
+	"strings"
 	"sync"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
@@ -44,7 +45,7 @@ func (e *executor) logChange(op servers.Operation) {
 			host = step.Want
 		}
 	}
-	e.set.LogChange(servers.ReservationChange(op, e.desired.Resource, host, names...))
+	e.set.LogChange(changeOf(e.set, op, e.desired.Resource, host, names...))
 }
 
 // operation classifies steps of Reserve.
@@ -86,7 +87,18 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired) bool {
 		}
 	}
 	if len(names) > 0 {
-		set.LogUnmarkedAdoption(servers.ReservationChange(servers.OperationAdopt, desired.Resource, host, names...))
+		set.LogUnmarkedAdoption(changeOf(set, servers.OperationAdopt, desired.Resource, host, names...))
 	}
 	return len(names) > 0
+}
+
+// changeOf describes a change of a reservation for the log.
+func changeOf(set *servers.Set, op servers.Operation, resource string, r kea.Reservation, names ...string) servers.Change {
+	var addresses []string
+	for _, a := range r.Addresses() {
+		addresses = append(addresses, a.String())
+	}
+	return servers.Change{
+		Kind: decide.NamesOf(set.Family()).Kind, Resource: resource, Operation: op, Servers: names, Address: strings.Join(addresses, ","), Device: r.Identifier,
+	}
 }

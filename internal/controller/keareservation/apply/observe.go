@@ -12,7 +12,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -87,7 +86,7 @@ func (e *executor) forgetRefusals(state decide.State, views []decide.View) {
 //
 // Refresh also reads the pools for an allocation, and the other holders of a tentative address.
 func Refresh(ctx context.Context, set *servers.Set, desired decide.Desired, adds bool) error {
-	isDryRun := dryrun.From(ctx) != nil // A dry run has just taken its snapshot.
+	isDryRun := set.DryRun != nil // A dry run has just taken its snapshot.
 	if isDryRun && desired.Allocation == nil {
 		return nil
 	}

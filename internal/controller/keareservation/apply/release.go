@@ -32,7 +32,7 @@ func (e *WaitingError) Error() string {
 	return fmt.Sprintf("cannot remove the reservation from %s, which is unavailable (see the status of the provider configuration): "+
 		"the deletion continues when the server returns; to leave the reservation there, set the annotation kea.crossplane.io/abandon: %s on this resource, "+
 		"or take the server out of %s",
-		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.InFamily(e.Family, "spec.servers"))
+		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.NamesOf(e.Family).ServersField)
 }
 
 // Remains reports whether Release has work to do. It is true until every server has confirmed that

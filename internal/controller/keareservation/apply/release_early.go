@@ -93,7 +93,7 @@ func (e *executor) releaseEarly(ctx context.Context) (released bool, _ error) {
 	early := e.earlyReleases(v)
 	for _, h := range e.mirror.Held() {
 		k := mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}
-		switch run := dryrun.From(ctx); {
+		switch run := e.set.DryRun; {
 		case !slices.ContainsFunc(early, func(r kea.Reservation) bool { return keyOf(r) == k }) || v.errs[h.Server] != nil:
 			continue
 		case h.Lost:

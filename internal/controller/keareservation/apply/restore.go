@@ -76,7 +76,7 @@ func (r restorer) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot)
 		if err != nil && !errors.Is(err, kea.ErrNotFound) {
 			return fmt.Errorf("cannot delete a reservation that returned from Kea's configuration file: %w", err)
 		}
-		s.Set().LogChange(servers.ReservationChange(servers.OperationDelete, owner.Resource, *got, s.Name))
+		s.Set().LogChange(changeOf(s.Set(), servers.OperationDelete, owner.Resource, *got, s.Name))
 		s.MarkUnsaved(at.Place, k, &owner)
 		s.Notify(s.Set().Mirror.PutHost(at, k, left, ""))
 	}

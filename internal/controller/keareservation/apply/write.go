@@ -149,7 +149,7 @@ func (s server) judge(ctx context.Context, step decide.Step, got *kea.Reservatio
 	case got != nil && decide.Same(step.Want, *got):
 		return nil // This includes a successful write whose response was lost.
 	case kea.IsInvalid(werr):
-		return s.refuse(step, untilRestart, werr.Error()+decide.InFamily(s.desired.Family, optionAdvice(werr)))
+		return s.refuse(step, untilRestart, werr.Error()+optionAdvice(s.desired.Family, werr))
 	case werr != nil:
 		_ = s.addressTaken(ctx, step.Want)
 		return werr
@@ -169,14 +169,14 @@ func (s server) judge(ctx context.Context, step decide.Step, got *kea.Reservatio
 
 // optionAdvice returns a remedy for Kea's errors about options that it cannot parse, and "" for
 // other errors.
-func optionAdvice(err error) string {
+func optionAdvice(family kea.Family, err error) string {
 	const inBytes = "set csvFormat: false and write the data in hexadecimal (0a000005 for 10.0.0.5) or as text in single quotes"
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "having code"), strings.Contains(text, "string of hexadecimal digits"):
 		return ": Kea has no definition of the option: " + inBytes + ", or define it in Kea (option-def)"
 	case strings.Contains(text, "definition for the option"):
-		return ": Kea has no option of that name: use the name from Kea's manual, for example domain-name-servers, or define the option in Kea (option-def)"
+		return ": Kea has no option of that name: use the name from Kea's manual, for example " + decide.NamesOf(family).DNSOption + ", or define the option in Kea (option-def)"
 	case strings.Contains(text, "invalid option data field type"): // An option of type empty, such as option 43.
 		return ": the option does not accept comma-separated values: " + inBytes
 	case strings.Contains(text, "out of range for type smallint"):
@@ -200,10 +200,10 @@ func (s server) refuse(step decide.Step, period refusalPeriod, message string) e
 	hasRefusal := func(v decide.View) bool { return v.Store == step.Store && v.Refusal != nil }
 	if step.Restore && slices.ContainsFunc(s.views((*servers.Server).CheckAnswers).stores, hasRefusal) {
 		s.mirror.AddRefusal(step.Store, keyOf(step.Want), step.Want)
-		return &BlockedError{State: decide.Refused, Message: message}
+		return &servers.BlockedError{State: string(decide.Refused), Message: message}
 	}
 	s.mirror.PutRefusal(step.Store, keyOf(step.Want), mirror.Refusal{Want: step.Want, Message: message, UntilRestart: period == untilRestart})
-	return &BlockedError{State: decide.Refused, Message: message}
+	return &servers.BlockedError{State: string(decide.Refused), Message: message}
 }
 
 // addressTaken reports whether another device has taken an address in the meantime, and records

@@ -34,18 +34,20 @@ func checkDatabase(s *situation) *finding {
 }
 
 // inMemory names the reservations to which the limits do not apply.
-const inMemory = "reservations in memory (spec.hosts.storage of the provider configuration)"
+func inMemory(f kea.Family) string {
+	return "reservations in memory (" + NamesOf(f).HostsField + ".storage of the provider configuration)"
+}
 
 // unfitForDatabase explains why a hosts-database cannot store a reservation. It returns "" if no
 // problem is known in advance.
 func unfitForDatabase(r kea.Reservation, f kea.Family) string {
 	if n := len(strings.Join(r.ClientClasses, ",")); n > maxClassBytes {
-		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, InFamily(f, inMemory))
+		return fmt.Sprintf("clientClasses take %d bytes including separators, but Kea's hosts-database stores at most %d; the limit does not apply to %s", n, maxClassBytes, inMemory(f))
 	}
 	for _, o := range r.OptionData {
 		if n := rawBytes(o); n > maxRawBytes && f == kea.DHCPv4 {
 			return fmt.Sprintf("%s has %d bytes, but Kea's hosts-database stores at most %d bytes of raw data; the limit does not apply to options written as values (see option-def) or to %s",
-				kea.OptionName(o), n, maxRawBytes, InFamily(f, inMemory))
+				kea.OptionName(o), n, maxRawBytes, inMemory(f))
 		}
 		if (o.CSVFormat == nil || *o.CSVFormat) && strings.Contains(o.Data, `\,`) {
 			return fmt.Sprintf("Kea would cut %s at the escaped comma when it reads the option from its hosts-database; "+

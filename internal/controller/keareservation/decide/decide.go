@@ -195,7 +195,7 @@ func checkAwaitingLease(s *situation) *finding {
 	if !known {
 		f.state = HookMissing
 		f.message = fmt.Sprintf("server %s does not load %s, so the lease of %s cannot be looked up: add the library to hooks-libraries, or set %s",
-			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device, s.desired.text("ipAddress"))
+			s.servers[0].name(), kea.HookLeaseCmds, s.desired.Device, s.desired.names().Address)
 	}
 	return f
 }
@@ -218,7 +218,7 @@ func checkConflict(s *situation) *finding {
 		for _, a := range s.addresses {
 			if holder := server.holder(a); holder != nil {
 				return &finding{state: AddressConflict, server: server.name(), steps: s.restoreLastGood(),
-					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), s.desired.text(conflictRemedy(holder, s.owner)))}
+					message: s.on(server) + fmt.Sprintf("%s is reserved for %s: %s", a, describe(holder, s.owner), conflictRemedy(s.desired.names(), holder, s.owner))}
 			}
 		}
 	}
@@ -237,7 +237,7 @@ func checkPublished(s *situation) *finding {
 			other := s.owner
 			if other.Resource = s.desired.PublishedBy(server.primary.Subnet, a); other.Resource != "" {
 				return &finding{state: AddressConflict, steps: s.restoreLastGood(), message: fmt.Sprintf("%s is in the status of %s: %s",
-					a, other.NameFor(s.owner, "KeaReservation"), s.desired.text(moveRemedy))}
+					a, other.NameFor(s.owner, "KeaReservation"), moveRemedy(s.desired.names()))}
 			}
 		}
 	}
@@ -250,17 +250,19 @@ func (s *situation) hasAddress(a netip.Addr) bool {
 	return last != nil && last.HasAddress(a) || slices.ContainsFunc(s.views, func(v View) bool { return v.Host != nil && v.Host.HasAddress(a) })
 }
 
-const moveRemedy = "choose another spec.forProvider.ipAddress, or first move that KeaReservation to another address"
+func moveRemedy(n *Names) string {
+	return "choose " + n.AnotherAddress + ", or first move that " + n.Kind + " to another address"
+}
 
 // conflictRemedy returns the remedy for an address that another host has.
-func conflictRemedy(holder *kea.Reservation, me ownership.Owner) string {
+func conflictRemedy(n *Names, holder *kea.Reservation, me ownership.Owner) string {
 	if IsHeld(holder) {
-		return "wait until then, or choose another spec.forProvider.ipAddress"
+		return "wait until then, or choose " + n.AnotherAddress
 	}
 	if owner, marked := ownership.OwnerOf(holder); marked && owner.Cluster == me.Cluster {
-		return moveRemedy + "; to swap two addresses, move one KeaReservation to a free address, wait until both are Ready, and then set its final address"
+		return moveRemedy(n) + "; to swap two addresses, move one " + n.Kind + " to a free address, wait until both are Ready, and then set its final address"
 	}
-	return "choose another spec.forProvider.ipAddress, or remove that reservation"
+	return "choose " + n.AnotherAddress + ", or remove that reservation"
 }
 
 // checkOpaque finds an option whose content Kea does not return, and that the change would erase.

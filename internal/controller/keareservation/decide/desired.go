@@ -116,10 +116,9 @@ type Desired struct {
 
 // Cause identifies the resource as the origin of a change in Kea, so that the change does not
 // enqueue the resource again.
-func (desired Desired) Cause() string { return desired.text("KeaReservation ") + desired.Resource }
+func (desired Desired) Cause() string { return desired.names().Kind + " " + desired.Resource }
 
-// text is InFamily for the desired reservation's family.
-func (desired Desired) text(constant string) string { return InFamily(desired.Family, constant) }
+func (desired Desired) names() *Names { return NamesOf(desired.Family) }
 
 // Addresses returns Address and MoreAddresses, or nil if there is no address.
 func (desired Desired) Addresses() []netip.Addr {

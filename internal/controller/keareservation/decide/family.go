@@ -3,26 +3,34 @@
 package decide
 
 import (
-	"strings"
-
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// dhcpv6Names replaces the names of the DHCPv4 API with their DHCPv6 counterparts.
-var dhcpv6Names = strings.NewReplacer(
-	"another spec.forProvider.ipAddress", "another address in spec.forProvider.ipAddresses",
-	"KeaReservation", "KeaReservation6", "ipAddress", "ipAddresses", "ipv4Prefix", "ipv6Prefix",
-	"spec.servers", "spec.dhcp6.servers", "spec.hosts", "spec.dhcp6.hosts", "domain-name-servers", "dns-servers",
-)
-
-// InFamily adapts the names of kinds, fields and options in a text about DHCPv4 to a family. The
-// text must be a constant, because it would also change the values in a formatted message.
-func InFamily(f kea.Family, text string) string {
-	if f == kea.DHCPv6 {
-		return dhcpv6Names.Replace(text)
-	}
-	return text
+// Names contains the names in messages that depend on the family.
+type Names struct {
+	Kind string
+	// Address is the name of the field with the address, and AddressField is its path.
+	Address, AddressField string
+	// AnotherAddress is the object of "choose".
+	AnotherAddress string
+	// PrefixField belongs to a NetworkNamespace, and ServersField and HostsField to a provider configuration.
+	PrefixField, ServersField, HostsField string
+	DNSOption                             string
 }
+
+var names = [...]Names{
+	kea.DHCPv4: {
+		Kind: "KeaReservation", Address: "ipAddress", AddressField: "spec.forProvider.ipAddress", AnotherAddress: "another spec.forProvider.ipAddress",
+		PrefixField: "status.ipv4Prefix", ServersField: "spec.servers", HostsField: "spec.hosts", DNSOption: "domain-name-servers",
+	},
+	kea.DHCPv6: {
+		Kind: "KeaReservation6", Address: "ipAddresses", AddressField: "spec.forProvider.ipAddresses", AnotherAddress: "another address in spec.forProvider.ipAddresses",
+		PrefixField: "status.ipv6Prefix", ServersField: "spec.dhcp6.servers", HostsField: "spec.dhcp6.hosts", DNSOption: "dns-servers",
+	},
+}
+
+// NamesOf returns the names of a family.
+func NamesOf(f kea.Family) *Names { return &names[f] }
 
 // ServerLabel qualifies the name of a server in a message. The two daemons of a machine usually have
 // the same name, so a DHCPv6 server is named with its daemon.
@@ -31,19 +39,6 @@ func ServerLabel(f kea.Family, name string) string {
 		return name + " (" + f.Daemon() + ")"
 	}
 	return name
-}
-
-// dhcpv6Remedies contains the remedies that differ in more than names.
-var dhcpv6Remedies = map[State]string{
-	AwaitingLease: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddresses",
-}
-
-// Remedy returns Info.Remedy for a family.
-func Remedy(s State, f kea.Family) string {
-	if remedy, ok := dhcpv6Remedies[s]; ok && f == kea.DHCPv6 {
-		return remedy
-	}
-	return InFamily(f, states[s].Remedy)
 }
 
 // sparedState returns the state of a reservation whose database row may also serve the other family.

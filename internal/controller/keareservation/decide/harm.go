@@ -33,7 +33,7 @@ func checkSilenced(s *situation) *finding {
 				continue
 			}
 			found = cmp.Or(found, &finding{state: WouldLoseAddress, server: c.server.name(), message: s.on(c.server) +
-				"the reservation leaves the device without an answer from Kea: " + s.desired.text("set spec.forProvider.ipAddress to a free address outside the pools")})
+				"the reservation leaves the device without an answer from Kea: set " + s.desired.names().AddressField + " to a free address outside the pools"})
 			if !unmarked(host) && s.managesAll(c) {
 				found.steps = append(found.steps, Step{Server: c.server.name(), Store: c.server.primary.Store, Action: Remove, Want: *host})
 			}
@@ -67,8 +67,8 @@ func (s *situation) harmTo(f forecast, c change) *finding {
 	chosen := unpromised && (!s.desired.Address.IsValid() || s.desired.LateInitialized)
 	switch has := f.runsAt(); {
 	case chosen && has.IsValid() && !slices.Contains(after.addresses(), has) && after.gets(s.addresses):
-		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: %s", has,
-			s.desired.text("set spec.forProvider.ipAddress to the address that the device should have"))}
+		return &finding{message: fmt.Sprintf("the device is running at %s, and a reservation would renumber it: set %s to the address that the device should have",
+			has, s.desired.names().AddressField)}
 	case after.gets(s.addresses):
 		return nil
 	case !after.unobstructed().gets(s.addresses):
@@ -126,7 +126,7 @@ func (s *situation) whyNoLease() (why string) {
 }
 
 func (s *situation) leaseObstacle(server serverViews, f forecast) string {
-	sub, set := f.subnet, s.desired.text("set spec.forProvider.ipAddress")
+	sub, set := f.subnet, "set "+s.desired.names().AddressField
 	switch elsewhere := f.addresses(); {
 	case len(sub.Pools) == 0:
 		return fmt.Sprintf("%s has no pool, so the device cannot get a lease there: add a pool, or %s", sub.Prefix, set)

@@ -26,7 +26,7 @@ func checkDevice(s *situation) *finding {
 		problem += ", because an odd first byte makes it a multicast address"
 	}
 	return &finding{state: IgnoredByKea, message: problem + ": " +
-		s.desired.text("delete this KeaReservation, and create a new one with the device's real hardware address")}
+		"delete this " + s.desired.names().Kind + ", and create a new one with the device's real hardware address"}
 }
 
 // checkHonored finds that Kea stores the reservation but ignores all or part of it (Kea ARM, "Host
@@ -51,7 +51,7 @@ func checkHonored(s *situation) *finding {
 func (s *situation) ignored(server serverViews) string {
 	v := server.primary
 	if v.Unreadable {
-		return s.desired.text("the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this KeaReservation")
+		return "the row in the hosts-database can no longer be parsed: correct the option whose type has changed, either in Kea's option-def or in this " + s.desired.names().Kind
 	}
 	if t := s.desired.Device.Type.String(); v.Identifiers != nil && !slices.Contains(v.Identifiers, t) {
 		return fmt.Sprintf("host-reservation-identifiers does not include %s: add it in Kea's configuration", t)

@@ -2,6 +2,10 @@
 
 package decide
 
+import (
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
 // State is the state of a reservation, on all servers or on one.
 type State string
 
@@ -82,8 +86,7 @@ type Info struct {
 	// Reason is the reason of the Ready condition (apis/v1alpha1), which is True only for Reserved.
 	// It is empty if the state alone does not determine the condition.
 	Reason string
-	// Remedy is appended to the message. It is empty if the message already contains a remedy. The
-	// function Remedy adapts it to DHCPv6.
+	// Remedy is appended to the message. It is empty if the message already contains a remedy.
 	Remedy string
 	// Server is the ServerState (apis/v1alpha1). It is empty if the ServerState depends on whether
 	// the server has a reservation of the device.
@@ -113,84 +116,97 @@ const dhcpv4Remedy = "if the row's dhcp4_subnet_id is not set, set the annotatio
 
 const splitRow = "split the row in the table hosts into one row for each daemon"
 
-var states = map[State]Info{
-	Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
-	Unknown:  {Server: "Unknown"},
-	Pending:  {},
-	AwaitingLease: {
-		Blocked: true, Reason: "AwaitingLease",
-		Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set spec.forProvider.ipAddress or spec.forProvider.allocate",
-	},
-	NoLeaseToPin:     {Blocked: true, Reason: string(NoLeaseToPin)},
-	OtherReservation: {Blocked: true, Reason: string(OtherReservation), Server: serverBlocked},
-	WouldLoseAddress: {Blocked: true, Reason: string(WouldLoseAddress), Server: serverBlocked},
-	NoFreeAddress:    {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
-	AwaitingServer: {
-		Blocked: true, Reason: string(AwaitingServer), Server: serverBlocked,
-		Remedy: "the address is allocated when the server returns or its partner reaches partner-down; to reserve an address now, set spec.forProvider.ipAddress",
-	},
-	IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
-	HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},
-	SubnetNotFound: {
-		Blocked: true, Reason: "SubnetNotFound", Server: serverBlocked,
-		Remedy: "add the subnet to Kea, update spec.forProvider.subnet if the network's prefix has changed, or create a KeaReservation in an existing subnet",
-	},
-	AddressNotInSubnet: {
-		Blocked: true, Reason: "AddressNotInSubnet", Server: serverBlocked,
-		Remedy: "set spec.forProvider.ipAddress to a host address of the subnet",
-	},
-	AddressConflict: {Blocked: true, Reason: "AddressConflict", Server: serverBlocked},
-	OpaqueOption:    {Blocked: true, Reason: "OpaqueOption", Server: serverBlocked},
-	InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
-	Refused: {
-		Blocked: true, Reason: string(Refused), Server: serverBlocked,
-		Remedy: "correct spec.forProvider or Kea's configuration; the provider retries when the spec changes or the provider restarts",
-	},
-	OwnedByAnother: {
-		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead",
-	},
-	OwnedBySibling: {
-		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "to replace that KeaReservation, delete it; this resource then inherits the reservation and its address",
-	},
-	HeldForAnother: {
-		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "wait until then; to take over the reservation and its address now, set the annotation kea.crossplane.io/adopt: \"true\" on this resource",
-	},
-	KeptByAnother: {
-		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: accessRemedy + "; deleting the other resource releases the address",
-	},
-	NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},
-	AdoptionNotAllowed: {
-		Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked,
-		Remedy: "remove that reservation from Kea, or " + accessRemedy,
-	},
-	MayServeDHCPv6: {
-		Blocked: true, Reason: string(MayServeDHCPv6), Server: serverBlocked,
-		Remedy: "an update would erase any DHCPv6 data in the same database row: " + dhcpv6Remedy,
-	},
-	MayServeDHCPv4: {
-		Blocked: true, Reason: string(MayServeDHCPv4), Server: serverBlocked,
-		Remedy: "an update would erase any DHCPv4 data in the same database row: " + dhcpv4Remedy,
-	},
-	OwnedByOtherKind: {
-		Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
-		Remedy: "its row in the hosts-database serves both kea-dhcp4 and kea-dhcp6: " + splitRow + ", and keep the user_context only in the owner's row",
-	},
-	AddressDiffers: {
-		Blocked: true, Reason: "AddressDiffers", Server: serverBlocked,
-		Remedy: "set spec.forProvider.ipAddress to the address in Kea, or set the annotation kea.crossplane.io/adopt: \"true\" to change the address in Kea",
-	},
+// states contains the table of each family. The tables differ only in their remedies.
+var states = [...]map[State]Info{kea.DHCPv4: statesOf(kea.DHCPv4), kea.DHCPv6: statesOf(kea.DHCPv6)}
+
+func statesOf(f kea.Family) map[State]Info {
+	n := NamesOf(f)
+	reserveNow := n.AddressField
+	if f == kea.DHCPv4 {
+		reserveNow += " or spec.forProvider.allocate"
+	}
+	return map[State]Info{
+		Reserved: {UpToDate: true, Reason: string(Reserved), Server: serverReserved},
+		Unknown:  {Server: "Unknown"},
+		Pending:  {},
+		AwaitingLease: {
+			Blocked: true, Reason: "AwaitingLease",
+			Remedy: "the address is reserved as soon as the device gets a lease; to reserve an address now, set " + reserveNow,
+		},
+		NoLeaseToPin:     {Blocked: true, Reason: string(NoLeaseToPin)},
+		OtherReservation: {Blocked: true, Reason: string(OtherReservation), Server: serverBlocked},
+		WouldLoseAddress: {Blocked: true, Reason: string(WouldLoseAddress), Server: serverBlocked},
+		NoFreeAddress:    {Blocked: true, Reason: string(NoFreeAddress), Server: serverBlocked},
+		AwaitingServer: {
+			Blocked: true, Reason: string(AwaitingServer), Server: serverBlocked,
+			Remedy: "the address is allocated when the server returns or its partner reaches partner-down; to reserve an address now, set " + n.AddressField,
+		},
+		IgnoredByKea: {UpToDate: true, Reason: "IgnoredByKea", Server: serverReserved},
+		HookMissing:  {Blocked: true, Reason: "HookMissing", Server: serverBlocked},
+		SubnetNotFound: {
+			Blocked: true, Reason: "SubnetNotFound", Server: serverBlocked,
+			Remedy: "add the subnet to Kea, update spec.forProvider.subnet if the network's prefix has changed, or create a " + n.Kind + " in an existing subnet",
+		},
+		AddressNotInSubnet: {
+			Blocked: true, Reason: "AddressNotInSubnet", Server: serverBlocked,
+			Remedy: "set " + n.AddressField + " to a host address of the subnet",
+		},
+		AddressConflict: {Blocked: true, Reason: "AddressConflict", Server: serverBlocked},
+		OpaqueOption:    {Blocked: true, Reason: "OpaqueOption", Server: serverBlocked},
+		InvalidOption:   {Blocked: true, Reason: string(Refused), Server: serverBlocked},
+		Refused: {
+			Blocked: true, Reason: string(Refused), Server: serverBlocked,
+			Remedy: "correct spec.forProvider or Kea's configuration; the provider retries when the spec changes or the provider restarts",
+		},
+		OwnedByAnother: {
+			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+			Remedy: "to take over the reservation and its address, set the annotation kea.crossplane.io/adopt: \"true\" on this resource and remove it from the other one; deleting the other resource first releases the address; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead",
+		},
+		OwnedBySibling: {
+			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+			Remedy: "to replace that " + n.Kind + ", delete it; this resource then inherits the reservation and its address",
+		},
+		HeldForAnother: {
+			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+			Remedy: "wait until then; to take over the reservation and its address now, set the annotation kea.crossplane.io/adopt: \"true\" on this resource",
+		},
+		KeptByAnother: {
+			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+			Remedy: accessRemedy + "; deleting the other resource releases the address",
+		},
+		NotAllowed: {Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked, Remedy: accessRemedy},
+		AdoptionNotAllowed: {
+			Blocked: true, Foreign: true, Reason: reasonNotAllowed, Server: serverBlocked,
+			Remedy: "remove that reservation from Kea, or " + accessRemedy,
+		},
+		MayServeDHCPv6: {
+			Blocked: true, Reason: string(MayServeDHCPv6), Server: serverBlocked,
+			Remedy: "an update would erase any DHCPv6 data in the same database row: " + dhcpv6Remedy,
+		},
+		MayServeDHCPv4: {
+			Blocked: true, Reason: string(MayServeDHCPv4), Server: serverBlocked,
+			Remedy: "an update would erase any DHCPv4 data in the same database row: " + dhcpv4Remedy,
+		},
+		OwnedByOtherKind: {
+			Blocked: true, Foreign: true, Reason: reasonOwned, Server: serverBlocked,
+			Remedy: "its row in the hosts-database serves both kea-dhcp4 and kea-dhcp6: " + splitRow + ", and keep the user_context only in the owner's row",
+		},
+		AddressDiffers: {
+			Blocked: true, Reason: "AddressDiffers", Server: serverBlocked,
+			Remedy: "set " + n.AddressField + " to the address in Kea, or set the annotation kea.crossplane.io/adopt: \"true\" to change the address in Kea",
+		},
+	}
 }
 
-// InfoOf returns the meaning of a state; the zero Info for one that does not exist.
-func InfoOf(s State) Info { return states[s] }
+// InfoOf returns the meaning of a state, with the remedy for DHCPv4; the zero Info for an unknown state.
+func InfoOf(s State) Info { return states[kea.DHCPv4][s] }
+
+// Remedy returns Info.Remedy for a family.
+func Remedy(s State, f kea.Family) string { return states[f][s].Remedy }
 
 // Blocks reports whether a reason of the Ready condition belongs to a blocked state.
 func Blocks(reason string) bool {
-	for _, info := range states {
+	for _, info := range states[kea.DHCPv4] {
 		if info.Blocked && info.Reason == reason {
 			return true
 		}
@@ -200,8 +216,8 @@ func Blocks(reason string) bool {
 
 // States returns all states, for tests of the tables that must cover them.
 func States() []State {
-	out := make([]State, 0, len(states))
-	for s := range states {
+	out := make([]State, 0, len(states[kea.DHCPv4]))
+	for s := range states[kea.DHCPv4] {
 		out = append(out, s)
 	}
 	return out

@@ -12,18 +12,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
-
-// BlockedError reports that the state of Kea does not allow the spec to be applied.
-type BlockedError struct {
-	State   decide.State
-	Message string
-}
-
-// Error returns the message.
-func (e *BlockedError) Error() string { return e.Message }
 
 // executor applies a desired subnet to a set of servers.
 type executor struct {
@@ -72,11 +62,11 @@ const attempts = 3
 
 // Ensure writes the subnet to all available servers, one after the other. If a server refuses it,
 // the servers before it are reverted. If the spec is blocked, Ensure only restores the last observed
-// subnet on servers that lost it, and returns a *BlockedError. Even after an error, adopted reports
+// subnet on servers that lost it, and returns a *servers.BlockedError. Even after an error, adopted reports
 // whether the resource took over an existing subnet.
 func Ensure(ctx context.Context, set *servers.Set, desired decide.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
-	if run := dryrun.From(ctx); run != nil {
+	if run := set.DryRun; run != nil {
 		return e.simulate(ctx, run)
 	}
 	defer func() { e.notify() }()
@@ -117,7 +107,7 @@ func blocked(p decide.Plan) error {
 	if p.State == decide.Served || p.State == decide.Pending {
 		return nil
 	}
-	return &BlockedError{State: p.State, Message: kea.Printable(p.Message, kea.MaxMessage)}
+	return &servers.BlockedError{State: string(p.State), Message: kea.Printable(p.Message, kea.MaxMessage)}
 }
 
 // notify announces the changes. Reservations that wait for the subnet are enqueued only now, when

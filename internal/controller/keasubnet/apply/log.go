@@ -3,6 +3,8 @@
 package apply
 
 import (
+	"net/netip"
+
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -10,7 +12,7 @@ import (
 
 // logChange logs a change of the subnet on the named servers.
 func (e *executor) logChange(op servers.Operation, names []string) {
-	e.set.LogChange(servers.SubnetChange(op, e.desired.Resource, e.desired.Prefix, names...))
+	e.set.LogChange(changeOf(op, e.desired.Resource, e.desired.Prefix, names...))
 }
 
 // operation classifies steps that have not been taken yet.
@@ -58,7 +60,12 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired, p decide.Plan
 		}
 	}
 	if len(names) > 0 {
-		set.LogUnmarkedAdoption(servers.SubnetChange(servers.OperationAdopt, desired.Resource, desired.Prefix, names...))
+		set.LogUnmarkedAdoption(changeOf(servers.OperationAdopt, desired.Resource, desired.Prefix, names...))
 	}
 	return len(names) > 0
+}
+
+// changeOf describes a change of a subnet for the log.
+func changeOf(op servers.Operation, resource string, prefix netip.Prefix, names ...string) servers.Change {
+	return servers.Change{Kind: "KeaSubnet", Resource: resource, Operation: op, Servers: names, Address: prefix.String()}
 }

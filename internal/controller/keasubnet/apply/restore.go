@@ -201,7 +201,7 @@ func (r *restorer) delete(ctx context.Context, sub kea.Subnet, owner ownership.O
 		return fmt.Errorf("cannot delete subnet %s, which returned after its resource was deleted: %w", sub.Prefix, err)
 	}
 	s.MarkUnsaved(kea.TargetMemory, unsavedKey(sub.ID), &owner)
-	s.Set().LogChange(servers.SubnetChange(servers.OperationDelete, owner.Resource, sub.Prefix, s.Name))
+	s.Set().LogChange(changeOf(servers.OperationDelete, owner.Resource, sub.Prefix, s.Name))
 	s.EnqueueWhenUsable(mirror.ConfigTopic(sub.Prefix)) // A new resource may have found the old subnet.
 	return nil
 }
@@ -358,7 +358,7 @@ func (r *restorer) finishRestore(ctx context.Context, restored []managedSubnet, 
 			continue
 		}
 		owner, _ := ownership.MarkOf(m.Config.UserContext)
-		r.server.Set().LogChange(servers.SubnetChange(servers.OperationRestore, owner.Resource, listed[i].Prefix, r.server.Name))
+		r.server.Set().LogChange(changeOf(servers.OperationRestore, owner.Resource, listed[i].Prefix, r.server.Name))
 		if deleted[m.Config.ID] {
 			if err := r.delete(ctx, listed[i], owner); err != nil {
 				return nil, err

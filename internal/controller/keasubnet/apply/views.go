@@ -13,7 +13,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
-	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
@@ -67,7 +66,7 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, 
 	}
 	own, found := decide.Find(v.Subnets, e.desired)
 	if found {
-		c, err := dryrun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
+		c, err := s.Set().DryRun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
 		switch {
 		case errors.Is(err, kea.ErrNotFound):
 			v.Subnets = slices.DeleteFunc(slices.Clone(v.Subnets), func(s kea.Subnet) bool { return s.ID == own.ID })

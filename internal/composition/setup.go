@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package composition contains the controllers that expand VitiStack's objects into managed resources.
+// Unlike the rest of the provider, they know the kinds that they create.
+package composition
+
+import (
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/composition/networknamespace"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+)
+
+// Options configure both controllers. See networkconfiguration.Options and networknamespace.Options.
+type Options struct {
+	Logger logging.Logger
+	Policy
+
+	Families connection.Families
+	// Controllers contains the controller of each kind.
+	Controllers map[lifecycle.Kind]*lifecycle.Controller
+	Shard       connection.Shard
+
+	MaxRemovalPercent       int
+	MaxConcurrentReconciles int
+	SyncInterval            time.Duration
+}
+
+// A Policy contains the settings that decide which resources are created.
+type Policy struct {
+	DefaultConfig                 connection.Ref
+	StrictProvider, ManageSubnets bool
+}
+
+// Setup registers the controllers with the gate. Call it before the manager starts.
+func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
+	err := networknamespace.Setup(mgr, g, networknamespace.Options{
+		Logger:                o.Logger,
+		DefaultProviderConfig: o.DefaultConfig,
+		StrictProvider:        o.StrictProvider,
+		ManageSubnets:         o.ManageSubnets,
+		Sets:                  o.Families.DHCP4,
+		Subnets:               o.Controllers[keasubnet.V4].Lister,
+		RateLimiter:           ratelimiter.NewController(),
+	})
+	if err != nil {
+		return err
+	}
+	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
+		Logger:                  o.Logger,
+		DefaultProviderConfig:   o.DefaultConfig,
+		StrictProvider:          o.StrictProvider,
+		Families:                o.Families,
+		Reservations:            o.Controllers[keareservation.V4],
+		Reservations6:           o.Controllers[keareservation.V6],
+		Shard:                   o.Shard,
+		MaxRemovalPercent:       o.MaxRemovalPercent,
+		MaxConcurrentReconciles: o.MaxConcurrentReconciles,
+		SyncInterval:            o.SyncInterval,
+		RateLimiter:             ratelimiter.NewController(),
+	})
+}

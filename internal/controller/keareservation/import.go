@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keareservation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/apply"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+)
+
+// A host is one reservation on all servers.
+type host struct {
+	hostKey
+
+	// copies are in the order of the servers, and then in the order in which Kea looks them up.
+	copies []hostCopy
+}
+
+// hostKey identifies a reservation as a KeaReservation does: by the prefix of its subnet, or by the
+// subnet ID if prefix is the zero value.
+type hostKey struct {
+	prefix   netip.Prefix
+	subnetID uint32
+	device   kea.Identifier
+}
+
+// hostCopy is a reservation in one store.
+type hostCopy struct {
+	*kea.Host
+
+	server *imports.Server
+	place  kea.Target
+}
+
+func (c hostCopy) where() string { return fmt.Sprintf("server %s (%s)", c.server.Name, c.place) }
+
+// String names the reservation in a Note.
+func (h *host) String() string {
+	text := "reservation " + h.device.String()
+	if address := h.copies[0].IPAddress; address.IsValid() {
+		text += " (" + address.String() + ")"
+	}
+	if h.copies[0].SubnetID == 0 {
+		return "global " + text
+	}
+	return text + " in " + kea.SubnetRef{Prefix: h.prefix, ID: h.subnetID}.String()
+}
+
+// An importer imports some of a source's reservations.
+type importer struct {
+	*imports.Source
+	imports.Result
+}
+
+// Import implements lifecycle.Kind. It divides the reservations between the CPUs, and joins the results in
+// the order of their subnets and addresses.
+func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
+	hosts := (&importer{Source: from}).hosts()
+	var parts []*importer
+	var wg sync.WaitGroup
+	for chunk := range slices.Chunk(hosts, len(hosts)/runtime.GOMAXPROCS(0)+1) {
+		part := &importer{Source: from}
+		parts = append(parts, part)
+		wg.Go(func() {
+			for _, h := range chunk {
+				if ctx.Err() != nil {
+					return
+				}
+				if err := part.importReservation(h); err != nil {
+					part.Note(imports.Skipped, h.String(), err.Error())
+				}
+			}
+		})
+	}
+	wg.Wait()
+	for _, part := range parts {
+		out.Specs, out.Notes = append(out.Specs, part.Specs...), append(out.Notes, part.Notes...)
+	}
+	return out, ctx.Err()
+}
+
+// hosts returns the selected reservations, sorted by subnet and address.
+func (im *importer) hosts() []*host {
+	all := map[hostKey]*host{}
+	for _, s := range im.Servers {
+		stores := im.Set.Mirror.AllHosts(s.Name)
+		for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+			for i := range stores[place] {
+				c := hostCopy{Host: &stores[place][i], server: s, place: place}
+				if !im.Selects(c.SubnetID, s.Prefixes[c.SubnetID]) {
+					continue
+				}
+				key := im.keyOf(c)
+				if all[key] == nil {
+					all[key] = &host{hostKey: key}
+				}
+				all[key].copies = append(all[key].copies, c)
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b *host) int {
+		return cmp.Or(a.prefix.Compare(b.prefix), cmp.Compare(a.subnetID, b.subnetID),
+			a.copies[0].IPAddress.Compare(b.copies[0].IPAddress), a.device.Compare(b.device))
+	})
+}
+
+// keyOf uses the subnet's prefix if every server can resolve that prefix to one subnet.
+func (im *importer) keyOf(c hostCopy) hostKey {
+	prefix, known := c.server.Prefixes[c.SubnetID]
+	if known && !slices.ContainsFunc(im.Servers, func(s *imports.Server) bool { return !s.ListsSubnets || s.Uses[prefix] > 1 }) {
+		return hostKey{prefix: prefix, device: c.Identifier}
+	}
+	return hostKey{subnetID: c.SubnetID, device: c.Identifier}
+}
+
+// importReservation adds the manifest of a reservation, or returns the reason to skip it.
+func (im *importer) importReservation(h *host) error {
+	first := h.copies[0]
+	r, err := h.agreed()
+	if err != nil {
+		return err
+	}
+	for _, c := range h.copies {
+		byPrefix, byID := kea.SubnetRef{Prefix: c.server.Prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
+		if err := im.CheckUnmanaged(imports.Key{Subnet: byPrefix, Device: h.device}, imports.Key{Subnet: byID, Device: h.device}); err != nil {
+			return err
+		}
+	}
+	if r.SubnetID != 0 && !first.server.MayHave(kea.SubnetRef{ID: r.SubnetID}) {
+		return fmt.Errorf("server %s has no subnet with this ID", first.server.Name)
+	}
+	mg, spec, omitted, err := ImportReservation(im.Set.Family(), r, h.prefix, first.server.Definitions(), im.Validate)
+	if err != nil {
+		return err
+	}
+	moves, err := im.checkReserved(mg)
+	switch {
+	case err != nil:
+		return err
+	case moves && im.Manage:
+		return fmt.Errorf("%s: import it without --manage, or set %s to Memory", wouldMove, storageSetting[im.Set.Family()])
+	case moves:
+		im.Note(imports.Caution, h.String(), wouldMove+" once managementPolicies allows changes")
+	}
+	if len(omitted) > 0 {
+		im.NoteOmissions(h.String(), omitted)
+		im.NoteUnmarkable(im.Source, h.String(), r.OptionData)
+	}
+	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec})
+	return nil
+}
+
+const wouldMove = "the provider would move it from Kea's memory to the hosts-database"
+
+var storageSetting = [...]string{kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)", kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)"}
+
+// agreed returns the reservation if its copies are equal and have no owner.
+func (h *host) agreed() (first kea.Reservation, err error) {
+	for i, c := range h.copies {
+		r := c.Reservation()
+		if owned := imports.CheckUnowned(v1alpha1.KeaReservationKind, r.UserContext); owned != nil {
+			return r, owned
+		}
+		if i == 0 {
+			first = r
+		} else if differences := decide.FieldDifferences(&first, r, decide.Desired{}); len(differences) > 0 && err == nil {
+			err = fmt.Errorf("%s and %s disagree on %s", h.copies[0].where(), c.where(), fieldNames(differences))
+		}
+	}
+	return first, err
+}
+
+func fieldNames(differences []decide.Difference) string {
+	var names []string
+	for _, d := range differences {
+		names = append(names, d.Field)
+	}
+	return strings.Join(names, ", ")
+}
+
+// checkReserved returns an error unless the provider would report a resource as Ready without changing
+// the reservation's content on any server. moves reports whether the provider would move the
+// reservation to another store.
+func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
+	desired, err := specified(Parse(r))
+	if err != nil {
+		return false, err
+	}
+	if d := desired.Device; d.Type == kea.TypeHWAddress && (d.IsGroup() || d.Value == "00:00:00:00:00:00") {
+		return false, errors.New("no device has this hardware address")
+	}
+	o, err := apply.Observe(im.Set, desired)
+	switch {
+	case err != nil:
+		return false, err
+	case o.State != decide.Reserved && o.State != decide.Pending:
+		return false, errors.New(o.Message)
+	case o.Ignored != "":
+		return false, errors.New(o.Ignored)
+	}
+	for _, s := range o.Servers {
+		// The plan reports this problem only once the ownership marker is written.
+		if im.Set.Mirror.Settings(s.Name).Shared && s.SubnetID != 0 && s.SubnetID != o.Subnet.ID {
+			return false, fmt.Errorf("server %s shares the hosts-database, but has another ID for the subnet and ignores the reservation", s.Name)
+		}
+		if s.State == decide.Pending && !s.Exists {
+			return false, fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, s.Name)
+		}
+	}
+	for _, step := range o.Steps {
+		if step.Action != decide.Update {
+			moves = true
+		} else if differences := decide.FieldDifferences(step.Old, step.Want, desired); len(differences) > 0 {
+			return false, errors.New("the provider would change " + fieldNames(differences))
+		}
+	}
+	return moves, nil
+}

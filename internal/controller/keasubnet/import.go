@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package keasubnet
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/ownership"
+)
+
+// Import implements lifecycle.Kind.
+func (kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
+	selected, listed := map[netip.Prefix]bool{}, true
+	for _, s := range from.Servers {
+		switch {
+		case !s.ListsSubnets:
+			listed = false
+			out.Note(imports.Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries", s.Name, kea.HookSubnetCmds))
+		case s.Result().Configuration == nil:
+			out.Note(imports.Omitted, "lifetimes and timers of the subnets outside shared networks on server "+s.Name,
+				fmt.Sprintf("the global values are unknown, so inherited values cannot be recognized: %v", s.Result().ConfigurationErr))
+		}
+		for _, sub := range s.Subnets {
+			if from.Selects(sub.ID, sub.Prefix) {
+				selected[sub.Prefix] = true
+			}
+		}
+	}
+	if !listed {
+		return out, nil
+	}
+	// Kea's answer for a shared network contains all its subnets, so each network is read once.
+	networks := map[*imports.Server]map[string]kea.SharedNetwork{}
+	for _, s := range from.Servers {
+		networks[s] = map[string]kea.SharedNetwork{}
+	}
+	for _, prefix := range slices.SortedFunc(maps.Keys(selected), netip.Prefix.Compare) {
+		var views []decide.View
+		for _, s := range from.Servers {
+			v, err := readView(ctx, s, networks[s], prefix)
+			if err != nil {
+				return out, err
+			}
+			views = append(views, v)
+		}
+		subject := "subnet " + prefix.String()
+		spec, omitted, err := importSpec(from, prefix, views)
+		if err != nil {
+			out.Note(imports.Skipped, subject, err.Error())
+			continue
+		}
+		out.NoteOmissions(subject, omitted)
+		out.NoteUnmarkable(from, subject, allOptions(views))
+		out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: spec})
+	}
+	return out, nil
+}
+
+// readView reads a subnet and its shared network, if the server has the subnet.
+func readView(ctx context.Context, s *imports.Server, networks map[string]kea.SharedNetwork, prefix netip.Prefix) (decide.View, error) {
+	v := decide.View{Server: s.Name, HA: s.HA(), Subnets: s.Subnets, Networks: networks, Configuration: s.Configuration}
+	own, found := decide.Find(s.Subnets, decide.Desired{Prefix: prefix})
+	if !found {
+		return v, nil
+	}
+	config, err := s.Client().SubnetConfig(ctx, own.ID)
+	if err != nil {
+		return v, fmt.Errorf("cannot read %s from server %s: %w", prefix, s.Name, err)
+	}
+	v.Config = &config
+	if _, cached := networks[own.SharedNetwork]; cached || own.SharedNetwork == "" {
+		return v, nil
+	}
+	switch network, err := s.Client().SharedNetwork(ctx, own.SharedNetwork); {
+	case err == nil:
+		networks[own.SharedNetwork] = network
+	case !errors.Is(err, kea.ErrNotFound): // A name that is not printable is not found.
+		return v, fmt.Errorf("cannot read shared network %q from server %s: %w", own.SharedNetwork, s.Name, err)
+	}
+	return v, nil
+}
+
+// importSpec returns the spec of a subnet, or the reason to skip the subnet. views has an entry for
+// each of the source's servers.
+func importSpec(from *imports.Source, prefix netip.Prefix, views []decide.View) (spec v1alpha1.KeaSubnetParameters, omitted []imports.Omission, err error) {
+	for i, v := range views {
+		if uses := from.Servers[i].Uses[prefix]; uses > 1 {
+			return spec, nil, fmt.Errorf("server %s has %d subnets with this prefix, and a KeaSubnet cannot tell them apart", v.Server, uses)
+		}
+		if v.Config == nil {
+			return spec, nil, fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, v.Server)
+		}
+		if err := imports.CheckUnowned(from.Kind, v.Config.UserContext); err != nil {
+			return spec, nil, err
+		}
+	}
+	if err := from.CheckUnmanaged(imports.Key{Subnet: kea.SubnetRef{Prefix: prefix}}); err != nil {
+		return spec, nil, err
+	}
+	bare := decide.Desired{Prefix: prefix, ObserveOnly: true}
+	inherited := inheritedSettings(views, bare)
+	config, omitted := commonConfig(views, inherited)
+	network, agree := commonNetwork(views, bare)
+	if !agree {
+		omitted = append(omitted, imports.Omission{Setting: "shared-network-name", Reason: imports.ServersDisagree})
+	}
+	if decide.ShareLoad(views, bare) && slices.ContainsFunc(config.Pools, func(p kea.PoolConfig) bool { return len(p.ClientClasses) == 0 }) {
+		config.Pools = nil
+		omitted = append(omitted, imports.Omission{Setting: "pools", Reason: "the provider would split a pool without client classes between the load-balancing servers"})
+	}
+	spec, unfit, err := ImportSubnet(config, network, inherited, from.Servers[0].Definitions(), from.Validate)
+	if err != nil {
+		return spec, nil, err
+	}
+	desired, err := DesiredSubnet(&v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{ForProvider: spec}})
+	if err != nil {
+		return spec, nil, err
+	}
+	desired.ObserveOnly = true // The plan then has no step for the ownership marker alone.
+	return spec, append(omitted, unfit...), checkServed(decide.Decide(views, desired, ownership.Owner{}))
+}
+
+// allOptions returns the options of a subnet and of its pools on all servers.
+func allOptions(views []decide.View) (out []kea.OptionData) {
+	for _, v := range views {
+		out = append(out, v.Config.OptionData...)
+		for _, p := range v.Config.Pools {
+			out = append(out, p.OptionData...)
+		}
+	}
+	return out
+}
+
+// checkServed returns an error unless a plan changes nothing and leaves its resource Ready.
+func checkServed(p decide.Plan) error {
+	switch {
+	case p.State == decide.Pending:
+		return errors.New("the provider would change " + p.Difference())
+	case p.State != decide.Served:
+		return errors.New(p.Message)
+	case len(p.Warnings) > 0 && p.Warnings[0].Ineffective:
+		return errors.New(p.Warnings[0].Message)
+	default:
+		return nil
+	}
+}
+
+// inheritedSettings names the settings that the subnet inherits on any server. Where the values
+// that it would inherit are unknown, these are all the settings that Kea copies.
+func inheritedSettings(views []decide.View, bare decide.Desired) (names []string) {
+	for i, v := range views {
+		own, _ := decide.Find(v.Subnets, bare)
+		network, known := v.Networks[own.SharedNetwork]
+		// These two equal the shared network's, so the subnet needs no values of its own.
+		if v.Config.RelayAddresses != nil && slices.Equal(v.Config.RelayAddresses, network.Selector.Relays) {
+			names = append(names, "relay")
+		}
+		if v.Config.Interface != "" && v.Config.Interface == network.Selector.Interface {
+			names = append(names, "interface")
+		}
+		if known || own.SharedNetwork == "" && v.Configuration != nil {
+			names = append(names, decide.Decide(views[i:i+1], bare, ownership.Owner{}).Inherited...)
+		} else {
+			names = slices.AppendSeq(names, maps.Keys(v.Config.Defaults()))
+		}
+	}
+	return names
+}
+
+// commonNetwork returns the subnet's shared network, or "" unless all servers agree on a network.
+func commonNetwork(views []decide.View, bare decide.Desired) (name string, agree bool) {
+	name = decide.SharedNetwork(views, bare)
+	for i := range views {
+		if decide.SharedNetwork(views[i:i+1], bare) != name {
+			return "", false
+		}
+	}
+	if _, found := views[0].Networks[name]; !found {
+		return "", true
+	}
+	return name, true
+}
+
+// commonConfig returns the settings in which all servers agree, and the other settings, except for
+// those that are inherited. The provider keeps an omitted setting as it is on each server.
+func commonConfig(views []decide.View, inherited []string) (kea.SubnetConfig, []imports.Omission) {
+	first := views[0].Config
+	common, differing := comparableMembers(*first), map[string]bool{}
+	options := slices.Clone(first.OptionData)
+	for _, v := range views[1:] {
+		members := comparableMembers(*v.Config)
+		for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(common)), maps.Keys(members)) {
+			if !bytes.Equal(common[name], members[name]) {
+				differing[name] = true
+			}
+		}
+		for _, o := range slices.Concat(first.OptionData, v.Config.OptionData) {
+			if !option.Wanted(o, first.OptionData) || !option.Wanted(o, v.Config.OptionData) {
+				differing[kea.OptionName(o)] = true
+			}
+		}
+	}
+	if differing[kea.MemberMinValidLifetime] || differing[kea.MemberMaxValidLifetime] {
+		differing[kea.MemberValidLifetime] = true // Setting the lifetime would reset an omitted bound.
+	}
+	var omitted []imports.Omission
+	for _, name := range slices.Sorted(maps.Keys(differing)) {
+		delete(common, name)
+		if !slices.Contains(inherited, name) {
+			omitted = append(omitted, imports.Omission{Setting: name, Reason: imports.ServersDisagree})
+		}
+	}
+	config, _ := common.Subnet() // The members come from a configuration that was decoded.
+	config.ID, config.Prefix = first.ID, first.Prefix
+	config.OptionData = slices.DeleteFunc(options, func(o kea.OptionData) bool { return differing[kea.OptionName(o)] })
+	return config, omitted
+}
+
+// comparableMembers returns the members that commonConfig compares as a whole.
+func comparableMembers(c kea.SubnetConfig) kea.Members {
+	c.ID, c.Prefix, c.OptionData = 0, netip.Prefix{}, nil
+	return c.Members()
+}

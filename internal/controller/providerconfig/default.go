@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+)
+
+const (
+	// labelManagedBy marks the object as maintained by the provider. Helm overwrites this label when it
+	// takes ownership of an object.
+	labelManagedBy = "app.kubernetes.io/managed-by"
+	// fieldManager is the value of the label, and the field manager.
+	fieldManager = "provider-kea"
+
+	// staleVersion is older than any stored object. The API server ignores it when an apply creates the
+	// object, and reports a conflict if a user has created the object in the meantime.
+	staleVersion = "1"
+
+	// recreateDelay lets a user recreate a deleted object with its edits, such as spec.access, before
+	// the provider creates one without them.
+	recreateDelay = 5 * time.Second
+)
+
+// defaultReconciler has one worker and one request, so its fields need no lock.
+type defaultReconciler struct {
+	client client.Client
+	// reader reads from the API server, because cached objects have no managed fields.
+	reader  client.Reader
+	log     logging.Logger
+	shard   connection.Shard
+	desired *unstructured.Unstructured
+
+	// existed records whether the previous reconcile found the object.
+	existed bool
+	// skipReason is the last logged reason for leaving the object alone.
+	skipReason string
+}
+
+// Reconcile applies the desired object unless it belongs to a user or to another process.
+func (r *defaultReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	// The provider's role allows list, but not get.
+	list := &v1alpha1.ClusterProviderConfigList{}
+	if err := r.reader.List(ctx, list, client.MatchingFields{metav1.ObjectNameField: req.Name}); err != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot read %s: %w", connection.DefaultRef, err)
+	}
+	existed := r.existed
+	r.existed = len(list.Items) > 0
+	switch {
+	case r.existed:
+		return reconcile.Result{}, r.update(ctx, &list.Items[0])
+	case existed:
+		return reconcile.Result{RequeueAfter: recreateDelay}, nil
+	default:
+		return reconcile.Result{}, r.create(ctx)
+	}
+}
+
+func (r *defaultReconciler) create(ctx context.Context) error {
+	if r.skip(r.desired) {
+		return nil
+	}
+	if err := r.apply(ctx, r.desired.DeepCopy(), staleVersion); err != nil {
+		return err
+	}
+	r.log.Info("Created the provider configuration from the KEA_* variables")
+	return nil
+}
+
+func (r *defaultReconciler) update(ctx context.Context, current *v1alpha1.ClusterProviderConfig) error {
+	if r.skip(current) || meta.WasDeleted(current) {
+		return nil
+	}
+	if hasAppliedServers(current) {
+		// Server-side apply has merged the user's manifest with the provider's fields. Applying an empty
+		// object removes these fields and the label, which leaves exactly the manifest.
+		return r.apply(ctx, emptyDefault(), current.GetResourceVersion())
+	}
+	applied := r.desired.DeepCopy()
+	if err := r.apply(ctx, applied, current.GetResourceVersion()); err != nil {
+		return err
+	}
+	if applied.GetGeneration() != current.GetGeneration() {
+		r.log.Info("Updated the provider configuration from the KEA_* variables. To edit it yourself, remove its label " + labelManagedBy)
+	}
+	return nil
+}
+
+// apply stores the API server's response in object.
+func (r *defaultReconciler) apply(ctx context.Context, object *unstructured.Unstructured, resourceVersion string) error {
+	object.SetResourceVersion(resourceVersion)
+	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(fieldManager), client.ForceOwnership); err != nil {
+		return fmt.Errorf("cannot apply %s from the KEA_* variables: %w", connection.DefaultRef, err)
+	}
+	return nil
+}
+
+// skip reports whether the provider must leave the object alone, and logs each new reason.
+func (r *defaultReconciler) skip(pc client.Object) bool {
+	reason := ""
+	switch {
+	case belongsToUser(pc):
+		reason = "a user manages this object, and it takes precedence over the variables"
+	case !r.shard.Has(pc.GetLabels()):
+		reason = "--provider-config-selector does not select this object"
+	}
+	if reason != "" && reason != r.skipReason {
+		r.log.Info("Not applying the KEA_* variables to the provider configuration", "warning", reason)
+	}
+	r.skipReason = reason
+	return reason != ""
+}
+
+// belongsToUser reports whether a user created the object or took it over. A client-side kubectl apply
+// keeps existing labels, so its annotation also indicates a takeover.
+func belongsToUser(pc client.Object) bool {
+	_, applied := pc.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
+	return applied || pc.GetLabels()[labelManagedBy] != fieldManager
+}
+
+// hasAppliedServers reports whether another field manager, such as Flux, has applied spec.servers.
+func hasAppliedServers(pc client.Object) bool {
+	return slices.ContainsFunc(pc.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
+		if entry.Manager == fieldManager || entry.Operation != metav1.ManagedFieldsOperationApply || entry.FieldsV1 == nil {
+			return false
+		}
+		var fields struct {
+			Spec struct {
+				Servers json.RawMessage `json:"f:servers"`
+			} `json:"f:spec"`
+		}
+		return json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) == nil && fields.Spec.Servers != nil
+	})
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package defaultconfig creates and maintains ClusterProviderConfig/default from the provider's
+// environment variables. The other controllers treat that object like any provider configuration.
+// The controller never deletes it, so removing the variables removes nothing from Kea.
+package providerconfig
+
+import (
+	"context"
+	"time"
+
+	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
+	"github.com/vitistack/provider-kea/internal/kube/gate"
+)
+
+// SetupDefault adds the controller that applies the KEA_* variables to the default ClusterProviderConfig, once its CRD is served. It does nothing if the environment names no server.
+func SetupDefault(mgr ctrl.Manager, g *gate.Gate, log logging.Logger, shard connection.Shard, settings environment.Settings) error {
+	if !settings.HasServers() {
+		return nil
+	}
+	object, err := desiredDefault(settings)
+	if err != nil {
+		return err
+	}
+	r := &defaultReconciler{
+		client: mgr.GetClient(), reader: mgr.GetAPIReader(), shard: shard, desired: object,
+		log: log.WithValues("providerConfig", connection.DefaultRef.Path()),
+	}
+	isDefault := predicate.NewPredicateFuncs(func(o client.Object) bool { return o.GetName() == object.GetName() })
+	edited := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})
+	// A missing object causes no event.
+	atStart := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+		q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(object)})
+		return nil
+	})
+	g.AddOnce(gate.Part{
+		Name: "the KEA_* variables",
+		Need: gate.ToConnect(gate.ClusterProviderConfigs),
+		Run: func(ctx context.Context, _ gate.CRDs) error {
+			// Sync the cache first. The gate retries this error, whereas a controller's sync
+			// timeout would make the process exit.
+			if _, err := mgr.GetCache().GetInformer(ctx, &v1alpha1.ClusterProviderConfig{}); err != nil {
+				return err
+			}
+			return ctrl.NewControllerManagedBy(mgr).
+				Named("defaultconfig").
+				For(&v1alpha1.ClusterProviderConfig{}, builder.WithPredicates(isDefault, edited)).
+				WatchesRawSource(atStart).
+				WithOptions(controller.Options{RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](10*time.Millisecond, time.Minute)}).
+				Complete(xperrors.WithSilentRequeueOnConflict(r))
+		},
+	})
+	return nil
+}

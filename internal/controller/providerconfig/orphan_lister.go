@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package providerconfig
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers/snapshot"
+)
+
+// OrphanLister lists orphans without a running provider, by reading the API server and the Kea servers
+// itself. It changes nothing.
+type OrphanLister struct {
+	// Reader reads from the API server.
+	Reader  client.Reader
+	Network connection.Network
+	Kinds   lifecycle.Kinds
+}
+
+// List returns the orphans of one provider configuration, or of all if only is zero. If a server cannot
+// be read, List returns the orphans of the other servers and an error.
+func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, error) {
+	id, err := (&cluster{reader: l.Reader}).id(ctx)
+	if err != nil {
+		return Orphans{}, err
+	}
+	all, err := l.configs(ctx, only)
+	if err != nil {
+		return Orphans{}, err
+	}
+	// A kind is listed only if its family has servers, because the user may lack the permission.
+	listed := map[lifecycle.Kind]func() (lifecycle.Exists, error){}
+	for _, k := range l.Kinds {
+		listed[k] = sync.OnceValues(func() (lifecycle.Exists, error) { return l.exists(ctx, k) })
+	}
+	var (
+		out  Orphans
+		errs []error
+	)
+	for _, ref := range slices.SortedFunc(maps.Keys(all), func(a, b connection.Ref) int { return cmp.Compare(a.Key(), b.Key()) }) {
+		t := storedTarget(ref, all[ref], l.Network)
+		if err := resolveSecrets(ctx, l.Reader, t, id); err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		for _, t := range []*connection.Target{t, t.DHCP6} {
+			if t != nil {
+				errs = append(errs, out.read(ctx, t, l.Kinds.In(t.Family), listed))
+			}
+		}
+	}
+	return out, errors.Join(errs...)
+}
+
+// exists returns a lifecycle.Exists that needs no request for the reservations that exist now. Call it
+// before reading Kea. A resource that is deleted in between is then still listed, and its reservation
+// is not mistaken for an orphan.
+func (l OrphanLister) exists(ctx context.Context, k lifecycle.Kind) (lifecycle.Exists, error) {
+	existsNow := existsIn(ctx, l.Reader, k)
+	if isOptional(k) {
+		return existsNow, nil
+	}
+	const pageSize = 500
+	devices := map[string]kea.Identifier{}
+	for o, err := range kube.List(ctx, l.Reader, k.Info().NewList(), pageSize) {
+		if apimeta.IsNoMatchError(err) { // Without the CRD, no resource exists.
+			return func(string, lifecycle.Object) (bool, error) { return false, nil }, nil
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot list %ss: %w", k.Info().Name, err)
+		}
+		devices[lifecycle.Name(o)] = k.Describe(o.(lifecycle.Resource)).Device
+	}
+	return func(resource string, marked lifecycle.Object) (bool, error) {
+		if devices[resource] == marked.Device {
+			return true, nil
+		}
+		return existsNow(resource, marked)
+	}, nil
+}
+
+// configs returns one provider configuration, or all if only is zero.
+func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[connection.Ref]config, error) {
+	out := map[connection.Ref]config{}
+	for _, k := range []kind{namespaced, clusterWide} {
+		list := k.newList()
+		if err := l.Reader.List(ctx, list); err != nil {
+			return nil, fmt.Errorf("cannot list provider configurations: %w", err)
+		}
+		_ = apimeta.EachListItem(list, func(o runtime.Object) error { // The function returns no error.
+			pc := o.(config)
+			if ref := (connection.Ref{Kind: k.name, Namespace: pc.GetNamespace(), Name: pc.GetName()}); only == (connection.Ref{}) || only == ref {
+				out[ref] = pc
+			}
+			return nil
+		})
+	}
+	if _, found := out[connection.DefaultRef]; !found && only == (connection.Ref{}) && len(l.Network.Environment.URLs) > 0 {
+		return nil, fmt.Errorf("cannot find %s for the servers in the KEA_* variables: start the provider once, which creates it", connection.DefaultRef)
+	}
+	if len(out) == 0 && only != (connection.Ref{}) {
+		return nil, errConfigNotFound(only)
+	}
+	return out, nil
+}
+
+// read reads the servers of a provider configuration once, and appends their orphans. A reservation in
+// a shared database is listed for one of the servers.
+func (out *Orphans) read(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds, listed map[lifecycle.Kind]func() (lifecycle.Exists, error)) error {
+	for _, k := range kinds {
+		if _, err := listed[k](); err != nil {
+			return err
+		}
+	}
+	t.Servers.ConfigurationLimit = snapshot.RoutineConfigurationLimit // Orphans are not worth a longer pause of DHCP.
+	set, err := t.Read(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer set.Close()
+	var errs []error
+	server := "server"
+	if t.Family == kea.DHCPv6 {
+		server = "kea-dhcp6 server"
+	}
+	for _, st := range set.Servers() {
+		if st.Err != nil {
+			errs = append(errs, fmt.Errorf("cannot read %s %s of %s: %w", server, st.Name, t.Ref, st.Err))
+		}
+	}
+	for _, k := range kinds {
+		exists, _ := listed[k]()
+		errs = append(errs, out.add(ctx, t.Ref, set, k, exists))
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package convert translates the values that all kinds share between the API types and Kea: options,
+// texts and subnet IDs. It does no I/O.
+package convert
+
+import (
+	"strings"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+// OptionOf returns an option of a spec in the form to send to Kea.
+func OptionOf(o v1alpha1.OptionData) kea.OptionData {
+	out := OptionFromStatus(v1alpha1.OptionObservation(o))
+	// Kea would treat surrounding spaces as part of a class name, which then matches no client.
+	out.ClientClasses = kea.ClassNames(o.ClientClasses)
+	return out.Whole()
+}
+
+// ObservedOption returns an option from Kea for the status.
+func ObservedOption(o kea.OptionData) v1alpha1.OptionObservation {
+	return v1alpha1.OptionObservation{
+		Name: Printable(o.Name), Code: new(int32(o.Code)), Space: Printable(o.Space), Data: Printable(o.Data),
+		AlwaysSend: o.AlwaysSend, NeverSend: o.NeverSend, CSVFormat: o.CSVFormat, ClientClasses: AllPrintable(o.ClientClasses),
+	}
+}
+
+// OptionFromStatus is the inverse of ObservedOption.
+func OptionFromStatus(o v1alpha1.OptionObservation) kea.OptionData {
+	out := kea.OptionData{
+		Name: o.Name, Space: o.Space, Data: o.Data,
+		AlwaysSend: o.AlwaysSend, NeverSend: o.NeverSend, CSVFormat: o.CSVFormat, ClientClasses: o.ClientClasses,
+	}
+	if o.Code != nil {
+		out.Code = uint16(*o.Code) //nolint:gosec // The API server limits the code, or Kea returned it.
+	}
+	return out
+}
+
+// Replacement marks bytes that are not valid UTF-8.
+const Replacement = "\uFFFD"
+
+// Printable returns a string from Kea, which can contain any bytes, as valid UTF-8 for the
+// Kubernetes API.
+func Printable(s string) string { return strings.ToValidUTF8(s, Replacement) }
+
+// AllPrintable applies Printable to each string. It returns nil for an empty list.
+func AllPrintable(in []string) []string { return Each(in, Printable) }
+
+// Each converts the elements of a list. It returns nil for an empty list.
+func Each[From, To any](in []From, convert func(From) To) []To {
+	var out []To
+	for _, v := range in {
+		out = append(out, convert(v))
+	}
+	return out
+}
+
+// SubnetID returns a subnet ID from the spec or the status, or 0 if it is not set.
+func SubnetID(id *int64) uint32 {
+	if id == nil {
+		return 0
+	}
+	return uint32(*id) //nolint:gosec // The API server limits it, or the provider wrote it.
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package imports
+
+import (
+	"net/netip"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// A Server is a server that was read, with indexes of its subnets.
+type Server struct {
+	*servers.Server
+
+	// ListsSubnets is false if the server lacks the subnet commands. Subnets is then empty.
+	ListsSubnets bool
+	Subnets      []kea.Subnet
+	// Configuration is nil if it could not be read.
+	Configuration *kea.Configuration
+	// Prefixes contains the prefix of each subnet ID, and Uses counts the subnets of each prefix.
+	// Both are nil if neither the subnets nor the configuration could be read.
+	Prefixes map[uint32]netip.Prefix
+	Uses     map[netip.Prefix]int
+}
+
+func newServer(set *servers.Set, s *servers.Server) *Server {
+	settings := set.Mirror.Settings(s.Name)
+	out := &Server{
+		Server: s, ListsSubnets: settings.SubnetsKnown, Subnets: set.Mirror.Subnets(s.Name),
+		Configuration: settings.Configuration,
+	}
+	if !out.ListsSubnets && out.Configuration == nil {
+		return out
+	}
+	out.Prefixes, out.Uses = map[uint32]netip.Prefix{}, map[netip.Prefix]int{}
+	for id, policy := range settings.Policies {
+		out.Prefixes[id] = policy.Prefix.Masked()
+	}
+	for _, sub := range out.Subnets {
+		out.Prefixes[sub.ID] = sub.Prefix
+	}
+	for _, prefix := range out.Prefixes {
+		out.Uses[prefix]++
+	}
+	return out
+}
+
+// MayHave reports whether the server has a subnet. If the subnets are unknown, any ID may exist.
+func (s *Server) MayHave(ref kea.SubnetRef) bool {
+	if ref.Prefix.IsValid() {
+		return s.Uses[ref.Prefix] > 0
+	}
+	return s.Prefixes == nil || s.Prefixes[ref.ID].IsValid()
+}
+
+// Definitions returns the entries of option-def, or nil if they are unknown.
+func (s *Server) Definitions() []kea.OptionDefinition {
+	if s.Configuration == nil {
+		return nil
+	}
+	return s.Configuration.Globals.OptionDefinitions
+}

@@ -34,7 +34,7 @@ func limited(subnets ...string) *v1alpha1.ClusterProviderConfig {
 func TestNoLabels(t *testing.T) {
 	want := errors.New("no permission")
 	labels := func(context.Context, string) (map[string]string, error) { return nil, want }
-	if _, err := (&kindController{labels: labels}).grantOf(t.Context(), limited(), "ns"); !errors.Is(err, want) {
+	if _, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), limited(), "ns"); !errors.Is(err, want) {
 		t.Errorf("grantOf(...): %v, want %v", err, want)
 	}
 	for _, pc := range []interface {
@@ -45,7 +45,7 @@ func TestNoLabels(t *testing.T) {
 			t.Errorf("%T has access without any", pc)
 		}
 	}
-	if g, err := (&kindController{labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
+	if g, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), &v1alpha1.ProviderConfig{}, "ns"); err != nil || g.Limited {
 		t.Errorf("grantOf(...) of a ProviderConfig: %+v, %v, want no limits", g, err)
 	}
 	if _, err := (&Namespaces{}).labelsOf(t.Context(), "ns"); err == nil {
@@ -60,7 +60,7 @@ func TestFormerClusters(t *testing.T) {
 	open, closed := &v1alpha1.ClusterProviderConfig{}, limited()
 	for _, pc := range []*v1alpha1.ClusterProviderConfig{open, closed} {
 		pc.Spec.FormerClusterUIDs = []string{"c0"}
-		if g, err := (&kindController{labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {
+		if g, err := (&kindController{kind: things(nil), labels: labels}).grantOf(t.Context(), pc, "ns"); err != nil || !slices.Equal(g.FormerClusters, []string{"c0"}) {
 			t.Errorf("grantOf(...): %+v, %v, want the former cluster c0", g, err)
 		}
 	}

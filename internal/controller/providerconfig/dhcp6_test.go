@@ -15,6 +15,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -51,6 +52,7 @@ func TestDHCP6Reconciler(t *testing.T) {
 				return c.SubResource(sub).Patch(ctx, o, p, opts...)
 			}})
 			r.sets, r.kinds = connection.NewFamilies().DHCP6, kinds
+			r.usage.Register(keareservation.V6)
 			for range 3 {
 				if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(pc)}); err != nil || !res.IsZero() {
 					t.Fatalf("Reconcile(...) = %+v, %v", res, err)

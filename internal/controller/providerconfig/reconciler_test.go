@@ -22,6 +22,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
@@ -158,6 +159,6 @@ func newReconciler(t *testing.T, pc client.Object, faults interceptor.Funcs, mor
 	c := fake.NewClientBuilder().WithScheme(s).WithObjects(pc).WithObjects(more...).WithStatusSubresource(pc).WithInterceptorFuncs(faults).Build()
 	return &reconciler{
 		log: logging.NewNopLogger(), health: healthLog{log: logging.NewNopLogger()},
-		configs: newConfigs(c, clusterWide), reader: c, sets: connection.NewSets(), usage: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
+		configs: newConfigs(c, clusterWide), reader: c, sets: controller.Kinds.NewFamilies().DHCP4, usage: unwatched(), running: t.Context(), cluster: &cluster{uid: "here"},
 	}
 }

@@ -186,7 +186,7 @@ func TestRelease(t *testing.T) {
 		},
 		"Forbidden": {
 			reason: "Without the permission it stays.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
-			stays: "cannot check whether the configuration is in use, because the provider may not list KeaReservations, KeaReservation6s and KeaSubnets, or get namespaces: " + gate.ApplyClusterRole,
+			stays: "cannot check whether the configuration is in use, because the provider may not list KeaReservations, or get namespaces: " + gate.ApplyClusterRole,
 		},
 		"NoCRD":     {reason: "Without the kind there are no users.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
 		"NotServed": {reason: "A kind that is not served now says nothing.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kea is the client for one ISC Kea DHCPv4 server. It provides Kea's commands and responses
-// as Go types, the HTTP transport, and errors that include a remedy. It has no knowledge of
+// Package kea is the client for one kea-dhcp4 or kea-dhcp6 server. It provides Kea's commands and
+// responses as Go types, the HTTP transport, and errors that include a remedy. It has no knowledge of
 // Kubernetes or of other servers.
 //
 //	caller ──Reservation, AddReservation, Subnets, Configuration, …──▶ Client.run
 //	   ▲                                                                  │ encode (json.go)
 //	   │   values, *RejectedError, ErrNotFound, …                         ▼
-//	   └────────────── decode ◀── answer.go ◀── transport.go ──HTTP POST──▶ kea-dhcp4
+//	   └────────────── decode ◀── answer.go ◀── transport.go ──HTTP POST──▶ Kea
 //
 // A Client starts no goroutines and is safe for concurrent use, although Kea itself runs one
 // command at a time.

@@ -99,7 +99,7 @@ func (m *monitor) setStatus(update func(*ServerStatus)) {
 	defer m.mu.Unlock()
 	before := m.status
 	update(&m.status)
-	m.status.Err, m.status.SaveErr = snapshot.Steady(before.Err, m.status.Err), snapshot.Steady(before.SaveErr, m.status.SaveErr)
+	m.status.Err, m.status.SaveErr = snapshot.KeepIfSameText(before.Err, m.status.Err), snapshot.KeepIfSameText(before.SaveErr, m.status.SaveErr)
 	m.status.State, m.status.Since, m.status.Initial = reported(m.health.state), m.health.since, !m.health.changed
 }
 

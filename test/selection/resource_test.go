@@ -111,7 +111,7 @@ func (r *resource) reconcile(ctx context.Context, config kea.Config) (apply.Obse
 func (r *resource) reserve(ctx context.Context, set *servers.Set, pinned bool) error {
 	desired := r.desired
 	desired.LateInitialized, desired.MayWithdraw = pinned, true
-	_, err := apply.Reserve(ctx, set, desired)
+	_, err := apply.Apply(ctx, set, desired)
 	r.desired.Begun, r.desired.MayWithdraw, r.desired.History = true, true, ownership.History{}
 	if blocked, ok := errors.AsType[*servers.BlockedError](err); ok {
 		if pinned && blocked.State != string(reservation.Refused) {

@@ -169,7 +169,7 @@ func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
 func (out *Plan) prune(s *Situation, macs []kea.Identifier) {
 	for _, r := range s.Owned {
 		if mac := HWAddressOf(r); !slices.Contains(macs, mac) {
-			out.drop(r, lostByReading(s.Machine, mac))
+			out.drop(r, droppedWithoutEdit(s.Machine, mac))
 		}
 	}
 }

@@ -27,10 +27,10 @@ func isFromNetwork(r Child, at *Target) bool {
 	return r.GetLabels()[LabelNetworkNamespace] == LabelValue(at.Network) && connection.RefOf(r) == at.Config
 }
 
-// lostByReading reports whether a hardware address disappeared from a NetworkConfiguration without
+// droppedWithoutEdit reports whether a hardware address disappeared from a NetworkConfiguration without
 // an edit of its spec. This happens when the field is dropped from the CRD, which leaves the
 // generation unchanged.
-func lostByReading(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
+func droppedWithoutEdit(nc *vitistack.NetworkConfiguration, mac kea.Identifier) bool {
 	if held := apimeta.FindStatusCondition(nc.Status.Conditions, ConditionRemovalsHeld); held != nil && held.ObservedGeneration == nc.Generation {
 		return true
 	}

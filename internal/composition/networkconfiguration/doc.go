@@ -15,7 +15,7 @@
 // network does not cost a machine its address. When a machine moves to another network or provider
 // configuration, the controller creates a second KeaReservation and deletes the first once the
 // second has an address. A KeaReservation that someone else deletes is recreated with the
-// same address (remake.go).
+// same address (recreate.go).
 //
 // In a dual-stack network, the same code manages a KeaReservation6 for each hardware address
 // (children.go). ipv6.go enables this while that kind is available, and status_ipv6.go reports the
@@ -37,7 +37,7 @@
 //   - Workers never reconcile the same object concurrently.
 //   - A reconciler's only state is its network.Recorder and guards, which survive a restart of the
 //     controller, its last writes (cached.Writes) and its skipLog. Each has its own mutex. The
-//     KeaReservation controller calls remakes from its own workers.
+//     KeaReservation controller calls recreates from its own workers.
 //   - An enqueuer is stateless and is called by informers.
 //   - run starts goroutines for the VitiStack cache, the controller, reportUnread and
 //     awaitIPv6Change. They exit when its context is cancelled. The manager's cache outlives them (cached.SharedCache).

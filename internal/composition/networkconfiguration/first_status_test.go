@@ -36,9 +36,9 @@ func TestUntilWorthReporting(t *testing.T) {
 		unready bool // whether the network is
 		want    time.Duration
 	}{
-		"Created": {reason: "What was created just now is not in the cache yet.", macs: []string{MAC1}, want: quietWhileMade},
+		"Created": {reason: "What was created just now is not in the cache yet.", macs: []string{MAC1}, want: quietWhileCreating},
 		"Fresh": {
-			reason: "It is most often Ready in a second.", macs: []string{MAC1}, want: quietWhileMade - 3*time.Second,
+			reason: "It is most often Ready in a second.", macs: []string{MAC1}, want: quietWhileCreating - 3*time.Second,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-3), begun)}
 			},
@@ -62,13 +62,13 @@ func TestUntilWorthReporting(t *testing.T) {
 			},
 		},
 		"OtherClock": {
-			reason: "An API server whose clock is ahead does not make it longer.", macs: []string{MAC1}, want: quietWhileMade,
+			reason: "An API server whose clock is ahead does not make it longer.", macs: []string{MAC1}, want: quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now+300), begun)}
 			},
 		},
 		"OneOfTwo": {
-			reason: "The second device follows in a moment.", macs: []string{MAC1, MAC2}, want: quietWhileMade,
+			reason: "The second device follows in a moment.", macs: []string{MAC1, MAC2}, want: quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, Holding)}
 			},

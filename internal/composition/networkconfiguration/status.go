@@ -307,7 +307,7 @@ func targetReport(s *expand.Situation, p expand.Plan, here expand.Child, mac kea
 		return deviceReport{keep: !showsAddressOfOther(s, p.Assignment.Target, mac), waiting: h.Message}
 	}
 	if here == nil {
-		r := deviceReport{keep: true, waiting: beingMade(mac)}
+		r := deviceReport{keep: true, waiting: creatingMessage(mac)}
 		if failed != nil {
 			r.waiting = failed.Error()
 		}
@@ -424,22 +424,22 @@ func conditionText(r expand.Child, mac kea.Identifier, c xpv2.Condition) string 
 	case c.Reason != "" && c.Reason != xpv2.ReasonCreating:
 		return fmt.Sprintf("%s: %s %s is not ready: %s", mac, expand.KindOf(keareservation.Parse(r).Family), r.GetName(), c.Reason)
 	}
-	return beingMade(mac)
+	return creatingMessage(mac)
 }
 
-// beingMade is the single message used from before the KeaReservation exists until Kea has the
+// creatingMessage is the single message used from before the KeaReservation exists until Kea has the
 // reservation. A message for each intermediate step would cost a status write.
-func beingMade(mac kea.Identifier) string {
+func creatingMessage(mac kea.Identifier) string {
 	return fmt.Sprintf("%s is waiting for its reservation to be created", mac)
 }
 
-// How long a NetworkConfiguration's first status may be postponed. quietWhileMade applies once the
+// How long a NetworkConfiguration's first status may be postponed. quietWhileCreating applies once the
 // provider has reconciled the KeaReservation, and quietWhileQueued while it is still in the queue.
 // A large fleet that is created at once can take that long, and writing each status twice would
 // slow it down further.
 const (
-	quietWhileMade   = time.Minute
-	quietWhileQueued = 30 * time.Minute
+	quietWhileCreating = time.Minute
+	quietWhileQueued   = 30 * time.Minute
 )
 
 // untilWorthReporting returns how long to postpone a NetworkConfiguration's first status, or 0 to
@@ -463,7 +463,7 @@ func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
 		}
 		for _, r := range deviceReports(p) {
 			switch {
-			case r.invalid != "" || r.waiting != "" && r.waiting != beingMade(r.device.MAC):
+			case r.invalid != "" || r.waiting != "" && r.waiting != creatingMessage(r.device.MAC):
 				return 0
 			case r.waiting != "":
 				here, _ := ownReservations(s, at, r.device.MAC)
@@ -478,9 +478,9 @@ func untilCreated(plans []*familyPlan, now time.Time) time.Duration {
 // reports it. r is nil if the KeaReservation has not reached the cache.
 func untilOverdue(r expand.Child, now time.Time) time.Duration {
 	if r == nil {
-		return quietWhileMade
+		return quietWhileCreating
 	}
-	quiet := quietWhileMade
+	quiet := quietWhileCreating
 	if r.GetCondition(xpv2.TypeReady).Reason == "" && r.GetCondition(xpv2.TypeSynced).Reason == "" {
 		quiet = quietWhileQueued
 	}

@@ -133,7 +133,7 @@ func warning(reason event.Reason, message string) []event.Event {
 // generate creates the first KeaSubnet of a network.
 func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
 	s := expand.AdoptingSubnet(nn, name, at)
-	if !isThere(ctx, set, at.Prefix) {
+	if !subnetExists(ctx, set, at.Prefix) {
 		t, err := r.templateOf(ctx, at.Config)
 		if err != nil {
 			return nil, err
@@ -164,10 +164,10 @@ func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
 	})
 }
 
-// isThere reports whether any server has a subnet. It queries reachable servers directly, because
+// subnetExists reports whether any server has a subnet. It queries reachable servers directly, because
 // the mirror may not show a recent creation or deletion yet. Missing a new subnet would overwrite
 // its pools.
-func isThere(ctx context.Context, set *servers.Set, prefix netip.Prefix) bool {
+func subnetExists(ctx context.Context, set *servers.Set, prefix netip.Prefix) bool {
 	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
 		if s.CheckAnswers() == nil {
 			if listed, err := s.Client().Subnets(ctx); err == nil {

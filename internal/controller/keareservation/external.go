@@ -112,12 +112,12 @@ func (e *external) Observe(ctx context.Context, _ lifecycle.Resource) (managed.E
 
 // Create adds the reservation to every server.
 func (e *external) Create(ctx context.Context, _ lifecycle.Resource) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.reserve(ctx, e.mg, true)
+	return managed.ExternalCreation{}, e.applySpec(ctx, e.mg, true)
 }
 
 // Update adopts or corrects the reservation, and restores it on the servers that lost it.
 func (e *external) Update(ctx context.Context, _ lifecycle.Resource) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.reserve(ctx, e.mg, false)
+	return managed.ExternalUpdate{}, e.applySpec(ctx, e.mg, false)
 }
 
 // Delete removes or holds the reservation on every server, unless a successor inherits it.
@@ -132,7 +132,7 @@ func (e *external) Delete(ctx context.Context, _ lifecycle.Resource) (managed.Ex
 		return managed.ExternalDelete{}, e.errAwaitingSuccessor()
 	}
 	e.desired.Deleted, e.desired.KeepsLease = mg.GetDeletionTimestamp().Time, e.machineRemains(mg)
-	err := apply.Release(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
+	err := apply.Delete(ctx, e.scope.Servers, e.desired, e.deletesUnmarked(mg))
 	if _, waits := errors.AsType[*apply.WaitingError](err); waits {
 		err = &lifecycle.WaitError{Err: err}
 	}
@@ -176,15 +176,15 @@ func (e *external) read(ctx context.Context, adds bool) (apply.Observation, erro
 	return o, err
 }
 
-// reserve writes the reservation and reads it back into the status, even if the write fails.
-func (e *external) reserve(ctx context.Context, mg *Reservation, creating bool) error {
+// applySpec writes the reservation and reads it back into the status, even if the write fails.
+func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool) error {
 	desired := e.desired
 	desired.SetAddresses(mg.Addresses)
 	desired.LateInitialized = e.pinned
 	// Observe has put any address that Kea already had into the status. Every other address is new.
 	desired.SetPublished(mg.Status.Addresses)
 	desired.MayWithdraw = true
-	result, err := apply.Reserve(ctx, e.scope.Servers, desired)
+	result, err := apply.Apply(ctx, e.scope.Servers, desired)
 	if result.Adopted {
 		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation))
 	}

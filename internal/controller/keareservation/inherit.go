@@ -70,7 +70,7 @@ func (e *external) handOver(mg *Reservation) lifecycle.HandOver {
 			return err == nil && e.desired.Address.IsValid() && o.Observed == nil && o.State == decide.Pending, err
 		},
 		Restore: func(ctx context.Context) error {
-			_, err := apply.Reserve(ctx, e.scope.Servers, e.desired)
+			_, err := apply.Apply(ctx, e.scope.Servers, e.desired)
 			return err
 		},
 	}

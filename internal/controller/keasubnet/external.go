@@ -90,12 +90,12 @@ func (e *external) Observe(ctx context.Context, r lifecycle.Resource) (managed.E
 
 // Create adds the subnet to every server.
 func (e *external) Create(ctx context.Context, mg lifecycle.Resource) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.ensure(ctx, mg.(*v1alpha1.KeaSubnet))
+	return managed.ExternalCreation{}, e.applySpec(ctx, mg.(*v1alpha1.KeaSubnet))
 }
 
 // Update adopts or corrects the subnet, and adds it to the servers that lack it.
 func (e *external) Update(ctx context.Context, mg lifecycle.Resource) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.ensure(ctx, mg.(*v1alpha1.KeaSubnet))
+	return managed.ExternalUpdate{}, e.applySpec(ctx, mg.(*v1alpha1.KeaSubnet))
 }
 
 // Delete removes the subnet from every server, unless a successor inherits it. It fails while the
@@ -107,11 +107,11 @@ func (e *external) Delete(ctx context.Context, mg lifecycle.Resource) (managed.E
 		}
 	}
 	if e.missingForClients(ctx, mg) {
-		if _, err := apply.Ensure(ctx, e.scope.Servers, e.desired); err != nil {
+		if _, err := apply.Apply(ctx, e.scope.Servers, e.desired); err != nil {
 			return managed.ExternalDelete{}, fmt.Errorf("cannot restore the subnet, which is still in use: %w", err)
 		}
 	}
-	return managed.ExternalDelete{}, apply.Release(ctx, e.scope.Servers, e.toRelease(), lifecycle.ConfirmsRemovals(mg))
+	return managed.ExternalDelete{}, apply.Delete(ctx, e.scope.Servers, e.toRelease(), lifecycle.ConfirmsRemovals(mg))
 }
 
 // Disconnect closes the scope. The connections to Kea are shared and stay open.
@@ -152,7 +152,7 @@ func (e *external) handOver() lifecycle.HandOver {
 			return err == nil && e.restores(p), err
 		},
 		Restore: func(ctx context.Context) error {
-			_, err := apply.Ensure(ctx, e.scope.Servers, e.desired)
+			_, err := apply.Apply(ctx, e.scope.Servers, e.desired)
 			return err
 		},
 	}
@@ -166,7 +166,7 @@ func (e *external) missingForClients(ctx context.Context, mg lifecycle.Resource)
 		return false
 	}
 	p, err := e.plan(ctx)
-	return err == nil && e.restores(p) // Release reports unavailable servers.
+	return err == nil && e.restores(p) // Delete reports unavailable servers.
 }
 
 // restores reports whether a plan restores the subnet from the status.
@@ -182,9 +182,9 @@ func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 	return apply.Observe(ctx, e.scope.Servers, e.desired)
 }
 
-// ensure writes the subnet and reads it back into the status, even if the write fails.
-func (e *external) ensure(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
-	adopted, err := apply.Ensure(ctx, e.scope.Servers, e.desired)
+// applySpec writes the subnet and reads it back into the status, even if the write fails.
+func (e *external) applySpec(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
+	adopted, err := apply.Apply(ctx, e.scope.Servers, e.desired)
 	if adopted {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
 	}

@@ -201,7 +201,7 @@ func (r *reconciler) open(ctx context.Context, ref connection.Ref, pc config, sp
 	if _, running := r.sets.Running(ref); !running && len(found) < len(names) && namespaceTerminating(ctx, r.reader, pc) {
 		for _, n := range names {
 			if _, ok := found[n]; !ok {
-				found[n] = connection.Secret{Err: errSecretWentFirst}
+				found[n] = connection.Secret{Err: errSecretDeletedFirst}
 			}
 		}
 	}
@@ -250,9 +250,9 @@ func (r *reconciler) reportDepartures(pc config, cluster string, departed []serv
 	}
 }
 
-// errSecretWentFirst reports a Secret that was deleted with its namespace before this process could
+// errSecretDeletedFirst reports a Secret that was deleted with its namespace before this process could
 // read it. The usual remedy does not apply: nothing can be created in a terminating namespace.
-var errSecretWentFirst = errors.New("the Secret was deleted with its namespace, and the provider cannot connect to Kea without it: " +
+var errSecretDeletedFirst = errors.New("the Secret was deleted with its namespace, and the provider cannot connect to Kea without it: " +
 	`set spec.managementPolicies of the remaining managed resources to ["Observe"], so that they can be deleted, then remove their reservations from Kea manually`)
 
 // namespaceTerminating reports whether the namespace of a provider configuration is being deleted.

@@ -144,7 +144,7 @@ func TestNotSaved(t *testing.T) {
 				Resource: fmt.Sprintf("ns/vm%d", n), Device: kea.HWAddress(fmt.Sprintf("00:02:12:00:00:%02x", n)),
 				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")}, Address: netip.AddrFrom4([4]byte{10, 123, 0, n}),
 			}
-			if _, err := apply.Reserve(ctx, set, desired); err != nil {
+			if _, err := apply.Apply(ctx, set, desired); err != nil {
 				t.Errorf("cannot reserve an address: %v", err)
 			}
 		}

@@ -142,7 +142,7 @@ func TestSecretWentFirst(t *testing.T) {
 	if err := r.configs.Get(t.Context(), client.ObjectKeyFromObject(pc), pc); err != nil {
 		t.Fatal(err)
 	}
-	if got := pc.GetCondition(xpv2.TypeReady).Message; got != "cannot get Secret ns/login: "+errSecretWentFirst.Error() {
+	if got := pc.GetCondition(xpv2.TypeReady).Message; got != "cannot get Secret ns/login: "+errSecretDeletedFirst.Error() {
 		t.Errorf("Ready says %q", got)
 	}
 }

@@ -56,7 +56,7 @@ func TestSecretLost(t *testing.T) {
 		"DeletedTenant":    {reason: "It is the same with a ProviderConfig.", tenant: true, message: deleted},
 		"ConfigDeleted":    {reason: "The configuration waits for its users.", deleted: []client.Object{&v1alpha1.ClusterProviderConfig{ObjectMeta: named("a")}}, message: deleted},
 		"NamespaceDeleted": {reason: "All goes with the namespace.", tenant: true, deleted: []client.Object{&corev1.Namespace{ObjectMeta: named("ns")}}, message: deleted},
-		"Unused":           {reason: "Nobody needs the credentials: they may have been revoked.", unused: true, message: strings.TrimSuffix(deleted, goesOn)},
+		"Unused":           {reason: "Nobody needs the credentials: they may have been revoked.", unused: true, message: strings.TrimSuffix(deleted, setContinues)},
 		"Forbidden": {
 			reason: "No event says when it may be read again.", answer: kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")), after: permissionDelay,
 			message: `cannot get Secret ns/login: secrets "login" is forbidden: no role; until then, existing resources keep working but nothing new is created in Kea`,
@@ -118,7 +118,7 @@ func TestSecretLost(t *testing.T) {
 				Resource: "ns/vm", Device: kea.HWAddress("00:02:12:00:00:01"), Address: netip.MustParseAddr("10.123.0.1"),
 				Subnet: kea.SubnetRef{Prefix: netip.MustParsePrefix("10.123.0.0/24")},
 			}
-			if _, err := apply.Reserve(ctx, set, desired); err != nil {
+			if _, err := apply.Apply(ctx, set, desired); err != nil {
 				t.Fatal(err)
 			}
 			r.sets.Listen(func(_ connection.Ref, c mirror.Changes) {
@@ -148,7 +148,7 @@ func TestSecretLost(t *testing.T) {
 			if err := r.sets.CheckNew(own, mirror.DeviceTopic(desired.Device)); !hasText(err, strings.Split(tc.message, ";")[0]) {
 				t.Errorf("%s\nCheckNew(...): %v", tc.reason, err)
 			}
-			if err := apply.Release(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
+			if err := apply.Delete(ctx, set, desired, true); err != nil || len(server.Reservations(kea.TargetMemory)) > 0 {
 				t.Errorf("%s\nits reservation is not removed: %v", tc.reason, err)
 			}
 

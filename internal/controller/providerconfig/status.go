@@ -290,15 +290,15 @@ func reasonOf(err error) xpv2.ConditionReason {
 	}
 }
 
-// goesOn is added to the error of a configuration whose set is still running.
-const goesOn = "; until then, existing resources keep working but nothing new is created in Kea"
+// setContinues is added to the error of a configuration whose set is still running.
+const setContinues = "; until then, existing resources keep working but nothing new is created in Kea"
 
 // addProblem reports the error that keeps a running set from creating anything. If no server is
 // usable, the message also contains the servers' problems, which already include Secret errors.
 func (s *status) addProblem(reason xpv2.ConditionReason, err error, serving bool) {
 	switch {
 	case serving:
-		s.ready, s.healthy = notReady(reason, err.Error()+goesOn)
+		s.ready, s.healthy = notReady(reason, err.Error()+setContinues)
 	case reason != v1alpha1.ReasonSecretUnusable:
 		s.ready, s.healthy = notReady(reason, err.Error()+"; "+s.ready.Message)
 	}

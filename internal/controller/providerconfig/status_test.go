@@ -246,7 +246,7 @@ func TestAddProblem(t *testing.T) {
 		why          xpv2.ConditionReason
 		want         string
 	}{
-		"Serves":          {reason: "Nothing but the Secret is missing.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + goesOn},
+		"Serves":          {reason: "Nothing but the Secret is missing.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + setContinues},
 		"PasswordChanged": {reason: "Kea refuses the former password.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
 		"Moved":           {reason: "Without the Secret it is not asked at another URL.", serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
 		"NoPermission":    {reason: "The servers know nothing of that.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},

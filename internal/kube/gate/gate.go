@@ -20,9 +20,9 @@ import (
 // attempts to run a failed part. The gate has to poll because it cannot watch roles.
 const askEvery = 10 * time.Second
 
-// calmFactor extends the interval to five minutes while no permission is missing. Reviews continue
+// idleIntervalFactor extends the interval to five minutes while no permission is missing. Reviews continue
 // because a permission can be revoked.
-const calmFactor = 30
+const idleIntervalFactor = 30
 
 // jitter spreads the reviews of several providers over time.
 const jitter = 0.3
@@ -204,7 +204,7 @@ func (g *Gate) reviewLoop(ctx context.Context) {
 		if err == nil {
 			t.found(lacking, onTime)
 			if len(lacking) == 0 {
-				pause *= calmFactor
+				pause *= idleIntervalFactor
 			}
 		}
 		select {

@@ -162,7 +162,7 @@ func TestRevoked(t *testing.T) {
 		for range 2 {
 			after(time.Hour)
 			answers.set(true, nil)
-			after(2 * calmFactor * askEvery)
+			after(2 * idleIntervalFactor * askEvery)
 			want = append(want, lacks)
 			if diff := cmp.Diff(want, log.all()); diff != "" {
 				t.Fatalf("log: -want, +got:\n%s", diff)

@@ -19,7 +19,7 @@ func checkSelection(s *Server) []Finding {
 		if x.hosts[hostKey{h.SubnetID, h.Identifier}] != h {
 			continue // A database row behind a copy in memory is judged as that copy.
 		}
-		winner, silences := x.judge(h)
+		winner, silences := x.preferredTo(h)
 		if silences {
 			silencing = append(silencing, describe(h))
 		} else if winner != nil {
@@ -72,9 +72,9 @@ func newMachineIndex(s *Server) *machineIndex {
 	return x
 }
 
-// judge returns a host that Kea uses instead of h if no known client uses h, and whether h leaves a
+// preferredTo returns a host that Kea uses instead of h if no known client uses h, and whether h leaves a
 // client without an address.
-func (x *machineIndex) judge(h *kea.Host) (winner *kea.Reservation, silences bool) {
+func (x *machineIndex) preferredTo(h *kea.Host) (winner *kea.Reservation, silences bool) {
 	used := false
 	for _, subnetID := range x.subnetsOf(h) {
 		site, known := selection.SiteOf(x.Family, x.Configuration, subnetID)

@@ -30,7 +30,7 @@ func TestConcurrent(t *testing.T) {
 				c.leases = []kea.Lease{lease(mac2, ip(3), at)}
 			}
 			fill(sc, c, at)
-			m.Doubtful(sc, false)
+			m.PossiblyMissed(sc, false)
 			if n%5 == 0 {
 				m.Abandon(sc)
 				continue

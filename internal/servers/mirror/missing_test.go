@@ -107,12 +107,12 @@ func TestDoubtful(t *testing.T) {
 			if tc.put != nil {
 				tc.put(m)
 			}
-			if diff := cmp.Diff(tc.want, m.Doubtful(sc, false)); diff != "" {
+			if diff := cmp.Diff(tc.want, m.PossiblyMissed(sc, false)); diff != "" {
 				t.Errorf("%s\nDoubtful(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
-	if got := mirror.New(cluster).Doubtful(mirror.New(cluster).BeginSnapshot("kea1", noon), false); got != nil {
-		t.Errorf("Doubtful(...) of the first snapshot: %v, want none", got)
+	if got := mirror.New(cluster).PossiblyMissed(mirror.New(cluster).BeginSnapshot("kea1", noon), false); got != nil {
+		t.Errorf("PossiblyMissed(...) of the first snapshot: %v, want none", got)
 	}
 }

@@ -183,11 +183,11 @@ func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
 	return listing
 }
 
-// Doubtful returns, for each place, this cluster's known hosts that a snapshot lacks. A listing can
+// PossiblyMissed returns, for each place, this cluster's known hosts that a snapshot lacks. A listing can
 // be incomplete, so the caller must read each of them before Commit. Hosts in subnets that the
 // snapshot lacks are excluded. unreadable means that database rows were skipped, which may belong
 // to any host, so hosts of other owners are included too.
-func (m *Mirror) Doubtful(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
+func (m *Mirror) PossiblyMissed(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s, ok := m.servers[snapshot.server]

@@ -80,7 +80,7 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 		return nil // The answer was cut off. Keep the previous configuration until the next snapshot.
 	}
 	r.inspection.due, r.inspection.subnets = malformed, now
-	r.inspection.configuration, r.inspection.err = nil, Steady(r.inspection.err, err)
+	r.inspection.configuration, r.inspection.err = nil, KeepIfSameText(r.inspection.err, err)
 	if err == nil {
 		r.inspection.configuration = &c
 	}

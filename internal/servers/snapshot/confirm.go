@@ -15,7 +15,7 @@ import (
 // incomplete, and a Kea that has lost its database lists the database as empty. After a restart,
 // reservations in memory need no confirmation.
 func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings mirror.Settings) error {
-	doubtful := r.mirror.Doubtful(draft, len(r.unreadableRows) > 0)
+	doubtful := r.mirror.PossiblyMissed(draft, len(r.unreadableRows) > 0)
 	if r.memoryLost {
 		delete(doubtful, kea.TargetMemory)
 	}
@@ -46,7 +46,7 @@ func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings m
 func (r *Reader) confirmGone(ctx context.Context, at kea.Store, k mirror.Key) error {
 	began := time.Now()
 	host, err := r.FetchHost(ctx, at, k)
-	if isThere(err) {
+	if isUnreadableHost(err) {
 		r.notify(r.mirror.KeepHost(at, k, kea.IsUnreadable(err)))
 		return nil
 	}
@@ -69,7 +69,7 @@ func (r *Reader) checkCanary(ctx context.Context) error {
 		return nil
 	}
 	host, err := r.FetchHost(ctx, database, canary)
-	if isThere(err) || host != nil {
+	if isUnreadableHost(err) || host != nil {
 		return nil
 	}
 	if err != nil {

@@ -128,8 +128,8 @@ func (s *Source) AskLayout(ctx context.Context, id uint32) error {
 	return err
 }
 
-// isThere reports whether an error means that Kea has a reservation that cannot be read.
-func isThere(err error) bool {
+// isUnreadableHost reports whether an error means that Kea has a reservation that cannot be read.
+func isUnreadableHost(err error) bool {
 	_, malformed := errors.AsType[*kea.MalformedError](err)
 	return malformed || kea.IsUnreadable(err)
 }
@@ -156,7 +156,7 @@ func (s *Source) FetchHost(ctx context.Context, at kea.Store, k mirror.Key) (*ke
 	}
 	_, err = s.client().Reservation(ctx, at.Place, canary.SubnetID, canary.ID)
 	switch {
-	case isThere(err):
+	case isUnreadableHost(err):
 		err = nil
 	case errors.Is(err, kea.ErrNotFound):
 		err = s.CheckDatabase(ctx)

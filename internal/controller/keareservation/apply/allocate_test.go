@@ -83,7 +83,7 @@ func (a *allocator) reconcile() bool {
 		return o.State == decide.Reserved
 	}
 	a.desired.MayWithdraw = true
-	if result, _ := apply.Reserve(ctx, a.set, a.desired); !result.Unconfirmed {
+	if result, _ := apply.Apply(ctx, a.set, a.desired); !result.Unconfirmed {
 		a.publish()
 	}
 	return false
@@ -172,7 +172,7 @@ func TestAllocationWithoutHook(t *testing.T) {
 			fx.options.MissingHooks, fx.options.Forbidden = []string{hook}, []string{"config-get"}
 			fx.start()
 			defer fx.stop()
-			_, err := apply.Reserve(fx.ctx, fx.set, decide.Desired{
+			_, err := apply.Apply(fx.ctx, fx.set, decide.Desired{
 				Resource: "ns/vm01", Subnet: kea.SubnetRef{ID: 1}, Device: kea.HWAddress("02:00:00:00:00:01"), Allocation: &decide.Allocation{},
 			})
 			if blocked, ok := errors.AsType[*servers.BlockedError](err); !ok || blocked.State != string(decide.HookMissing) || !strings.Contains(blocked.Message, hook) {
@@ -212,7 +212,7 @@ func TestAllocationKeepsGlobalAddress(t *testing.T) {
 				if err := apply.Refresh(fx.ctx, fx.set, desired, true); err != nil {
 					t.Fatal(err)
 				}
-				_, err := apply.Reserve(fx.ctx, fx.set, desired)
+				_, err := apply.Apply(fx.ctx, fx.set, desired)
 				var got string
 				for _, r := range fx.kea.Reservations(kea.TargetMemory) {
 					if r.SubnetID == 1 {

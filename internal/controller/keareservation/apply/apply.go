@@ -13,16 +13,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// attempts is how many plans Reserve tries. A second plan may succeed after Kea refuses a step, for
+// attempts is how many plans Apply tries. A second plan may succeed after Kea refuses a step, for
 // example with an update if another client has just added the host.
 const attempts = 2
 
-// maxRounds limits how many addresses Reserve tries while other clients take each of them first.
+// maxRounds limits how many addresses Apply tries while other clients take each of them first.
 const maxRounds = 8
 
 var errContended = errors.New("cannot reserve an address yet, because other clients took each candidate at the same time: the provider tries again")
 
-// Result describes what Reserve did. It is valid even after an error.
+// Result describes what Apply did. It is valid even after an error.
 type Result struct {
 	// Adopted is true if the resource took over an existing reservation. That includes a write without
 	// a response, because a later reconcile cannot tell that the marker is new.
@@ -34,10 +34,10 @@ type Result struct {
 	Unconfirmed bool
 }
 
-// Reserve writes the desired reservation to all servers in parallel and reads it back. If something
-// in Kea blocks the reservation, Reserve writes nothing and returns a *servers.BlockedError. An unavailable
+// Apply writes the desired reservation to all servers in parallel and reads it back. If something
+// in Kea blocks the reservation, Apply writes nothing and returns a *servers.BlockedError. An unavailable
 // server causes no error as long as another server answers; it is updated when it returns.
-func Reserve(ctx context.Context, set *servers.Set, desired decide.Desired) (Result, error) {
+func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (Result, error) {
 	e := newExecutor(set, desired)
 	warnings, err := e.reserve(ctx)
 	e.logChange(e.operation(e.accepted.steps))

@@ -75,7 +75,7 @@ func (f *fleet) apply(device mirror.Topic) {
 	if o, err := apply.Observe(f.set, desired); err == nil && len(o.Steps) == 0 {
 		return
 	}
-	if _, err := apply.Reserve(f.t.Context(), f.set, desired); err != nil {
+	if _, err := apply.Apply(f.t.Context(), f.set, desired); err != nil {
 		f.t.Errorf("%s: %v", desired.Resource, err)
 	}
 }

@@ -22,11 +22,11 @@ func TestEnded(t *testing.T) {
 		ended := fx.set
 		fx.stop()
 		fx.kea.ResetCommands()
-		if err := apply.Release(t.Context(), ended, desired, false); err == nil {
+		if err := apply.Delete(t.Context(), ended, desired, false); err == nil {
 			t.Error("Release: want an error")
 		}
 		desired.Texts["hostname"] = new("other")
-		if _, err := apply.Reserve(t.Context(), ended, desired); err == nil {
+		if _, err := apply.Apply(t.Context(), ended, desired); err == nil {
 			t.Error("Reserve: want an error")
 		}
 		if got := fx.kea.Commands(); len(got) > 0 {

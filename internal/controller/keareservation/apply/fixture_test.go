@@ -310,7 +310,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	r.desired.LateInitialized = unpinned && r.desired.Address.IsValid()
 	r.begun = true // As crossplane-runtime notes before a create.
 	r.readStatus()
-	result, err := apply.Reserve(ctx, fx.set, r.desired)
+	result, err := apply.Apply(ctx, fx.set, r.desired)
 	for _, warning := range result.Warnings {
 		fx.printf("%s warning: %s", name, warning)
 	}
@@ -387,7 +387,7 @@ func (fx *fixture) release(ctx context.Context, name string, r *resource) error 
 	r.desired.Begun = r.begun
 	var err error
 	if apply.Remains(ctx, fx.set, r.desired, r.reserved) {
-		err = apply.Release(ctx, fx.set, r.desired, r.reserved)
+		err = apply.Delete(ctx, fx.set, r.desired, r.reserved)
 	}
 	if waiting, ok := errors.AsType[*apply.WaitingError](err); ok {
 		r.state = "is gone from every server but " + strings.Join(waiting.Servers, ", ")

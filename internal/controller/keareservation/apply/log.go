@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// acceptedSteps collects the steps that changed Kea during one call of Reserve or Release.
+// acceptedSteps collects the steps that changed Kea during one call of Apply or Release.
 type acceptedSteps struct {
 	mu    sync.Mutex // guards the fields below while the servers are written in parallel
 	steps []decide.Step
@@ -48,7 +48,7 @@ func (e *executor) logChange(op servers.Operation) {
 	e.set.LogChange(changeOf(e.set, op, e.desired.Resource, host, names...))
 }
 
-// operation classifies steps of Reserve.
+// operation classifies steps of Apply.
 func (e *executor) operation(steps []decide.Step) servers.Operation {
 	op := servers.OperationCreate
 	if e.desired.WasReserved || e.desired.Accepted != nil || e.desired.LastObserved != nil {

@@ -21,7 +21,7 @@ type Observation struct {
 
 	// Options are those of the subnet.
 	Options kea.SubnetOptions
-	// Releases means that Reserve has to release a held reservation, even if the plan has no steps.
+	// Releases means that Apply has to release a held reservation, even if the plan has no steps.
 	Releases bool
 }
 
@@ -42,10 +42,10 @@ func Observe(set *servers.Set, desired decide.Desired) (Observation, error) {
 		return o, nil
 	}
 	e.forgetRefusals(o.State, v.stores)
-	standing := o.Servers
+	serverPlans := o.Servers
 	o.Servers = nil
 	for _, s := range v.servers {
-		for _, sp := range standing {
+		for _, sp := range serverPlans {
 			if sp.Name != s.Name {
 				continue
 			}

@@ -35,8 +35,8 @@ func (e *WaitingError) Error() string {
 		decide.ServerLabel(e.Family, strings.Join(e.Servers, ", ")), strings.Join(e.Servers, ","), decide.NamesOf(e.Family).ServersField)
 }
 
-// Remains reports whether Release has work to do. It is true until every server has confirmed that
-// the reservation is gone, so it is also true after an error, which Release then reports. Remains
+// Remains reports whether Delete has work to do. It is true until every server has confirmed that
+// the reservation is gone, so it is also true after an error, which Delete then reports. Remains
 // sends no command if the mirror contains the reservation.
 func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) bool {
 	e := newExecutor(set, desired)
@@ -62,15 +62,15 @@ func Remains(ctx context.Context, set *servers.Set, desired decide.Desired, wasR
 	return remains.Load()
 }
 
-// Release deletes the reservations that carry the resource's ownership marker from all servers, or holds
+// Delete deletes the reservations that carry the resource's ownership marker from all servers, or holds
 // them if the set has a release delay. If wasReserved is true and the resource may use the subnet, it also
 // deletes an unmarked reservation. A reservation with delegated prefixes is only reduced to
 // reservation.Unreserved.
 //
-// Release returns nil once every server has confirmed that nothing remains. It returns a
+// Delete returns nil once every server has confirmed that nothing remains. It returns a
 // *WaitingError if only unavailable servers may still store the reservation; the resource is
 // enqueued when they return.
-func Release(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) error {
+func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, wasReserved bool) error {
 	return newExecutor(set, desired).release(ctx, wasReserved && set.Allows(desired.Subnet, desired.Grant))
 }
 

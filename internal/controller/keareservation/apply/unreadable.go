@@ -76,7 +76,7 @@ func (s server) replaceUnreadable(ctx context.Context, step decide.Step) error {
 		return wrap("cannot read the reservation back", err)
 	}
 	s.record(step, got)
-	return s.judge(ctx, step, got, nil)
+	return s.checkReadBack(ctx, step, got, nil)
 }
 
 // takeBack removes a reservation that Kea accepted but cannot read, and restores the previous one.

@@ -71,7 +71,7 @@ func (s server) add(ctx context.Context, step decide.Step) error {
 	if got == nil && werr == nil {
 		return fmt.Errorf("cannot find the reservation of %s on server %s though Kea accepted it", step.Want.Identifier, s.Name)
 	}
-	return s.judge(ctx, step, got, werr)
+	return s.checkReadBack(ctx, step, got, werr)
 }
 
 // update changes a reservation and reads it back. reservation-update deletes the host and then adds
@@ -110,7 +110,7 @@ func (s server) update(ctx context.Context, step decide.Step) error {
 		return s.refuse(step, untilRestart, fmt.Sprintf("%v: with %s loaded, Kea refuses to update hosts of a database that are in its cache: "+
 			"unload the hook library, or flush its cache (cache-flush)", werr, kea.HookHostCache))
 	}
-	return s.judge(ctx, step, got, werr)
+	return s.checkReadBack(ctx, step, got, werr)
 }
 
 // putBack restores the old reservation after a failed update deleted it. A refused change is not
@@ -143,8 +143,8 @@ func (s server) putOldBack(ctx context.Context, step decide.Step) error {
 	return nil
 }
 
-// judge compares the host that was read back with the one that was written.
-func (s server) judge(ctx context.Context, step decide.Step, got *kea.Reservation, werr error) error {
+// checkReadBack compares the host that was read back with the one that was written.
+func (s server) checkReadBack(ctx context.Context, step decide.Step, got *kea.Reservation, werr error) error {
 	switch {
 	case got != nil && decide.Same(step.Want, *got):
 		return nil // This includes a successful write whose response was lost.
@@ -157,7 +157,7 @@ func (s server) judge(ctx context.Context, step decide.Step, got *kea.Reservatio
 	wanted, _ := ownership.OwnerOf(&step.Want)
 	has, _ := ownership.OwnerOf(got)
 	if !slices.Equal(got.Addresses(), step.Want.Addresses()) || wanted != has {
-		// Report a refusal, which makes Reserve plan again.
+		// Report a refusal, which makes Apply plan again.
 		return &kea.RejectedError{Command: "the write", Text: "another client changed the reservation at the same time"}
 	}
 	if field := decide.NotKept(step.Want, *got, s.desired); field != "" && !step.Restore {

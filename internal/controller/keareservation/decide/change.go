@@ -20,9 +20,9 @@ type change struct {
 	differences []Difference
 	steps       []Step
 	warnings    []string
-	// spared means that the host gets no ownership marker, because its database row may also
+	// sharesRow means that the host gets no ownership marker, because its database row may also
 	// contain data of the other family.
-	spared bool
+	sharesRow bool
 	// deferred explains why a reservation without an address must not be added; "" if it is harmless.
 	deferred string
 }
@@ -73,9 +73,9 @@ func (s *situation) addWrite(c *change) {
 	if v.NormalizedForm != nil && len(differences(v.NormalizedForm.Want, c.want)) == 0 {
 		accepted = &v.NormalizedForm.Got
 	}
-	c.differences = differences(c.base, settled(c.want, c.base, accepted, s.desired))
+	c.differences = differences(c.base, withAcceptedSpelling(c.want, c.base, accepted, s.desired))
 	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
-		c.spared = true
+		c.sharesRow = true
 		c.differences = slices.DeleteFunc(c.differences, func(d Difference) bool { return d.Field == fieldMark })
 	}
 	if len(c.differences) > 0 {
@@ -93,7 +93,7 @@ func (s *situation) addRemoval(c *change) {
 		return
 	}
 	other := slices.DeleteFunc(differences(*hiding, c.want), func(d Difference) bool { return d.Field == fieldMark })
-	if c.server.primary.Unreadable || c.spared && len(other) == 0 {
+	if c.server.primary.Unreadable || c.sharesRow && len(other) == 0 {
 		return // The copy provides the device's address or the ownership marker.
 	}
 	c.steps = append(c.steps, Step{Server: c.server.name(), Store: c.server.copy.Store, Action: Remove, Want: *hiding})

@@ -188,7 +188,7 @@ func checkAwaitingLease(s *situation) *finding {
 	known := false
 	for _, c := range s.changes {
 		known = known || c.server.primary.LeasesKnown
-		if len(lostOpaque(c.want, s.desired)) == 0 && !c.updatesSpared() && !c.refused() {
+		if len(lostOpaque(c.want, s.desired)) == 0 && !c.updatesSharedRow() && !c.refused() {
 			f.steps = append(f.steps, c.steps...)
 		}
 	}
@@ -293,9 +293,9 @@ func (s *situation) opaqueIn(c change) []kea.OptionData {
 
 // checkSharedRow finds an unmarked host whose data of the other family an update could erase.
 func checkSharedRow(s *situation) *finding {
-	state, _ := sparedState(s.desired.Family)
+	state, _ := sharedRowState(s.desired.Family)
 	for _, c := range s.changes {
-		if c.updatesSpared() {
+		if c.updatesSharedRow() {
 			return &finding{state: state, server: c.server.name(), message: s.on(c.server) + fmt.Sprintf(
 				"Kea's hosts-database has an unowned reservation of %s in %s that differs from the spec: %s", s.desired.Device, s.desired.Subnet, c.what())}
 		}
@@ -303,9 +303,9 @@ func checkSharedRow(s *situation) *finding {
 	return nil
 }
 
-// updatesSpared reports whether a change would write to a host that is spared.
-func (c change) updatesSpared() bool {
-	return c.spared && slices.ContainsFunc(c.steps, func(step Step) bool { return step.Action == Update })
+// updatesSharedRow reports whether a change would write to a host whose row may serve both daemons.
+func (c change) updatesSharedRow() bool {
+	return c.sharesRow && slices.ContainsFunc(c.steps, func(step Step) bool { return step.Action == Update })
 }
 
 // checkRefusal finds a change that Kea has already refused.

@@ -41,8 +41,8 @@ func ServerLabel(f kea.Family, name string) string {
 	return name
 }
 
-// sparedState returns the state of a reservation whose database row may also serve the other family.
-func sparedState(f kea.Family) (_ State, remedy string) {
+// sharedRowState returns the state of a reservation whose database row may also serve the other family.
+func sharedRowState(f kea.Family) (_ State, remedy string) {
 	if f == kea.DHCPv6 {
 		return MayServeDHCPv4, dhcpv4Remedy
 	}

@@ -76,8 +76,8 @@ func (s *situation) ignored(server serverViews) string {
 func (s *situation) note() string {
 	var notes []string
 	for _, c := range s.changes {
-		if c.spared {
-			_, remedy := sparedState(s.desired.Family)
+		if c.sharesRow {
+			_, remedy := sharedRowState(s.desired.Family)
 			notes = append(notes, s.on(c.server)+fmt.Sprintf("the reservation has no ownership marker, because its row in the hosts-database may also contain %s data: "+
 				"to add the marker, %s", s.desired.Family.Other(), remedy))
 			break

@@ -79,10 +79,10 @@ func retained(views []View, desired Desired, owner ownership.Owner) []string {
 	return history.RetainedBeside(ownership.ManagedIn(merged(base, base.SubnetID, nil, desired, owner).UserContext))
 }
 
-// settled returns want with Kea's value in each managed field that still equals what Kea once
+// withAcceptedSpelling returns want with Kea's value in each managed field that still equals what Kea once
 // returned for the same desired state (accepted; nil if not known). Such a field has not drifted,
 // although it is spelled differently from the spec.
-func settled(want, observed kea.Reservation, accepted *kea.Reservation, desired Desired) kea.Reservation {
+func withAcceptedSpelling(want, observed kea.Reservation, accepted *kea.Reservation, desired Desired) kea.Reservation {
 	if accepted == nil {
 		return want
 	}

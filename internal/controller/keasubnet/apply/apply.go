@@ -57,14 +57,14 @@ func Observe(ctx context.Context, set *servers.Set, desired decide.Desired) (dec
 	return p, err
 }
 
-// attempts is the number of plans that one call of Ensure executes: the spec and its two fallbacks.
+// attempts is the number of plans that one call of Apply executes: the spec and its two fallbacks.
 const attempts = 3
 
-// Ensure writes the subnet to all available servers, one after the other. If a server refuses it,
-// the servers before it are reverted. If the spec is blocked, Ensure only restores the last observed
+// Apply writes the subnet to all available servers, one after the other. If a server refuses it,
+// the servers before it are reverted. If the spec is blocked, Apply only restores the last observed
 // subnet on servers that lost it, and returns a *servers.BlockedError. Even after an error, adopted reports
 // whether the resource took over an existing subnet.
-func Ensure(ctx context.Context, set *servers.Set, desired decide.Desired) (adopted bool, err error) {
+func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (adopted bool, err error) {
 	e := newExecutor(set, desired)
 	if run := set.DryRun; run != nil {
 		return e.simulate(ctx, run)

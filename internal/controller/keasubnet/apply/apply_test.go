@@ -56,7 +56,7 @@ type pair struct {
 	// plan and err are of the last reconcile.
 	plan decide.Plan
 	err  error
-	// adopted is the result of the last Ensure.
+	// adopted is the result of the last Apply.
 	adopted bool
 
 	mu      sync.Mutex // guards what follows
@@ -171,7 +171,7 @@ func (p *pair) reconcile() {
 	if p.err != nil || p.plan.State != decide.Pending && !decide.InfoOf(p.plan.State).Retried {
 		return
 	}
-	p.adopted, p.err = apply.Ensure(p.t.Context(), p.set, p.desired)
+	p.adopted, p.err = apply.Apply(p.t.Context(), p.set, p.desired)
 	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
 		p.plan = after
 	}
@@ -260,7 +260,7 @@ func TestEveryFault(t *testing.T) {
 	}{
 		add:    {func(p *pair) { p.reconcile() }, "a a"},
 		update: {func(p *pair) { p.boots("b"); p.reconcile() }, "b b"},
-		remove: {func(p *pair) { p.err = apply.Release(p.t.Context(), p.set, p.desired, false) }, "none none"},
+		remove: {func(p *pair) { p.err = apply.Delete(p.t.Context(), p.set, p.desired, false) }, "none none"},
 	}
 	for mode, bad := range bad {
 		for name, step := range steps {
@@ -317,7 +317,7 @@ func TestAddedWhileListed(t *testing.T) {
 		defer stop()
 		p.mu.Lock()
 		p.listed = func() {
-			if _, err := apply.Ensure(t.Context(), p.set, p.desired); err != nil {
+			if _, err := apply.Apply(t.Context(), p.set, p.desired); err != nil {
 				t.Errorf("Ensure(...): %v", err)
 			}
 		}
@@ -512,7 +512,7 @@ func TestRelease(t *testing.T) {
 				p.boots("a")
 				p.reconcile()
 				tc.leave(p)
-				err := apply.Release(t.Context(), p.set, p.desired, tc.confirmed)
+				err := apply.Delete(t.Context(), p.set, p.desired, tc.confirmed)
 				removed := !apply.Remains(t.Context(), p.set, p.desired)
 				left := "none none"
 				if len(tc.want) > 0 {

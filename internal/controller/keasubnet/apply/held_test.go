@@ -28,9 +28,9 @@ func TestReleaseWithHeldReservation(t *testing.T) {
 				UserContext: ownership.WithHold(marker, ownership.Hold{Since: time.Now(), Until: time.Now().Add(time.Hour)}),
 			}))
 			fx.pass(2 * interval)
-			err := apply.Release(t.Context(), fx.set, desired, false)
+			err := apply.Delete(t.Context(), fx.set, desired, false)
 			if (err == nil) != deleted || fx.has(id) == deleted {
-				t.Errorf("cluster %s: Release returned %v, want deleted = %t", cluster, err, deleted)
+				t.Errorf("cluster %s: Delete returned %v, want deleted = %t", cluster, err, deleted)
 			}
 			if held := fx.set.Mirror.Held(); deleted && (len(held) != 1 || !held[0].Lost) {
 				t.Errorf("the mirror has %+v, want one tombstone", held)

@@ -48,7 +48,7 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				if tc.haServer != "" {
 					p.desired.Want.UserContext, p.desired.Manages = map[string]any{decide.FieldHAServer: tc.haServer}, []string{decide.FieldHAServer}
 				}
-				_, err := apply.Ensure(t.Context(), p.set, p.desired)
+				_, err := apply.Apply(t.Context(), p.set, p.desired)
 				must(err)
 				p.desired.Last = kea.Subnet{ID: id, Prefix: prefix}
 				admin, err := kea.NewClient(p.keas[0].ClientConfig())
@@ -62,7 +62,7 @@ func TestRestoreOpensWithoutSync(t *testing.T) {
 				}
 				if tc.interrupted {
 					must(admin.UpdateSubnet(t.Context(), decide.Closed(before, ownership.Owner{Cluster: "c1", Resource: p.desired.Resource})))
-					_, err = apply.Ensure(t.Context(), p.set, p.desired)
+					_, err = apply.Apply(t.Context(), p.set, p.desired)
 					must(err)
 				} else {
 					must(admin.DeleteSubnet(t.Context(), id))

@@ -31,7 +31,7 @@ func TestRefusedOnPair(t *testing.T) {
 				}
 
 				p.desired.Last, p.desired.LastConfig.BootFileName = kea.Subnet{ID: id, Prefix: prefix}, "a"
-				_, err := apply.Ensure(t.Context(), p.set, p.desired)
+				_, err := apply.Apply(t.Context(), p.set, p.desired)
 				if got := p.has(); got != "a a" || err == nil {
 					t.Errorf("the servers have %q, and the error is %v; want the last good subnet and the refusal", got, err)
 				}

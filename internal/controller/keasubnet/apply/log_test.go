@@ -40,7 +40,7 @@ func TestLog(t *testing.T) {
 		p.reconcile()
 		log.Expect(t, changed("update", "kea2"), changed("rollback", "kea2"))
 
-		if err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
+		if err := apply.Delete(t.Context(), p.set, p.desired, false); err != nil {
 			t.Fatal(err)
 		}
 		log.Expect(t, changed("delete", "kea1 kea2"))

@@ -30,8 +30,8 @@ type InUseError struct{ message string }
 // Error names the reservations and leases, and the remedies.
 func (e *InUseError) Error() string { return e.message }
 
-// Remains reports whether Release has work to do. It is true until every server has confirmed that
-// the subnet is gone, so it is also true after an error, which Release then reports.
+// Remains reports whether Delete has work to do. It is true until every server has confirmed that
+// the subnet is gone, so it is also true after an error, which Delete then reports.
 func Remains(ctx context.Context, set *servers.Set, desired decide.Desired) bool {
 	own, lost, _, err := newExecutor(set, desired).owned(ctx)
 	return err != nil || len(own)+len(lost) > 0
@@ -46,11 +46,11 @@ func InUse(set *servers.Set, id uint32) bool {
 	})
 }
 
-// Release deletes the subnet from all servers on which it belongs to the resource.
+// Delete deletes the subnet from all servers on which it belongs to the resource.
 // It returns an *InUseError while the subnet contains reservations or active leases. If confirmed is
 // true, leases and unmarked reservations do not block the deletion, and are lost. This cluster's
 // held reservations never block the deletion, and are deleted with the subnet.
-func Release(ctx context.Context, set *servers.Set, desired decide.Desired, confirmed bool) error {
+func Delete(ctx context.Context, set *servers.Set, desired decide.Desired, confirmed bool) error {
 	e := newExecutor(set, desired)
 	defer func() { e.notify() }()
 	return changeSubnets(set, func() error {

@@ -40,7 +40,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 						p.desired.Last.ID = id
 						apply.Forget(p.set, p.desired) // A new provider knows nothing.
 					}
-					if err := apply.Release(t.Context(), p.set, p.desired, false); err == nil {
+					if err := apply.Delete(t.Context(), p.set, p.desired, false); err == nil {
 						t.Error("Release(...): no error for a subnet with a lease")
 					}
 					p.plan.State = ""
@@ -49,7 +49,7 @@ func TestReleaseAfterRestart(t *testing.T) {
 				for _, i := range tc.restarted {
 					p.keas[i].Restart()
 				}
-				if err := apply.Release(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
+				if err := apply.Delete(t.Context(), p.set, p.desired, false); (err != nil) != tc.leased {
 					t.Errorf("%s\nRelease(...): %v", tc.reason, err)
 				}
 				p.plan.State = "" // Nobody reconciles it any more.
@@ -75,7 +75,7 @@ func TestReleaseWhileRestored(t *testing.T) {
 				p.before = nil
 				p.mu.Unlock()
 				defer p.mu.Lock()
-				if err := apply.Release(t.Context(), p.set, p.desired, false); err != nil {
+				if err := apply.Delete(t.Context(), p.set, p.desired, false); err != nil {
 					t.Errorf("Release(...): %v", err)
 				}
 			}
@@ -108,11 +108,11 @@ func TestReleaseLeasesUnknown(t *testing.T) {
 				p.reconcile()
 				unknown(p.keas[0])
 				p.pass(2 * interval)
-				err := apply.Release(t.Context(), p.set, p.desired, false)
+				err := apply.Delete(t.Context(), p.set, p.desired, false)
 				if got := p.has(); got != "a a" || err == nil || !strings.Contains(err.Error(), "kea.crossplane.io/confirm-removals") {
 					t.Errorf("the servers have %q, want a a and an error that names the annotation: %v", got, err)
 				}
-				err = apply.Release(t.Context(), p.set, p.desired, true)
+				err = apply.Delete(t.Context(), p.set, p.desired, true)
 				if got := p.has(); got != "none none" || err != nil {
 					t.Errorf("confirmed, the servers have %q, want none none: %v", got, err)
 				}

@@ -96,7 +96,7 @@ func numbered(n byte) (decide.Desired, uint32) {
 func (fx *standalone) create(n byte) uint32 {
 	fx.t.Helper()
 	desired, id := numbered(n)
-	_, err := apply.Ensure(fx.t.Context(), fx.set, desired)
+	_, err := apply.Apply(fx.t.Context(), fx.set, desired)
 	fx.must(err)
 	return id
 }
@@ -313,7 +313,7 @@ func TestDeletedBeforeSave(t *testing.T) {
 		"CreatedAgain": {after: func(fx *standalone, _ uint32) {
 			desired, _ := numbered(1)
 			desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
-			_, err := apply.Ensure(fx.t.Context(), fx.set, desired)
+			_, err := apply.Apply(fx.t.Context(), fx.set, desired)
 			fx.must(err)
 		}, want: true},
 		"MarkerRemoved": {after: func(fx *standalone, id uint32) {
@@ -329,7 +329,7 @@ func TestDeletedBeforeSave(t *testing.T) {
 					tc.before(fx, id)
 				}
 				desired, _ := numbered(1)
-				fx.must(apply.Release(t.Context(), fx.set, desired, false))
+				fx.must(apply.Delete(t.Context(), fx.set, desired, false))
 				fx.kea.Restart()
 				if !fx.has(id) {
 					t.Fatal("the subnet did not return from the file")
@@ -391,7 +391,7 @@ func TestWriteReverted(t *testing.T) {
 		fx.must(err)
 		desired, _ := numbered(1)
 		desired.Want.BootFileName, desired.Manages = "a", []string{"boot-file-name"}
-		_, err = apply.Ensure(t.Context(), fx.set, desired)
+		_, err = apply.Apply(t.Context(), fx.set, desired)
 		fx.must(errors.Join(err, fx.admin.UpdateSubnet(t.Context(), before)))
 		fx.enqueued()
 		fx.pass(interval)

@@ -140,7 +140,7 @@ func Decide(views []View, desired Desired, owner ownership.Owner) Plan {
 		p.Steps = openTogether(p.Steps, owner)
 	}
 	for i := range views {
-		on := standing(&views[i], p.Steps)
+		on := serverPlanOf(&views[i], p.Steps)
 		on.Want = restored[on.Name]
 		p.Servers = append(p.Servers, on)
 	}
@@ -223,8 +223,8 @@ func stepOf(v *View, want kea.SubnetConfig, desired Desired, network string) (St
 	return step, v.Config == nil || step.From != step.To || len(differences(*v.Config, want)) > 0
 }
 
-// standing returns the state of the subnet on a server.
-func standing(v *View, steps []Step) ServerPlan {
+// serverPlanOf returns the state of the subnet on a server.
+func serverPlanOf(v *View, steps []Step) ServerPlan {
 	out := ServerPlan{Name: v.Server, State: ServerServed}
 	if v.Config != nil {
 		_, marked := ownership.MarkOf(v.Config.UserContext)

@@ -23,7 +23,7 @@ const (
 	// NetworkConfiguration to be restored.
 	restoreTime = 10 * time.Minute
 
-	// cacheLimit is the timeout for remakes. A cache read blocks until the cache has synced, which
+	// cacheLimit is the timeout for recreates. A cache read blocks until the cache has synced, which
 	// does not happen while a conversion webhook is down.
 	cacheLimit = time.Second
 )
@@ -54,7 +54,7 @@ func (s *starter) Recreates(deleted lifecycle.Resource) bool {
 		_, ofMachine := expand.ControllerOf(deleted)
 		return starting && ofMachine
 	}
-	return c.reconciler.remakes(c.ctx, deleted)
+	return c.reconciler.recreates(c.ctx, deleted)
 }
 
 // Lists implements lifecycle.Composer. While the controller starts, it assumes that every machine exists.
@@ -67,12 +67,12 @@ func (s *starter) Lists(deleted lifecycle.Resource) bool {
 	return slices.ContainsFunc(c.reconciler.machines.withMAC(expand.HWAddressOf(deleted)), exists)
 }
 
-// remakes reports whether the controller is about to recreate a KeaReservation that is being
+// recreates reports whether the controller is about to recreate a KeaReservation that is being
 // deleted, for the same device and target. This applies when a user deleted it, or when the garbage
 // collector did because a restored owner reference has an outdated UID. It does not apply to
-// removals that the controller planned. When in doubt, remakes returns true, which postpones the
+// removals that the controller planned. When in doubt, recreates returns true, which postpones the
 // deletion. It reads only caches.
-func (r *reconciler) remakes(ctx context.Context, gone expand.Child) bool {
+func (r *reconciler) recreates(ctx context.Context, gone expand.Child) bool {
 	ctx, cancel := context.WithTimeout(ctx, cacheLimit)
 	defer cancel()
 	mac := expand.HWAddressOf(gone)
@@ -84,10 +84,10 @@ func (r *reconciler) remakes(ctx context.Context, gone expand.Child) bool {
 			continue
 		}
 		situations, err := r.situationsOf(ctx, nc, newNetworksOf(r.vitistack))
-		recreates := func(s *expand.Situation) bool {
+		isRecreated := func(s *expand.Situation) bool {
 			return s.Family() == keareservation.Parse(gone).Family && r.policy.Recreates(s, mac, gone)
 		}
-		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, recreates))
+		return !meta.WasDeleted(nc) && (err != nil || slices.ContainsFunc(situations, isRecreated))
 	}
 	return r.awaitsOwner(ctx, gone)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Steady returns last if next differs from it only in the numbers of Kea's answer, such as times.
+// KeepIfSameText returns last if next differs from it only in the numbers of Kea's answer, such as times.
 // Otherwise it returns next. A status that contains the result does not change with each answer.
-func Steady(last, next error) error {
+func KeepIfSameText(last, next error) error {
 	var rejected *kea.RejectedError
 	var malformed *kea.MalformedError
 	if (errors.As(next, &rejected) || errors.As(next, &malformed)) && last != nil && letters(last.Error()) == letters(next.Error()) {

@@ -39,8 +39,13 @@ var (
 	KeaSubnetGroupResource       = schema.GroupResource{Group: Group, Resource: "keasubnets"}
 )
 
+// SchemeBuilder collects the functions that add the kinds of this API group to a scheme.
+var SchemeBuilder = runtime.NewSchemeBuilder(addKnownTypes)
+
 // AddToScheme adds the kinds of this package to a scheme.
-func AddToScheme(s *runtime.Scheme) error {
+func AddToScheme(s *runtime.Scheme) error { return SchemeBuilder.AddToScheme(s) }
+
+func addKnownTypes(s *runtime.Scheme) error {
 	s.AddKnownTypes(SchemeGroupVersion,
 		&KeaReservation{}, &KeaReservationList{},
 		&KeaReservation6{}, &KeaReservation6List{},

@@ -286,7 +286,7 @@ func TestDoctorCluster(t *testing.T) {
 	// Only a target with kea-dhcp6 servers needs the KeaReservation6 CRD.
 	doctorFinds(t, 2, "connection crds crds crds crds", append([]string{"--kea-dhcp6-url", server.URL + "/dhcp6"}, asAdmin...)...)
 
-	cli, err := admin.Kubectl()
+	commandLine, err := admin.Kubectl()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +296,7 @@ func TestDoctorCluster(t *testing.T) {
 		{"auth", "can-i", "watch", "secrets", "--all-namespaces", "--as=system:serviceaccount:provider-kea:provider-kea"},
 	} {
 		testenv.Eventually(t, "kubectl "+arguments[0], func(context.Context) error {
-			if _, stderr, err := cli.Run(arguments...); err != nil {
+			if _, stderr, err := commandLine.Run(arguments...); err != nil {
 				said, _ := io.ReadAll(stderr)
 				return fmt.Errorf("%w: %s", err, said)
 			}
@@ -317,7 +317,7 @@ func TestDoctorCluster(t *testing.T) {
   {name: locked, url: "%[1]s/locked", credentials: {source: Secret, secretRef: {namespace: default, name: absent}}}]}}`, server.URL), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, stderr, err := cli.Run("apply", "-f", config); err != nil {
+	if _, stderr, err := commandLine.Run("apply", "-f", config); err != nil {
 		t.Fatalf("%v: %s", err, stderr)
 	}
 	found = doctorFinds(t, 2, "storage connection", append([]string{"--provider-config", "ClusterProviderConfig/lab"}, asAdmin[2:]...)...)

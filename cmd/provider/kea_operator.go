@@ -50,15 +50,6 @@ func hasDotEnv() bool {
 	return err == nil && !info.IsDir() // Python's virtual environments often use this name.
 }
 
-// loadSettings parses the KEA_* variables and checks the certificate files that they name.
-func loadSettings() (environment.Settings, error) {
-	settings, err := environment.Parse(os.Getenv)
-	if err == nil {
-		_, err = settings.Connection.ReadFiles()
-	}
-	return settings, err
-}
-
 // keaOperatorFlags are accepted so that kea-operator's command lines work. They have no effect, and
 // the tag "ignored" contains the reason.
 type keaOperatorFlags struct {

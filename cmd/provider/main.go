@@ -9,27 +9,29 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/vitistack/provider-kea/internal/cli"
 	"github.com/vitistack/provider-kea/internal/controller"
 )
 
-type cli struct {
-	Kubeconfig  kubeconfigFlag   `placeholder:"FILE" help:"Path of the kubeconfig file. The default is KUBECONFIG, then the pod's service account, then ~/.kube/config."`
-	ShowVersion kong.VersionFlag `name:"version" help:"Print the version and exit."`
+type commandLine struct {
+	Kubeconfig  cli.KubeconfigFlag `placeholder:"FILE" help:"Path of the kubeconfig file. The default is KUBECONFIG, then the pod's service account, then ~/.kube/config."`
+	ShowVersion kong.VersionFlag   `name:"version" help:"Print the version and exit."`
 
-	Start   startCommand   `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
-	Doctor  doctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
-	Import  importCommand  `cmd:"" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
-	Plan    planCommand    `cmd:"" help:"Show what the provider would create, adopt or change in Kea. Changes nothing."`
-	Orphans orphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
-	Version versionCommand `cmd:"" help:"Print the version and exit."`
+	Start   startCommand       `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
+	Doctor  cli.DoctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
+	Import  cli.ImportCommand  `cmd:"" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
+	Plan    cli.PlanCommand    `cmd:"" help:"Show what the provider would create, adopt or change in Kea. Changes nothing."`
+	Orphans cli.OrphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
+	Version versionCommand     `cmd:"" help:"Print the version and exit."`
 
-	Helm helmCommands `embed:""`
+	Helm cli.HelmCommands `embed:""`
 }
 
 type versionCommand struct{}
@@ -44,7 +46,7 @@ func versionLine() string { return "provider-kea " + programVersion() + " " + ru
 
 func main() {
 	environmentErr := prepareEnvironment()
-	parser := kong.Must(&cli{},
+	parser := kong.Must(&commandLine{},
 		kong.Vars{"version": versionLine()},
 		kong.Name("provider"),
 		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and DHCPv4 subnets in ISC Kea.\n\n"+
@@ -67,7 +69,7 @@ func main() {
 		}
 	}
 	if err != nil && reportsByStatus(ctx) {
-		os.Exit(exitStatusOf(os.Stderr, err))
+		os.Exit(cli.ExitStatusOf(os.Stderr, err))
 	}
 	parser.FatalIfErrorf(err)
 }
@@ -91,4 +93,25 @@ func withArgumentHint(ctx *kong.Context, err error) error {
 // reportsByStatus reports whether the selected command reserves exit status 1 for its findings.
 func reportsByStatus(ctx *kong.Context) bool {
 	return ctx != nil && ctx.Selected() != nil && slices.Contains([]string{"doctor", "import", "plan"}, ctx.Selected().Name)
+}
+
+// version is set by the linker in release builds. Use programVersion, which works in every build.
+var version string
+
+func programVersion() string {
+	info, _ := debug.ReadBuildInfo()
+	return versionOf(version, info)
+}
+
+// versionOf returns set if it is not empty, then the module version in info (which Go derives from
+// go install or from the commit), and "dev" otherwise. info may be nil.
+func versionOf(set string, info *debug.BuildInfo) string {
+	switch {
+	case set != "":
+		return set
+	case info != nil && info.Main.Version != "" && info.Main.Version != "(devel)":
+		return info.Main.Version
+	default:
+		return "dev"
+	}
 }

@@ -51,7 +51,7 @@ func TestManifests(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := deployed(t, tc.file)
-			p, err := kong.New(&cli{})
+			p, err := kong.New(&commandLine{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,17 +10,6 @@ import (
 	"time"
 )
 
-// gcPercent is the heap growth, in percent, that triggers garbage collection. Go's default of 100
-// would double the memory used by the caches.
-const gcPercent = 50
-
-// limitGarbage applies gcPercent unless GOGC is set.
-func limitGarbage() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-	}
-}
-
 // releaseUnusedMemory returns memory to the operating system after each burst of work, until ctx is
 // canceled. Go would keep that memory for the next burst. It does nothing if GOGC is set.
 func releaseUnusedMemory(ctx context.Context) {

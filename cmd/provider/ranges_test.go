@@ -16,7 +16,7 @@ import (
 
 func TestEveryNumericFlagHasARange(t *testing.T) {
 	numeric := map[string]bool{}
-	err := kong.Visit(kong.Must(&cli{}).Model, func(node kong.Visitable, next kong.Next) error {
+	err := kong.Visit(kong.Must(&commandLine{}).Model, func(node kong.Visitable, next kong.Next) error {
 		if v, ok := node.(*kong.Value); ok {
 			of := v.Target.Type()
 			for of.Kind() == reflect.Pointer || of.Kind() == reflect.Slice {
@@ -53,7 +53,7 @@ func TestRanges(t *testing.T) {
 			}
 			check := func(t *testing.T, args ...string) {
 				t.Helper()
-				parsed, err := kong.Must(&cli{}).Parse(args)
+				parsed, err := kong.Must(&commandLine{}).Parse(args)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
@@ -105,7 +106,7 @@ func TestCommandsSendNoWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	scheme, err := newScheme()
+	scheme, err := cli.NewScheme()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func TestReleasedFlags(t *testing.T) {
 // flags prints each flag on a line: its command, type, default and variables.
 func flags(t *testing.T) string {
 	t.Helper()
-	p, err := kong.New(&cli{})
+	p, err := kong.New(&commandLine{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,12 +23,12 @@ func TestStandaloneRoles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cli, err := admin.Kubectl()
+	commandLine, err := admin.Kubectl()
 	if err != nil {
 		t.Fatal(err)
 	}
 	kubectl := func(args ...string) (string, error) {
-		stdout, stderr, err := cli.Run(args...)
+		stdout, stderr, err := commandLine.Run(args...)
 		said, _ := io.ReadAll(io.MultiReader(stderr, stdout)) // Warnings go to stderr.
 		return strings.TrimSpace(string(said)), err
 	}

@@ -23,7 +23,7 @@ func TestSharded(t *testing.T) {
 	shards := map[string]connection.Shard{}
 	for _, folder := range []string{"cluster/sharded", "cluster/sharded/shard-b"} {
 		args := slices.Concat(deployed(t, "cluster/standalone/deployment.yaml").Containers[0].Args, addedArgs(t, folder))
-		c := &cli{}
+		c := &commandLine{}
 		p, err := kong.New(c)
 		if err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
@@ -24,12 +25,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/cli"
 	"github.com/vitistack/provider-kea/internal/composition"
+	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/connection/environment"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
+	"github.com/vitistack/provider-kea/internal/kube/leadership"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -62,9 +67,9 @@ type startCommand struct {
 
 	PprofBindAddress string `hidden:"" default:"0" env:"PPROF_BIND_ADDRESS" help:"Address on which to serve Go's pprof profiles, for development. 0 disables the endpoint."`
 
-	Network networkFlags `embed:""`
+	Network cli.NetworkFlags `embed:""`
 
-	Composition compositionFlags `embed:""`
+	Composition cli.CompositionFlags `embed:""`
 
 	MaxRemovalPercent int `default:"10" env:"MAX_REMOVAL_PERCENT" help:"Maximum percentage of a provider configuration's KeaReservations that a change to a NetworkNamespace, a flag or an annotation may remove within one minute. Further removals wait for confirmation. Up to 5 removals are always allowed. 100 disables the limit."`
 
@@ -80,10 +85,10 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	if err != nil {
 		return err
 	}
-	if c.settings, err = loadSettings(); err != nil {
+	if c.settings, err = cli.LoadSettings(); err != nil {
 		return err
 	}
-	policy, err := c.Composition.policy(c.settings)
+	policy, err := c.Composition.Policy(c.settings)
 	if err != nil {
 		return err
 	}
@@ -91,7 +96,7 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	if err != nil {
 		return fmt.Errorf("cannot use --provider-config-selector %q: %w", c.ProviderConfigSelector, err)
 	}
-	cfg, err := loadRESTConfig()
+	cfg, err := cli.LoadRESTConfig()
 	if err != nil {
 		return err
 	}
@@ -105,25 +110,25 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	for _, ignored := range append(c.settings.Ignored, ignoredFlags(parsed)...) {
 		log.Info("Ignoring a setting", "setting", ignored.Name, "warning", ignored.Reason)
 	}
-	leader := &leadership{now: time.Now}
+	leader := leadership.New()
 	mgr, err := c.newManager(cfg, leader, shard)
 	if err != nil {
 		return err
 	}
-	network, err := c.Network.parse(c.settings.Connection)
+	network, err := c.Network.Parse(c.settings.Connection)
 	if err != nil {
 		return err
 	}
 	if c.LeaderElection {
-		network.MayWrite = leader.mayWrite
+		network.MayWrite = leader.MayWrite
 	}
 	sets := kinds.NewFamilies()
-	leader.ending = sets.Wait
+	leader.Ending = sets.Wait
 	metrics.Registry.MustRegister(sets, connection.NewAddressUsage(sets.DHCP4))
 	defer sets.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	limitGarbage()
+	cli.LimitGarbage()
 	go releaseUnusedMemory(ctx)
 	if err := c.setup(ctx, mgr, log, kinds, sets, shard, network, policy); err != nil {
 		return err
@@ -136,11 +141,8 @@ func (c *startCommand) Run(ctx context.Context, parsed *kong.Context, kinds life
 	return nil
 }
 
-// leaseName is the name of the leader election Lease. See also connection.Shard.LeaseName.
-const leaseName = "crossplane-leader-election-provider-kea"
-
-func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard connection.Shard) (ctrl.Manager, error) {
-	s, err := newScheme()
+func (c *startCommand) newManager(cfg *rest.Config, leader *leadership.Leader, shard connection.Shard) (ctrl.Manager, error) {
+	s, err := cli.NewScheme()
 	if err != nil {
 		return nil, err
 	}
@@ -154,10 +156,10 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		if err != nil {
 			return nil, err
 		}
-		if election, err = leader.lock(cfg, namespace, shard.LeaseName(leaseName)); err != nil {
+		if election, err = leader.Lock(cfg, namespace, shard.LeaseName(leadership.LeaseName)); err != nil {
 			return nil, err
 		}
-		cfg = leader.guard(cfg)
+		cfg = leader.Guard(cfg, v1alpha1.Group, vitistack.GroupVersion.Group)
 	}
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:                              s,
@@ -166,7 +168,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership, shard co
 		// The next leader does not have to wait for the Lease to expire. This is safe because the
 		// process exits when the manager stops.
 		LeaderElectionReleaseOnCancel: true,
-		RenewDeadline:                 new(renewDeadline),
+		RenewDeadline:                 new(leadership.RenewDeadline),
 		Metrics:                       metricsserver.Options{BindAddress: c.MetricsBindAddress},
 		HealthProbeBindAddress:        c.HealthProbeBindAddress,
 		PprofBindAddress:              c.PprofBindAddress,
@@ -236,4 +238,31 @@ func logWatchErrors(ctx context.Context, r *toolscache.Reflector, err error) {
 	if !kerrors.IsNotFound(err) {
 		toolscache.DefaultWatchErrorHandler(ctx, r, err)
 	}
+}
+
+// leaseNamespace returns the namespace of the leader election's Lease. In a pod the default is "",
+// which means the pod's namespace. Elsewhere it is the namespace of the current kubeconfig context.
+func leaseNamespace(configured string) (string, error) {
+	if os.Getenv("KUBERNETES_SERVICE_HOST") != "" {
+		return configured, nil
+	}
+	return cli.ContextNamespace(configured, "--leader-election-namespace")
+}
+
+// revision identifies the ProviderRevision that runs this process. Crossplane sets the variables in
+// the pod's environment.
+type revision struct {
+	Name string `hidden:"" env:"REVISION_NAME" name:"revision-name" help:"Name of the ProviderRevision that receives events about the provider itself."`
+	UID  string `hidden:"" env:"REVISION_UID" name:"revision-uid" help:"UID of that ProviderRevision."`
+}
+
+// announcer returns a function that records missing permissions as an event on the
+// ProviderRevision. Without Crossplane the function does nothing.
+func (r revision) announcer(mgr ctrl.Manager) func(message string) {
+	if r.Name == "" || r.UID == "" {
+		return func(string) {}
+	}
+	recorder := mgr.GetEventRecorderFor("provider-kea") //nolint:staticcheck // Crossplane's roles do not cover events.k8s.io.
+	ref := &corev1.ObjectReference{APIVersion: "pkg.crossplane.io/v1", Kind: "ProviderRevision", Name: r.Name, UID: types.UID(r.UID)}
+	return func(message string) { recorder.Event(ref, corev1.EventTypeWarning, "MissingPermissions", message) }
 }

@@ -28,7 +28,7 @@ func TestFlags(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			c := &cli{}
+			c := &commandLine{}
 			p, err := kong.New(c)
 			if err != nil {
 				t.Fatal(err)

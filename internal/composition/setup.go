@@ -11,6 +11,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
 	"github.com/vitistack/provider-kea/internal/composition/networknamespace"
 	"github.com/vitistack/provider-kea/internal/connection"
@@ -43,10 +44,12 @@ type Policy struct {
 
 // Setup registers the controllers with the gate. Call it before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
+	networks := network.NewWatch(mgr)
 	err := networknamespace.Setup(mgr, g, networknamespace.Options{
 		Logger:                o.Logger,
 		DefaultProviderConfig: o.DefaultConfig,
 		StrictProvider:        o.StrictProvider,
+		Networks:              networks,
 		ManageSubnets:         o.ManageSubnets,
 		Sets:                  o.Families.DHCP4,
 		Subnets:               o.Controllers[keasubnet.V4].Lister,
@@ -59,6 +62,7 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 		Logger:                  o.Logger,
 		DefaultProviderConfig:   o.DefaultConfig,
 		StrictProvider:          o.StrictProvider,
+		Networks:                networks,
 		Families:                o.Families,
 		Reservations:            o.Controllers[keareservation.V4],
 		Reservations6:           o.Controllers[keareservation.V6],

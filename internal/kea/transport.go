@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -263,5 +264,24 @@ func (c *Client) badRequest(command string, answer []byte) error {
 	}
 	return &UnreachableError{
 		Reason: "the URL answers with HTTP 400, but not from Kea: it must point to " + c.family.Daemon() + "'s control socket",
+	}
+}
+
+// responseBuffers recycles the buffers that responses are read into. Without it, each snapshot of
+// 50,000 reservations and leases would leave 30 MB of garbage.
+var responseBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// maxRecycled is the capacity of the largest buffer that is recycled. Heartbeats would keep the
+// buffer of a large config-get in use forever.
+const maxRecycled = 1 << 20
+
+// newBuffer returns a buffer for a response. The buffer may contain an earlier response.
+func newBuffer() *bytes.Buffer { return responseBuffers.Get().(*bytes.Buffer) }
+
+// recycle makes a buffer available to another command, so no result or error may refer to the
+// buffer's bytes (TestResultsOutliveResponses).
+func recycle(b *bytes.Buffer) {
+	if b.Cap() <= maxRecycled {
+		responseBuffers.Put(b)
 	}
 }

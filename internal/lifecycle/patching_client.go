@@ -5,6 +5,7 @@ package lifecycle
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -119,4 +121,15 @@ func mergePatch(before, now Resource) (client.Patch, error) {
 		return nil, fmt.Errorf("cannot write a patch: %w", err)
 	}
 	return client.RawPatch(types.MergePatchType, raw), nil
+}
+
+// WriteError returns the error of a write to the API server, in a form for which kerrors.IsConflict
+// is true only if an optimistic lock failed. Controllers retry such a conflict without reporting it.
+// An admission webhook can also refuse a request with HTTP 409, as the webhook for Crossplane's Usages does,
+// and such a refusal lasts until a user acts.
+func WriteError(err error) error {
+	if kerrors.IsConflict(err) && kerrors.ReasonForError(err) != metav1.StatusReasonConflict {
+		return errors.New(err.Error())
+	}
+	return err
 }

@@ -5,11 +5,15 @@ package lifecycle
 import (
 	"reflect"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
 // A Resource is a managed resource of this provider's API.
@@ -44,4 +48,27 @@ func isPaused(r Resource) bool {
 // ObserveOnly reports whether the management policies of a resource allow no change in Kea.
 func ObserveOnly(r resource.Manageable) bool {
 	return !Allows(r, xpv2.ManagementActionCreate) && !Allows(r, xpv2.ManagementActionUpdate) && !Allows(r, xpv2.ManagementActionDelete)
+}
+
+// Adopts reports whether a resource asks to take over an object that belongs to another resource.
+func Adopts(r metav1.Object) bool { return isTrue(r, v1alpha1.AnnotationKeyAdopt) }
+
+// ConfirmsRemovals reports whether the deletion of a resource may remove leases and unowned objects.
+func ConfirmsRemovals(r metav1.Object) bool { return isTrue(r, v1alpha1.AnnotationKeyConfirmRemovals) }
+
+// Abandoned returns the servers that the deletion of a resource does not wait for.
+func Abandoned(r metav1.Object) []string {
+	var out []string
+	for name := range strings.SplitSeq(r.GetAnnotations()[v1alpha1.AnnotationKeyAbandon], ",") {
+		if name = strings.TrimSpace(name); name != "" {
+			out = append(out, name)
+		}
+	}
+	return out
+}
+
+// isTrue reports whether an annotation is "true" in any spelling that strconv.ParseBool accepts.
+func isTrue(r metav1.Object, annotation string) bool {
+	yes, _ := strconv.ParseBool(strings.TrimSpace(r.GetAnnotations()[annotation]))
+	return yes
 }

@@ -4,6 +4,6 @@
 // share:
 //   - ServedByKea decides whether a NetworkNamespace gets its addresses from Kea.
 //   - Policy.TargetOf returns a NetworkNamespace's provider configuration and prefix.
-//   - CRD and NewCache set up the watches of VitiStack's kinds.
+//   - Watch keeps one cache of NetworkNamespaces, and NewController creates a controller that can restart.
 //   - Recorder records each warning event once.
 package network

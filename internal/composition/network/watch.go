@@ -3,22 +3,28 @@
 package network
 
 import (
+	"context"
 	"fmt"
+	"sync"
 	"time"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	toolscache "k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 )
 
-// ReadLimit is the sync timeout for the caches of NewCache. It is long because a conversion webhook
+// readLimit is the sync timeout for the caches of NewCache. It is long because a conversion webhook
 // can be down for hours, and restarting the controller would only fill the log.
-const ReadLimit = 24 * time.Hour
+const readLimit = 24 * time.Hour
 
 // CRD returns the gate requirement for one of VitiStack's kinds. versions lists the supported
 // versions in order of preference. The schema is retained because older CRDs lack some fields.
@@ -31,9 +37,9 @@ func CRD(r schema.GroupResource, versions ...string) gate.CRD {
 	}
 }
 
-// NewCache returns a cache of VitiStack's kinds that a controller starts and stops itself. The
-// manager's cache would keep listing a kind after its CRD is deleted. version is the API version of
-// NetworkNamespaces. repeat is the resync period, and zero disables resyncs.
+// NewCache returns a cache of VitiStack's kinds that its caller starts and stops. The manager's cache would
+// keep listing a kind after its CRD is deleted. version is the API version of NetworkNamespaces. repeat is
+// the resync period, and zero disables resyncs.
 func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cache, error) {
 	// Use a new scheme: a type can be registered under only one version, and the served version can
 	// change while the manager runs.
@@ -53,4 +59,90 @@ func NewCache(mgr ctrl.Manager, version string, repeat time.Duration) (cache.Cac
 		return nil, fmt.Errorf("cannot create a cache for VitiStack's kinds: %w", err)
 	}
 	return c, nil
+}
+
+// NewController returns a controller that the caller starts and stops, and that watches some sources.
+func NewController(mgr ctrl.Manager, name string, o controller.Options, sources ...source.Source) (controller.Controller, error) {
+	o.CacheSyncTimeout, o.Logger = readLimit, mgr.GetLogger()
+	o.SkipNameValidation = new(true) // A restarted controller reuses its name.
+	o.DefaultFromConfig(mgr.GetControllerOptions())
+	c, err := controller.NewUnmanaged(name, o)
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the controller %s: %w", name, err)
+	}
+	for _, s := range sources {
+		if err := c.Watch(s); err != nil {
+			return nil, fmt.Errorf("cannot add a watch to the controller %s: %w", name, err)
+		}
+	}
+	return c, nil
+}
+
+// A Watch keeps one cache of NetworkNamespaces for all controllers, while any of them runs. It is safe for
+// concurrent use.
+type Watch struct {
+	mgr ctrl.Manager
+
+	mu      sync.Mutex // guards current, and the users of each Networks
+	current *Networks
+}
+
+// NewWatch returns a Watch without a running cache.
+func NewWatch(mgr ctrl.Manager) *Watch { return &Watch{mgr: mgr} }
+
+// Networks is a running cache of the NetworkNamespaces of one version of their CRD.
+type Networks struct {
+	cached.SharedCache
+
+	// Store has the content of the cache, and Informer fills it.
+	Store    toolscache.Indexer
+	Informer cache.Informer
+	// HasIPAllocation reports whether NetworkNamespaces have spec.ipAllocation.
+	HasIPAllocation bool
+
+	crd   *extv1.CustomResourceDefinition
+	users int
+	stop  context.CancelFunc
+}
+
+// Open returns the cache for a version of the CRD, and keeps it running until the context ends. It does not
+// wait for the cache to fill, which never happens while a conversion webhook is down.
+func (w *Watch) Open(ctx context.Context, crds gate.CRDs) (*Networks, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	n, crd := w.current, crds[vitistack.NetworkNamespaceResource]
+	if n == nil || n.users == 0 || n.crd.UID != crd.UID || n.crd.Generation != crd.Generation {
+		var err error
+		if n, err = w.start(context.WithoutCancel(ctx), crd); err != nil {
+			return nil, fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
+		}
+		w.current = n
+	}
+	n.users++
+	context.AfterFunc(ctx, func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if n.users--; n.users == 0 {
+			n.stop()
+		}
+	})
+	return n, nil
+}
+
+func (w *Watch) start(ctx context.Context, crd *extv1.CustomResourceDefinition) (*Networks, error) {
+	version := vitistack.NetworkNamespaceVersion(crd)
+	c, err := NewCache(w.mgr, version, 0)
+	if err != nil {
+		return nil, err
+	}
+	n := &Networks{SharedCache: cached.SharedCache{Cache: c}, HasIPAllocation: vitistack.HasIPAllocation(crd, version), crd: crd}
+	if n.Informer, err = c.GetInformer(ctx, &vitistack.NetworkNamespace{}); err != nil {
+		return nil, err
+	}
+	if n.Store, err = cached.AddIndexers(ctx, c, &vitistack.NetworkNamespace{}); err != nil {
+		return nil, err
+	}
+	ctx, n.stop = context.WithCancel(ctx)
+	go func() { _ = c.Start(ctx) }() // It fails only if it has been started before.
+	return n, nil
 }

@@ -3,14 +3,10 @@
 package networkconfiguration
 
 import (
-	"context"
-	"fmt"
 	"slices"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -19,24 +15,17 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// watchKea makes a controller react to changes in Kea that no KeaReservation6 reports: a subnet
-// that appears, and a lease that reveals a machine's DUID.
-func (s *starter) watchKea(c controller.Controller, networks toolscache.Store, r *reconciler) error {
-	err := c.Watch(source.Func(func(ctx context.Context, q queue) error {
-		handle := func(ref connection.Ref, changes mirror.Changes) {
-			requests := requestSet{}
-			r.addRevealed(requests, ref, changes)
-			r.addUnreserved(requests, networks, ref, changes)
-			requests.enqueue(q)
-		}
-		s.onKeaChange.Store(&handle)
-		context.AfterFunc(ctx, func() { s.onKeaChange.CompareAndSwap(&handle, nil) })
-		return nil
-	}))
-	if err != nil {
-		return fmt.Errorf("cannot watch Kea: %w", err)
+// onKeaChange reacts to the changes in Kea that no KeaReservation6 reports: a subnet that appears, and a
+// lease that reveals a machine's DUID.
+func (s *starter) onKeaChange(ref connection.Ref, changes mirror.Changes) {
+	c, q := s.running.Load(), s.keaChanges.Queue()
+	if c == nil || q == nil {
+		return
 	}
-	return nil
+	requests := requestSet{}
+	c.reconciler.addRevealed(requests, ref, changes)
+	c.reconciler.addUnreserved(requests, c.networks, ref, changes)
+	requests.enqueue(q)
 }
 
 // addRevealed adds the machines that have a lease, in either family, with a DUID that has changed.

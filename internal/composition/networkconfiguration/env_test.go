@@ -28,6 +28,7 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	. "github.com/vitistack/provider-kea/internal/composition/expandtest"
+	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
@@ -106,7 +107,7 @@ func startManager(tb testing.TB, cfg *rest.Config, o Options) *writes {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	o.Families = connection.NewFamilies()
+	o.Families, o.Networks = connection.NewFamilies(), network.NewWatch(mgr)
 	o.Reservations = &lifecycle.Controller{Kind: keareservation.V4, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V4)}
 	o.Reservations6 = &lifecycle.Controller{Kind: keareservation.V6, Lister: lifecycle.NewLister(mgr.GetCache(), keareservation.V6)}
 	if err := Setup(mgr, g, o); err != nil {

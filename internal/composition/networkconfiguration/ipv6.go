@@ -49,16 +49,11 @@ func (s *starter) setupIPv6() {
 	})
 	s.gate.AlsoReport(toDelete6)
 
-	forward := func(ref connection.Ref, c mirror.Changes) {
-		if handle := s.onKeaChange.Load(); handle != nil {
-			(*handle)(ref, c)
-		}
-	}
-	s.options.Families.DHCP6.Listen(forward)
+	s.options.Families.DHCP6.Listen(s.onKeaChange)
 	// A DHCPv4 lease may reveal a machine's DUID.
 	s.options.Families.DHCP4.Listen(func(ref connection.Ref, c mirror.Changes) {
 		if _, ok := s.options.Families.DHCP6.Running(ref); ok {
-			forward(ref, c)
+			s.onKeaChange(ref, c)
 		}
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -28,10 +29,11 @@ const (
 	cacheLimit = time.Second
 )
 
-// A runningController answers the questions of lifecycle.Composer.
+// A runningController is what code outside the controller's workers needs of the controller.
 type runningController struct {
 	ctx        context.Context
 	reconciler *reconciler
+	networks   toolscache.Store
 	// knowsMachines reports whether the cache contains all NetworkConfigurations.
 	knowsMachines func() bool
 }

@@ -29,55 +29,47 @@ import (
 // also returns when the KeaReservation6 kind becomes available or unavailable, and the gate then
 // calls it again.
 func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
-	kinds := kindsOf(crds)
-	vitistackCache, err := network.NewCache(s.mgr, kinds.networkNamespaces, s.options.SyncInterval)
-	if err != nil {
-		return err
-	}
-	byIndex, err := cached.AddIndexers(ctx, vitistackCache, &vitistack.NetworkConfiguration{}, byMAC.Indexers())
-	if err != nil {
-		return fmt.Errorf("cannot index NetworkConfigurations: %w", err)
-	}
-	machinesKnown, err := vitistackCache.GetInformer(ctx, &vitistack.NetworkConfiguration{}, cache.BlockUntilSynced(false))
-	if err != nil {
-		return fmt.Errorf("cannot watch NetworkConfigurations: %w", err)
-	}
-	networksKnown, err := vitistackCache.GetInformer(ctx, &vitistack.NetworkNamespace{}, cache.BlockUntilSynced(false))
-	if err != nil {
-		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
-	}
-	networks, err := cached.AddIndexers(ctx, vitistackCache, &vitistack.NetworkNamespace{})
-	if err != nil {
-		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
-	}
-
-	// The NetworkConfigurations are listed while the controller waits for the KeaReservations.
 	ctx, stop := context.WithCancel(ctx)
 	g, ctx := errgroup.WithContext(ctx)
 	defer func() {
 		stop()
 		_ = g.Wait()
 	}()
-	g.Go(func() error { return vitistackCache.Start(ctx) })
+	networks, err := s.options.Networks.Open(ctx, crds)
+	if err != nil {
+		return err
+	}
+	machineCache, err := network.NewCache(s.mgr, vitistack.GroupVersion.Version, s.options.SyncInterval)
+	if err != nil {
+		return err
+	}
+	byIndex, err := cached.AddIndexers(ctx, machineCache, &vitistack.NetworkConfiguration{}, byMAC.Indexers())
+	if err != nil {
+		return fmt.Errorf("cannot index NetworkConfigurations: %w", err)
+	}
+	machinesKnown, err := machineCache.GetInformer(ctx, &vitistack.NetworkConfiguration{}, cache.BlockUntilSynced(false))
+	if err != nil {
+		return fmt.Errorf("cannot watch NetworkConfigurations: %w", err)
+	}
+
+	// The NetworkConfigurations are listed while the controller waits for the KeaReservations.
+	g.Go(func() error { return machineCache.Start(ctx) })
 	children, err := s.childKinds(ctx)
 	if err != nil {
 		return err
 	}
-	hasIPv6 := children[kea.DHCPv6] != nil
-	r := s.newReconciler(vitistackCache, machines{byIndex}, children, kinds)
-	c, err := s.newController(vitistackCache, r)
-	if err == nil && hasIPv6 {
-		err = s.watchKea(c, networks, r)
-	}
+	r := s.newReconciler(vitistackReader{machineCache, networks}, machines{byIndex}, children)
+	r.allocation = vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource])
+	c, err := s.newController(machineCache, networks, r)
 	if err != nil {
 		return err
 	}
+	s.running.Store(&runningController{ctx, r, networks.Store, machinesKnown.HasSynced})
+	defer s.running.Store(nil)
 
 	g.Go(func() error { return c.Start(ctx) })
-	g.Go(func() error { return s.reportUnread(ctx, networksKnown) })
-	g.Go(func() error { return s.awaitIPv6Change(ctx, hasIPv6) })
-	s.running.Store(&runningController{ctx, r, machinesKnown.HasSynced})
-	defer s.running.Store(nil)
+	g.Go(func() error { return s.reportUnread(ctx, networks.Informer) })
+	g.Go(func() error { return s.awaitIPv6Change(ctx, children[kea.DHCPv6] != nil) })
 	if err := g.Wait(); err != nil && !errors.Is(err, errIPv6Changed) {
 		return fmt.Errorf("cannot run the NetworkConfiguration controller: %w", err)
 	}
@@ -103,82 +95,51 @@ func (s *starter) reportUnread(ctx context.Context, networks cache.Informer) err
 	return nil
 }
 
-// kinds describes the installed versions of VitiStack's CRDs.
-type kinds struct {
-	// networkNamespaces is the API version used to read NetworkNamespaces.
-	networkNamespaces string
+// vitistackReader gets NetworkConfigurations from their cache, and lists NetworkNamespaces from theirs.
+type vitistackReader struct {
+	client.Reader
 
-	// allocation is true if NetworkConfigurations have the allocation fields (see
-	// vitistack.HasAllocationFields).
-	allocation bool
-
-	// ipAllocation is true if NetworkNamespaces have spec.ipAllocation.
-	ipAllocation bool
+	networks *network.Networks
 }
 
-func kindsOf(crds gate.CRDs) kinds {
-	nn := crds[vitistack.NetworkNamespaceResource]
-	version := vitistack.NetworkNamespaceVersion(nn)
-	return kinds{
-		networkNamespaces: version,
-		allocation:        vitistack.HasAllocationFields(crds[vitistack.NetworkConfigurationResource]),
-		ipAllocation:      vitistack.HasIPAllocation(nn, version),
-	}
+// List implements client.Reader.
+func (r vitistackReader) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+	return r.networks.List(ctx, list, opts...)
 }
 
-func (s *starter) newReconciler(vitistackCache cache.Cache, ncs machines, children map[kea.Family]*childKind, kinds kinds) *reconciler {
+func (s *starter) newReconciler(reader vitistackReader, ncs machines, children map[kea.Family]*childKind) *reconciler {
 	return &reconciler{
-		vitistack: vitistackCache,
+		vitistack: reader,
 		kube:      s.mgr.GetClient(),
 		machines:  ncs,
 		children:  children,
 		written:   cached.NewWrites(),
 		policy: expand.Policy{
 			Strict:         s.options.StrictProvider,
-			StrictNetworks: s.options.StrictProvider && kinds.ipAllocation,
+			StrictNetworks: s.options.StrictProvider && reader.networks.HasIPAllocation,
 			Config:         s.options.DefaultProviderConfig,
 		},
-		shard:      s.options.Shard,
-		markedBy:   s.options.markedBy,
-		events:     s.events,
-		log:        s.log,
-		allocation: kinds.allocation,
-		now:        time.Now,
+		shard:    s.options.Shard,
+		markedBy: s.options.markedBy,
+		events:   s.events,
+		log:      s.log,
+		now:      time.Now,
 	}
 }
 
-func (s *starter) newController(vitistackCache cache.Cache, r *reconciler) (controller.Controller, error) {
-	o := controller.Options{
-		Reconciler:              r,
-		MaxConcurrentReconciles: s.options.MaxConcurrentReconciles,
-		RateLimiter:             s.options.RateLimiter,
-		CacheSyncTimeout:        network.ReadLimit,
-		// A restarted controller reuses its name.
-		SkipNameValidation: new(true),
-		Logger:             s.mgr.GetLogger(),
-	}
-	o.DefaultFromConfig(s.mgr.GetControllerOptions())
-	c, err := controller.NewUnmanaged(controllerName, o)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the NetworkConfiguration controller: %w", err)
-	}
-
-	w := &enqueuer{vitistack: vitistackCache, machines: r.machines, policy: r.policy, shard: s.options.Shard}
+func (s *starter) newController(machineCache cache.Cache, networks *network.Networks, r *reconciler) (controller.Controller, error) {
+	w := &enqueuer{vitistack: r.vitistack, machines: r.machines, policy: r.policy, shard: s.options.Shard}
 	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
 	sources := []source.Source{
-		source.Kind[client.Object](vitistackCache, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
-		source.Kind[client.Object](vitistackCache, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),
+		source.Kind[client.Object](machineCache, &vitistack.NetworkConfiguration{}, w.onNetworkConfiguration(), predicate.Or(repeated, changed(sameNetworkConfiguration))),
+		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, w.onNetworkNamespace(), changed(sameNetworkNamespace)),
 		source.Kind[client.Object](shared, &v1alpha1.KeaReservation{}, w.onKeaReservation(), changed(sameKeaReservation)),
 		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, w.onProviderConfig(), changed(sameMeta)),
 	}
 	if r.children[kea.DHCPv6] != nil {
-		sources = append(sources, source.Kind[client.Object](shared, &v1alpha1.KeaReservation6{}, w.onKeaReservation(), changed(sameKeaReservation)))
+		sources = append(sources, &s.keaChanges, source.Kind[client.Object](shared, &v1alpha1.KeaReservation6{}, w.onKeaReservation(), changed(sameKeaReservation)))
 	}
-	for _, src := range sources {
-		if err := c.Watch(src); err != nil {
-			return nil, fmt.Errorf("cannot add a watch to the NetworkConfiguration controller: %w", err)
-		}
-	}
-	return c, nil
+	o := controller.Options{Reconciler: r, MaxConcurrentReconciles: s.options.MaxConcurrentReconciles, RateLimiter: s.options.RateLimiter}
+	return network.NewController(s.mgr, controllerName, o, sources...)
 }

@@ -21,9 +21,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // controllerName identifies the controller in logs, metrics and events.
@@ -41,6 +41,8 @@ type Options struct {
 	// StrictProvider rejects NetworkConfigurations without spec.provider and NetworkNamespaces
 	// without spec.ipAllocation. Otherwise both default to Kea.
 	StrictProvider bool
+
+	Networks *network.Watch
 
 	// Families provides the Kea servers of each provider configuration and their known reservations.
 	Families connection.Families
@@ -162,8 +164,8 @@ type starter struct {
 	ipv6Changed chan struct{}
 	// ipv6ByMAC is the store of KeaReservation6s once it has the index ipv6ByMAC. Only run uses it.
 	ipv6ByMAC toolscache.Indexer
-	// onKeaChange is the running controller's handler for changes in Kea, or nil.
-	onKeaChange atomic.Pointer[func(connection.Ref, mirror.Changes)]
+	// keaChanges enqueues the machines that a change in Kea affects.
+	keaChanges kube.QueueSource
 }
 
 // Needs returns the requirements of the controller beyond those of the KeaReservation controller.

@@ -26,6 +26,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
+	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
@@ -89,7 +90,7 @@ func startManager(t *testing.T, cfg *rest.Config, sets *connection.Sets) {
 		t.Fatal(err)
 	}
 	err = Setup(mgr, g, Options{
-		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets,
+		Logger: logging.NewNopLogger(), DefaultProviderConfig: connection.DefaultRef, Sets: sets, Networks: network.NewWatch(mgr),
 		Subnets: lifecycle.NewLister(mgr.GetCache(), keasubnet.V4),
 	})
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
-	"golang.org/x/sync/errgroup"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,6 +47,8 @@ type Options struct {
 
 	// Sets has the Kea servers of each provider configuration that this process serves.
 	Sets *connection.Sets
+
+	Networks *network.Watch
 
 	// Subnets are all KeaSubnets.
 	Subnets *lifecycle.Lister
@@ -92,47 +93,30 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err := s.Subnets.Fill(ctx); err != nil {
 		return err
 	}
-	crd := crds[vitistack.NetworkNamespaceResource]
-	version := vitistack.NetworkNamespaceVersion(crd)
-	vitistackCache, err := network.NewCache(s.mgr, version, 0)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	networks, err := s.Networks.Open(ctx, crds)
 	if err != nil {
 		return err
 	}
-	networks, err := cached.AddIndexers(ctx, vitistackCache, &vitistack.NetworkNamespace{})
-	if err != nil {
-		return fmt.Errorf("cannot watch NetworkNamespaces: %w", err)
-	}
 	r := &reconciler{
-		vitistack: vitistackCache, networks: networks, kube: s.mgr.GetClient(), subnets: s.Subnets,
+		vitistack: networks, networks: networks.Store, kube: s.mgr.GetClient(), subnets: s.Subnets,
 		policy: expand.SubnetPolicy{
-			Policy: network.Policy{Strict: s.StrictProvider && vitistack.HasIPAllocation(crd, version), Config: s.DefaultProviderConfig},
+			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
 			All:    s.ManageSubnets,
 		},
 		unread: s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerName),
 	}
-	o := controller.Options{
-		Reconciler: r, RateLimiter: s.RateLimiter, CacheSyncTimeout: network.ReadLimit, Logger: s.mgr.GetLogger(),
-		SkipNameValidation: new(true), // A restarted controller reuses its name.
-	}
-	o.DefaultFromConfig(s.mgr.GetControllerOptions())
-	c, err := controller.NewUnmanaged(controllerName, o)
-	if err != nil {
-		return fmt.Errorf("cannot create the controller: %w", err)
-	}
 	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
-	for _, src := range []source.Source{
-		source.Kind[client.Object](vitistackCache, &vitistack.NetworkNamespace{}, changed),
+	c, err := network.NewController(s.mgr, controllerName, controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
+		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, changed),
 		source.Kind[client.Object](cached.SharedCache{Cache: s.mgr.GetCache()}, &v1alpha1.KeaSubnet{}, changed),
-		source.Func(s.unread.start),
-	} {
-		if err := c.Watch(src); err != nil {
-			return fmt.Errorf("cannot watch: %w", err)
-		}
+		s.unread,
+	)
+	if err != nil {
+		return err
 	}
-	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return vitistackCache.Start(ctx) })
-	g.Go(func() error { return c.Start(ctx) })
-	if err := g.Wait(); err != nil {
+	if err := c.Start(ctx); err != nil {
 		return fmt.Errorf("cannot run the controller: %w", err)
 	}
 	return nil

@@ -3,28 +3,25 @@
 package networknamespace
 
 import (
-	"context"
 	"slices"
 	"sync"
 
-	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
-
 // unread tracks the NetworkNamespaces that wait for the first snapshot of their servers. Its
 // methods are safe for concurrent use and do not block.
 type unread struct {
+	kube.QueueSource
+
 	sets *connection.Sets
 
-	mu sync.Mutex // guards the fields below
-	// queue belongs to the running controller.
-	queue   queue
+	mu      sync.Mutex // guards waiting
 	waiting map[connection.Ref]map[reconcile.Request]bool
 }
 
@@ -68,15 +65,7 @@ func (u *unread) changed(ref connection.Ref, c mirror.Changes) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for nn := range u.waiting[ref] {
-		u.queue.Add(nn)
+		u.AddAfter(nn, 0)
 	}
 	delete(u.waiting, ref)
-}
-
-// start is a source of controller-runtime.
-func (u *unread) start(_ context.Context, q queue) error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.queue = q
-	return nil
 }

@@ -24,7 +24,7 @@ func TestServerDownAtStart(t *testing.T) {
 		u := newUnread(sets)
 		q := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 		defer q.ShutDown()
-		if err := u.start(t.Context(), q); err != nil {
+		if err := u.Start(t.Context(), q); err != nil {
 			t.Fatal(err)
 		}
 		k := keatest.NewOffline(t, keatest.Options{})

@@ -184,7 +184,7 @@ func (h *host) agreed() (first kea.Reservation, err error) {
 	return first, err
 }
 
-func fieldNames(differences []decide.Difference) string {
+func fieldNames(differences []kea.Difference) string {
 	var names []string
 	for _, d := range differences {
 		names = append(names, d.Field)

@@ -63,7 +63,7 @@ func TestSetStatus(t *testing.T) {
 	servers := func(st decide.State) []decide.ServerPlan {
 		return []decide.ServerPlan{{Name: "kea1", SubnetID: 1, State: st, Exists: true}}
 	}
-	hostname := []decide.Difference{{Field: "hostname", Observed: "a", Want: "b"}}
+	hostname := []kea.Difference{{Field: "hostname", Observed: "a", Want: "b"}}
 	lease := func(ip netip.Addr) *kea.Lease {
 		return &kea.Lease{IPAddress: ip, CLTT: someTime, ValidLifetime: time.Hour}
 	}

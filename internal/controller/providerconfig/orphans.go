@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -54,7 +53,7 @@ func setupOrphans(mgr ctrl.Manager, c configs, sets *connection.Sets, usage *lif
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName("orphans", sets, c.kind)).
 		For(c.kind.newConfig(), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		WatchesRawSource(source.Func(changed.start)).
+		WatchesRawSource(changed).
 		WithOptions(controller.Options{RateLimiter: rateLimiter()}).
 		Complete(xperrors.WithSilentRequeueOnConflict(&orphansReconciler{configs: c, sets: sets, usage: usage}))
 }

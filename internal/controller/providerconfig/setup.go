@@ -5,7 +5,6 @@ package providerconfig
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	xperrors "github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -24,10 +23,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kube"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
@@ -110,7 +109,7 @@ func setupConnection(mgr ctrl.Manager, r *reconciler) error {
 		// Watching metadata is enough to detect a change. Secret data is read on demand, never
 		// cached.
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.configs.withSecret)).
-		WatchesRawSource(source.Func(changed.start)).
+		WatchesRawSource(changed).
 		WatchesRawSource(certificateFiles{env: r.network.Environment, configs: r.configs}).
 		WithOptions(controller.Options{RateLimiter: rateLimiter(), MaxConcurrentReconciles: openers}).
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
@@ -142,7 +141,7 @@ func setupUsage(mgr ctrl.Manager, c configs, shard connection.Shard, usage *life
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		For(c.kind.newConfig(), specOrLabels).
-		WatchesRawSource(source.Func(changed.start)).
+		WatchesRawSource(changed).
 		WithOptions(controller.Options{RateLimiter: rateLimiter()}).
 		Complete(xperrors.WithSilentRequeueOnConflict(r))
 }
@@ -185,21 +184,17 @@ func rateLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
 // queueSource lets code outside a controller enqueue provider configurations of one kind. Its
 // methods are safe for concurrent use and do not block.
 type queueSource struct {
+	kube.QueueSource
+
 	kind string
 	// delay coalesces a burst of changes into one reconcile.
 	delay time.Duration
-
-	mu    sync.Mutex // guards queue
-	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
-// add enqueues ref if it has the source's kind. Calls before the controller starts are dropped,
-// because the controller reconciles every configuration at startup.
+// add enqueues ref if it has the source's kind.
 func (s *queueSource) add(ref connection.Ref) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if ref.Kind == s.kind && s.queue != nil {
-		s.queue.AddAfter(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}, s.delay)
+	if ref.Kind == s.kind {
+		s.AddAfter(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}, s.delay)
 	}
 }
 
@@ -209,14 +204,6 @@ func (s *queueSource) addServers(ref connection.Ref, c mirror.Changes) {
 	if c.Servers {
 		s.add(ref)
 	}
-}
-
-// start is the source.Func that connects the source to the controller's queue.
-func (s *queueSource) start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.queue = q
-	return nil
 }
 
 // StripSecret is the transform for the cache of Secret metadata. It keeps only a Secret's identity

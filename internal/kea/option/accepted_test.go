@@ -101,7 +101,7 @@ func TestNotKept(t *testing.T) {
 // TestDifferences: an entry that is there twice is not the same as one.
 func TestDifferences(t *testing.T) {
 	t.Parallel()
-	want := []option.Difference{{Option: "option 6 (domain-name-servers)", Want: "10.0.0.2,10.0.0.3"}}
+	want := []kea.Difference{{Field: "option 6 (domain-name-servers)", Want: "10.0.0.2,10.0.0.3"}}
 	if diff := cmp.Diff(want, option.Differences([]kea.OptionData{keaDNS}, []kea.OptionData{keaDNS, keaDNS})); diff != "" {
 		t.Errorf("Differences(...): -want, +got:\n%s", diff)
 	}

@@ -9,20 +9,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// Difference describes an option in which Kea differs from the desired state.
-type Difference struct {
-	// Option is the name for messages, as returned by kea.OptionName.
-	Option string
-	// Observed and Want describe the content for messages. They are empty if the option is absent.
-	Observed, Want string
-}
-
 // Differences lists the options in which want differs from observed, sorted by name.
-func Differences(observed, want []kea.OptionData) []Difference {
+func Differences(observed, want []kea.OptionData) []kea.Difference {
 	gone, left := except(observed, want), except(want, observed)
-	out := make([]Difference, 0, len(gone)+len(left))
+	out := make([]kea.Difference, 0, len(gone)+len(left))
 	for _, h := range gone {
-		d := Difference{Option: kea.OptionName(h), Observed: content(h)}
+		d := kea.Difference{Field: kea.OptionName(h), Observed: content(h)}
 		if i := slices.IndexFunc(left, func(w kea.OptionData) bool { return sameEntry(h, w) }); i >= 0 {
 			d.Want = content(left[i])
 			left = slices.Delete(left, i, i+1)
@@ -30,9 +22,9 @@ func Differences(observed, want []kea.OptionData) []Difference {
 		out = append(out, d)
 	}
 	for _, w := range left {
-		out = append(out, Difference{Option: kea.OptionName(w), Want: content(w)})
+		out = append(out, kea.Difference{Field: kea.OptionName(w), Want: content(w)})
 	}
-	slices.SortStableFunc(out, func(a, b Difference) int { return strings.Compare(a.Option, b.Option) })
+	slices.SortStableFunc(out, func(a, b kea.Difference) int { return strings.Compare(a.Field, b.Field) })
 	return out
 }
 

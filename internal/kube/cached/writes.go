@@ -141,3 +141,13 @@ func (w *Writes) Forget(k types.NamespacedName) {
 	delete(w.of, k)
 	delete(w.unknown, k)
 }
+
+// AwaitCreated waits until the cache contains an object that was just created, so that the next
+// reconcile does not create the object again. It gives up after a second. o is an empty object of
+// the kind, and must not be used afterwards.
+func AwaitCreated(ctx context.Context, cache client.Reader, k types.NamespacedName, o client.Object) {
+	// A timeout needs no handling, because the API server refuses a second create.
+	_ = wait.PollUntilContextTimeout(ctx, poll, lag, true, func(ctx context.Context) (bool, error) {
+		return !kerrors.IsNotFound(cache.Get(ctx, k, o, client.UnsafeDisableDeepCopy)), nil
+	})
+}

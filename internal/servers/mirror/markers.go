@@ -3,8 +3,98 @@
 package mirror
 
 import (
+	"maps"
+	"net/netip"
 	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
+
+// Orphan is a reservation whose marker names a missing resource of this cluster.
+type Orphan struct {
+	// Resource is the "namespace/name" in the marker.
+	Resource  string
+	Device    kea.Identifier
+	IPAddress netip.Addr // invalid if there is none
+	SubnetID  uint32
+	Store     kea.Store
+	// HeldUntil is the time of release in the marker, or zero if the marker has no hold.
+	HeldUntil time.Time
+}
+
+// Orphans returns the orphans in all stores, unsorted. The result includes held reservations.
+// exists reports whether a resource exists for a device. It is called without the lock and
+// may block. Orphans returns its first error.
+//
+// Orphans also drops the tombstones of missing resources. Otherwise a resource that is created
+// again later would prefer the old address to the device's newer lease.
+func (m *Mirror) Orphans(exists func(resource string, id kea.Identifier) (bool, error)) ([]Orphan, error) {
+	var out []Orphan
+	tombstone := m.marked(func(st *store) map[Key]*entry { return st.tombstones })
+	for i, e := range append(tombstone, m.owned()...) {
+		ok, err := exists(e.resource, e.Identifier)
+		switch {
+		case err != nil:
+			return nil, err
+		case ok:
+		case i < len(tombstone) && e.hold != nil && e.IPAddress.IsValid(): // It is restored until its hold ends.
+		case i < len(tombstone):
+			m.forgetTombstones(e)
+		default:
+			o := Orphan{Resource: e.resource, Device: e.Identifier, IPAddress: e.IPAddress, SubnetID: e.SubnetID, Store: e.at}
+			if e.hold != nil {
+				o.HeldUntil = e.hold.Until
+			}
+			out = append(out, o)
+		}
+	}
+	return out, nil
+}
+
+// storedEntry is a host and its store.
+type storedEntry struct {
+	*entry
+
+	at kea.Store
+}
+
+// owned returns the hosts of all stores that carry this cluster's marker.
+func (m *Mirror) owned() []storedEntry {
+	return m.marked(func(st *store) map[Key]*entry { return st.byKey })
+}
+
+// marked returns the hosts with this cluster's marker from one list of every store. A shared
+// database is named after the first of its servers.
+func (m *Mirror) marked(list func(*store) map[Key]*entry) []storedEntry {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	var out []storedEntry
+	seen := map[*store]bool{}
+	for _, name := range slices.Sorted(maps.Keys(m.servers)) {
+		for place, st := range m.servers[name].stores {
+			if seen[st] {
+				continue
+			}
+			seen[st] = true
+			for _, e := range list(st) {
+				if e.ours() {
+					out = append(out, storedEntry{e, kea.Store{Server: name, Place: place}})
+				}
+			}
+		}
+	}
+	return out
+}
+
+// forgetTombstones drops a tombstone unless it has been replaced in the meantime.
+func (m *Mirror) forgetTombstones(e storedEntry) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if st := m.store(e.at); st != nil && st.tombstones[e.key()] == e.entry {
+		delete(st.tombstones, e.key())
+	}
+}
 
 // Owners returns the resources of this cluster, as "namespace/name", in the markers of a device's
 // reservations on the named servers. formerClusters contains the cluster's earlier UIDs. Owners skips

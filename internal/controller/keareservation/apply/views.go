@@ -101,7 +101,7 @@ func (e *executor) view(v mirror.View, unavailable bool) decide.View {
 		Server: v.Server, Store: v.Store, Primary: v.Primary, Unavailable: unavailable, MayServeDHCPv6: v.Store.Place == kea.TargetDatabase && v.Settings.MayServeDHCPv6,
 		Subnet: v.Subnet, SubnetFound: v.SubnetFound, SubnetsKnown: v.Settings.SubnetsKnown, Subnets: v.Subnets,
 		Identifiers: v.Settings.Identifiers, Machine: v.Machine, Host: v.Host, Unreadable: v.Unreadable,
-		NormalizedForm: (*decide.NormalizedForm)(v.NormalizedForm), Refusal: (*decide.Refusal)(v.Refusal), Holders: v.Holders,
+		NormalizedForm: v.NormalizedForm, Refusal: v.Refusal, Holders: v.Holders,
 		Leases: v.Leases, LeasesKnown: v.Settings.LeasesKnown, Anonymous: v.Anonymous, Occupants: v.Occupants, Unattributed: v.Unattributed,
 	}
 	if c := v.Settings.Configuration; c != nil {

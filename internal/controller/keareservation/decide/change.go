@@ -17,7 +17,7 @@ type change struct {
 	// want is the reservation that the primary store should hold.
 	want        kea.Reservation
 	base        kea.Reservation
-	differences []Difference
+	differences []kea.Difference
 	steps       []Step
 	warnings    []string
 	// sharesRow means that the host gets no ownership marker, because its database row may also
@@ -76,7 +76,7 @@ func (s *situation) addWrite(c *change) {
 	c.differences = differences(c.base, withAcceptedSpelling(c.want, c.base, accepted, s.desired))
 	if v.MayServeDHCPv6 && unmarked(v.Host) && !s.desired.Adopt {
 		c.sharesRow = true
-		c.differences = slices.DeleteFunc(c.differences, func(d Difference) bool { return d.Field == fieldMark })
+		c.differences = slices.DeleteFunc(c.differences, func(d kea.Difference) bool { return d.Field == fieldMark })
 	}
 	if len(c.differences) > 0 {
 		old := v.Host.Clone()
@@ -92,17 +92,17 @@ func (s *situation) addRemoval(c *change) {
 	if hiding == nil || !s.address.IsValid() && (!s.desired.setsMore() || !inDatabase) {
 		return
 	}
-	other := slices.DeleteFunc(differences(*hiding, c.want), func(d Difference) bool { return d.Field == fieldMark })
+	other := slices.DeleteFunc(differences(*hiding, c.want), func(d kea.Difference) bool { return d.Field == fieldMark })
 	if c.server.primary.Unreadable || c.sharesRow && len(other) == 0 {
 		return // The copy provides the device's address or the ownership marker.
 	}
 	c.steps = append(c.steps, Step{Server: c.server.name(), Store: c.server.copy.Store, Action: Remove, Want: *hiding})
 	if c.server.primary.Host == nil {
-		c.differences = append(c.differences, Difference{Text: "the reservation is in memory but not in the database"})
+		c.differences = append(c.differences, kea.Difference{Text: "the reservation is in memory but not in the database"})
 		return
 	}
-	c.differences = append(c.differences, Difference{Text: "a copy in memory hides the reservation in the database"})
-	other = slices.DeleteFunc(other, func(d Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses })
+	c.differences = append(c.differences, kea.Difference{Text: "a copy in memory hides the reservation in the database"})
+	other = slices.DeleteFunc(other, func(d kea.Difference) bool { return d.Field == fieldAddress || d.Field == fieldAddresses })
 	if len(other) > 0 {
 		c.warnings = append(c.warnings, "removed the copy in memory that hid the reservation in the database; the copy differed: "+describeAll(other))
 	}
@@ -121,7 +121,7 @@ func (s *situation) addMove(c *change) {
 			continue
 		}
 		c.steps = append(c.steps, Step{Server: at.Server, Store: at.Store, Action: Remove, Want: *at.Former})
-		c.differences = append(c.differences, Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
+		c.differences = append(c.differences, kea.Difference{Text: fmt.Sprintf("the reservation has subnet-id %d, but %s now has subnet-id %d", at.Former.SubnetID, s.desired.Subnet, v.Subnet.ID)})
 	}
 }
 

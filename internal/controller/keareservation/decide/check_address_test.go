@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 func TestDecideAwaitingLease(t *testing.T) {
@@ -18,7 +19,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 	}
 	refused := func(v *decide.View) {
 		want := host(none, ownedBy(me))
-		v.Refusal = &decide.Refusal{Want: *want, Message: "Kea does not like it"}
+		v.Refusal = &mirror.Refusal{Want: *want, Message: "Kea does not like it"}
 	}
 	runDecide(t, map[string]decideCase{
 		"NoLease": {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 func TestDecideOpaque(t *testing.T) {
@@ -99,7 +100,7 @@ func TestDecideRefusal(t *testing.T) {
 	t.Parallel()
 	refusal := func(want *kea.Reservation) func(*decide.View) {
 		return func(v *decide.View) {
-			v.Refusal = &decide.Refusal{Want: *want, Message: "cannot update the reservation: Kea says no"}
+			v.Refusal = &mirror.Refusal{Want: *want, Message: "cannot update the reservation: Kea says no"}
 		}
 	}
 	wanted := func(name string) *kea.Reservation {
@@ -224,7 +225,7 @@ func TestRestoreRefused(t *testing.T) {
 	t.Parallel()
 	lostHost := host(ip(50), ownedBy(me, "option-data/dhcp4/222"), withOptions(kea.OptionData{Code: 222, Data: "x"}))
 	desired := in(ip(50), options(kea.OptionData{Code: 222, Data: "x"}))
-	refusal := &decide.Refusal{Want: *lostHost, Message: "no definition"}
+	refusal := &mirror.Refusal{Want: *lostHost, Message: "no definition"}
 	plan := func() decide.Plan {
 		return decide.Decide([]decide.View{view("memory@kea1", lost(lostHost), func(v *decide.View) { v.Refusal = refusal })}, desired, me)
 	}

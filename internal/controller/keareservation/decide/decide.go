@@ -320,7 +320,9 @@ func checkRefusal(s *situation) *finding {
 }
 
 // refused reports whether Kea has already refused the change.
-func (c change) refused() bool { return len(c.steps) > 0 && c.server.primary.Refusal.covers(c.want) }
+func (c change) refused() bool {
+	return len(c.steps) > 0 && wasRefused(c.server.primary.Refusal, c.want)
+}
 
 // checkPending finds that there is something to write.
 func checkPending(s *situation) *finding {

@@ -12,6 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestDecidePrecedence starts from a view with every trouble at once, and mends one after the
@@ -37,7 +38,7 @@ func TestDecidePrecedence(t *testing.T) {
 		{decide.AddressConflict, "A conflict comes before what would have to be written.", func() { v.Holders = nil }},
 		{decide.OpaqueOption, "An option that would be erased comes before what Kea says to the write.", func() {
 			v.Host = host(none, ownedBy(vm02))
-			v.Refusal = &decide.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
+			v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 		}},
 		{decide.Refused, "A refused change is not pending.", func() { v.Refusal = nil }},
 		{decide.Pending, "What Kea ignores is made first.", func() { v.Host = host(ip(50), ownedBy(me)) }},
@@ -75,7 +76,7 @@ func TestDecideTogether(t *testing.T) {
 		"Refused": {
 			reason: "Kea has refused it.", want: decide.Refused,
 			trouble: func(v *decide.View) {
-				v.Refusal = &decide.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
+				v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 			},
 		},
 	}

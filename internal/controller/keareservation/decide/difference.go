@@ -3,7 +3,6 @@
 package decide
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,35 +11,10 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// Difference is a field in which Kea differs from the desired reservation.
-type Difference struct {
-	Field string
-	// Observed and Want are the values for messages; empty if the field has no value.
-	Observed, Want string
-	// Text describes a difference that does not concern the value of a field. It overrides the
-	// other members.
-	Text string
-}
-
-// String returns for example "hostname a, wanted b".
-func (d Difference) String() string {
-	if d.Text != "" {
-		return d.Text
-	}
-	return fmt.Sprintf("%s %s, wanted %s", d.Field, orNone(d.Observed), orNone(d.Want))
-}
-
 const fieldMark = "user-context"
 
-func orNone(s string) string {
-	if s == "" {
-		return "none"
-	}
-	return s
-}
-
 // describeAll joins differences into one text; "" if there are none.
-func describeAll(all []Difference) string {
+func describeAll(all []kea.Difference) string {
 	texts := make([]string, 0, len(all))
 	for _, d := range all {
 		texts = append(texts, d.String())
@@ -49,11 +23,11 @@ func describeAll(all []Difference) string {
 }
 
 // differences lists the fields in which want differs from observed.
-func differences(observed, want kea.Reservation) []Difference {
-	var out []Difference
+func differences(observed, want kea.Reservation) []kea.Difference {
+	var out []kea.Difference
 	add := func(field, h, w string) {
 		if h != w {
-			out = append(out, Difference{Field: field, Observed: h, Want: w})
+			out = append(out, kea.Difference{Field: field, Observed: h, Want: w})
 		}
 	}
 	if observed.IPAddress != want.IPAddress || !slices.Equal(observed.MoreAddresses, want.MoreAddresses) {
@@ -69,18 +43,16 @@ func differences(observed, want kea.Reservation) []Difference {
 		add(f.Name, *f.Text, *wanted[i].Text)
 	}
 	add(fieldClientClasses, strings.Join(observed.ClientClasses, ","), strings.Join(want.ClientClasses, ","))
-	for _, d := range option.Differences(observed.OptionData, want.OptionData) {
-		out = append(out, Difference{Field: d.Option, Observed: d.Observed, Want: d.Want})
-	}
+	out = append(out, option.Differences(observed.OptionData, want.OptionData)...)
 	if !ownership.SameMark(&observed, &want) {
-		out = append(out, Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
+		out = append(out, kea.Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
 	}
 	return out
 }
 
 // FieldDifferences lists the fields that writing want changes, except for the ownership marker. old
 // is nil if the reservation is new.
-func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desired) []Difference {
+func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desired) []kea.Difference {
 	var observed kea.Reservation
 	if old != nil {
 		observed = *old
@@ -91,6 +63,6 @@ func FieldDifferences(old *kea.Reservation, want kea.Reservation, desired Desire
 }
 
 // onlyMark reports whether nothing except the ownership marker differs.
-func onlyMark(all []Difference) bool {
-	return !slices.ContainsFunc(all, func(d Difference) bool { return d.Field != fieldMark })
+func onlyMark(all []kea.Difference) bool {
+	return !slices.ContainsFunc(all, func(d kea.Difference) bool { return d.Field != fieldMark })
 }

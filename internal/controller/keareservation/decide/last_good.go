@@ -29,7 +29,7 @@ func (s *situation) restoreLastGood() []Step {
 			want := *last
 			want.OptionData = option.WithoutLost(options, s.desired.OptionData)
 			want = withLost(want, lostIn(want, omitted(*last, s.desired)...))
-			if !v.Refusal.covers(want) {
+			if !wasRefused(v.Refusal, want) {
 				steps = append(steps, Step{Server: v.Server, Store: v.Store, Action: Add, Want: want, Restore: true})
 				break
 			}
@@ -52,7 +52,7 @@ func (s *situation) undoReload(server serverViews) []Step {
 		return nil
 	}
 	want := merged(*reloaded, v.Subnet.ID, last.Addresses(), s.managedIn(new(withoutOpaque(*last, Desired{}))), s.owner)
-	if onlyMark(differences(*reloaded, want)) || v.Refusal.covers(want) {
+	if onlyMark(differences(*reloaded, want)) || wasRefused(v.Refusal, want) {
 		return nil
 	}
 	return []Step{{Server: v.Server, Store: v.Store, Action: Update, Want: want, Old: new(reloaded.Clone()), Restore: true}}

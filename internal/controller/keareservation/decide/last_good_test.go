@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 func TestRestoreLastGood(t *testing.T) {
@@ -18,7 +19,7 @@ func TestRestoreLastGood(t *testing.T) {
 	last := host(ip(50), withOptions(keaDNS, keaRouters))
 	restored := host(ip(50), withOptions(keaDNS, keaRouters), ownedBy(me))
 	refusing := func(r *kea.Reservation) func(*decide.View) {
-		return func(v *decide.View) { v.Refusal = &decide.Refusal{Want: *r} }
+		return func(v *decide.View) { v.Refusal = &mirror.Refusal{Want: *r} }
 	}
 	cases := map[string]struct {
 		view    decide.View

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // model is a small model of the stores of some servers, as far as plans are concerned. Its hosts
@@ -33,8 +34,8 @@ type modelStore struct {
 	hosts   map[hostKey]*kea.Reservation
 	// What the provider remembers of the device's host.
 	tombstone      *kea.Reservation
-	normalizedForm *decide.NormalizedForm
-	refusal        *decide.Refusal
+	normalizedForm *mirror.NormalizedForm
+	refusal        *mirror.Refusal
 }
 
 func (m *model) clone() *model {
@@ -141,7 +142,7 @@ func (m *model) execute(t *rapid.T, step decide.Step, i decide.Desired) {
 	case !step.Restore && decide.NotKept(step.Want, *got, i) != "":
 		t.Fatalf("Kea of this model keeps everything, but %s: %+v", decide.NotKept(step.Want, *got, i), got)
 	default:
-		st.normalizedForm = &decide.NormalizedForm{Want: step.Want, Got: *got}
+		st.normalizedForm = &mirror.NormalizedForm{Want: step.Want, Got: *got}
 	}
 }
 

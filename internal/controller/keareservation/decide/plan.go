@@ -54,7 +54,7 @@ type Plan struct {
 	Steps []Step
 	// Differences lists the differences between Kea and the desired reservation, on the first
 	// server that has any.
-	Differences []Difference
+	Differences []kea.Difference
 	// Servers contains the state of the reservation on each server.
 	Servers []ServerPlan
 	// Warnings name the values that the steps remove with a copy in memory.
@@ -79,7 +79,7 @@ func (p Plan) Difference() string {
 
 // FieldDifference is Difference without the ownership marker.
 func (p Plan) FieldDifference() string {
-	return describeAll(slices.DeleteFunc(slices.Clone(p.Differences), func(d Difference) bool { return d.Field == fieldMark }))
+	return describeAll(slices.DeleteFunc(slices.Clone(p.Differences), func(d kea.Difference) bool { return d.Field == fieldMark }))
 }
 
 // ServerPlan is the state of a reservation on one server.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // TestDecideSpelling is about values that Kea answers in another way than they were written.
@@ -18,7 +19,7 @@ func TestDecideSpelling(t *testing.T) {
 	}
 	with43 := host(ip(50), ownedBy(me, "option-data/dhcp4/43"), withOptions(opaque()))
 	normalizedForm := func(want, got *kea.Reservation) func(*decide.View) {
-		return func(v *decide.View) { v.NormalizedForm = &decide.NormalizedForm{Want: *want, Got: *got} }
+		return func(v *decide.View) { v.NormalizedForm = &mirror.NormalizedForm{Want: *want, Got: *got} }
 	}
 	accepted := func(r *kea.Reservation) func(*decide.Desired) {
 		return func(i *decide.Desired) { i.Accepted = r }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/selection"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
 // View is the part of one store's last known content that concerns a desired reservation, as seen
@@ -62,9 +63,9 @@ type View struct {
 	Tombstone *kea.Reservation
 	// NormalizedForm records the last write and its result if Kea normalized a value; nil
 	// otherwise.
-	NormalizedForm *NormalizedForm
+	NormalizedForm *mirror.NormalizedForm
 	// Refusal is a change that Kea did not accept.
-	Refusal *Refusal
+	Refusal *mirror.Refusal
 
 	// Holders are the other hosts that have an address which the desired reservation might use.
 	Holders []kea.Reservation
@@ -82,25 +83,8 @@ type View struct {
 	Unattributed []kea.Lease
 }
 
-// NormalizedForm records that Kea returned Got after Want was written, because Kea normalizes some
-// values.
-type NormalizedForm struct {
-	Want, Got kea.Reservation
-}
-
-// Refusal records that Kea did not accept Want, and why.
-type Refusal struct {
-	Want    kea.Reservation
-	Message string
-	// UntilRestart means that a restart or reload of Kea may remove the cause.
-	UntilRestart bool
-	// Restored are the last good reservations that Kea also refused when the provider tried to
-	// restore them.
-	Restored []kea.Reservation
-}
-
-// covers reports whether Kea did not accept a reservation.
-func (r *Refusal) covers(want kea.Reservation) bool {
+// wasRefused reports whether Kea did not accept a reservation. r may be nil.
+func wasRefused(r *mirror.Refusal, want kea.Reservation) bool {
 	isWant := func(refused kea.Reservation) bool { return len(differences(refused, want)) == 0 }
 	return r != nil && (isWant(r.Want) || slices.ContainsFunc(r.Restored, isWant))
 }

@@ -2,6 +2,15 @@
 
 package decide
 
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
 // A Warning describes something that Kea accepts, but that is unlikely to work as intended.
 type Warning struct {
 	// Reason is the reason of the Warning condition (apis/v1alpha1).
@@ -25,4 +34,101 @@ func (s *situation) warnings() []Warning {
 		out = append(out, warn(s)...)
 	}
 	return out
+}
+
+// settingWarnings reports desired settings that do not reach the device as they are written.
+func settingWarnings(s *situation) []Warning {
+	var out []Warning
+	warn := func(reason string, messages ...string) {
+		for _, message := range messages {
+			if w := (Warning{Reason: reason, Message: message}); message != "" && !slices.Contains(out, w) {
+				out = append(out, w)
+			}
+		}
+	}
+	warn("IdentifierProblem", clientIDAsDUID(s.desired))
+	warn("OptionProblem", optionProblems(s.servers[0], s.desired).Messages(option.Warning)...)
+	for _, server := range s.servers {
+		if v := server.primary; v.Configuration != nil {
+			var base kea.Reservation
+			if r := server.inForce(); r != nil {
+				base = *r
+			}
+			want := merged(base, v.Subnet.ID, s.addresses, s.desired, s.owner)
+			warn("OptionProblem", s.competingBootFile(v.Configuration, want))
+			warn("UndefinedClass", option.UndefinedClasses(s.desired.OptionData, v.Configuration.Globals, want.ClientClasses)...)
+		}
+	}
+	return out
+}
+
+// clientIDAsDUID explains that the desired DUID is a whole client-id, or returns "". The two cannot be
+// confused, because the type code of every DUID starts with a zero byte (RFC 8415, section 11.1).
+func clientIDAsDUID(desired Desired) string {
+	if desired.Device.Type != kea.TypeDUID {
+		return ""
+	}
+	clientID := kea.Identifier{Type: kea.TypeClientID, Value: strings.ToUpper(strings.ReplaceAll(desired.Device.Value, ":", ""))}
+	var correct string
+	switch duid, mac := clientID.DUID(), clientID.EmbeddedMAC(); {
+	case strings.HasPrefix(duid.Value, "00:"):
+		correct = "the duid " + duid.Value
+	case !mac.IsZero():
+		correct = "the hwAddress " + mac.Value
+	default:
+		return ""
+	}
+	return fmt.Sprintf("%s is a DHCPv4 client-id and not a DUID, so it matches no client: delete this resource, and create a new one with %s", desired.Device, correct)
+}
+
+// competingBootFile explains that the device also gets option 67 from Kea's configuration, or returns "".
+// bootFileName sets only the file field of the response, and clients differ in which of the two they use.
+func (s *situation) competingBootFile(c *kea.Configuration, want kea.Reservation) string {
+	isBootFile := func(o kea.OptionData) bool {
+		d, _ := o.Definition(nil)
+		return d.Space == kea.DefaultSpace && d.Name == bootFileName && len(o.ClientClasses) == 0
+	}
+	if s.desired.Texts[bootFileName] == nil || want.BootFileName == "" || slices.ContainsFunc(s.desired.OptionData, isBootFile) {
+		return ""
+	}
+	source := bootFileOptionSource(c, want)
+	if i := slices.IndexFunc(want.OptionData, isBootFile); i >= 0 {
+		if o := want.OptionData[i]; o.Data == want.BootFileName || o.NeverSend != nil && *o.NeverSend {
+			return ""
+		}
+		source = "an unmanaged option of the reservation"
+	}
+	if source == "" {
+		return ""
+	}
+	return fmt.Sprintf("Kea also sends option 67 (boot-file-name) from %[1]s, and some clients boot that file instead of bootFileName %[2]q: "+
+		"add {name: boot-file-name, data: %[2]q} to spec.forProvider.optionData", source, want.BootFileName)
+}
+
+// bootFileName is Kea's name of both a reservation's field and option 67.
+const bootFileName = "boot-file-name"
+
+// bootFileOptionSource describes the part of the configuration that can send option 67 to a host's
+// client, or returns "". It names no class, because a class may belong to another tenant.
+func bootFileOptionSource(c *kea.Configuration, host kea.Reservation) string {
+	policy, outline := c.Subnets[host.SubnetID], c.Outlines[host.SubnetID]
+	inPool := func(p kea.Pool) bool { return !host.IPAddress.IsValid() || p.Contains(host.IPAddress) }
+	if slices.ContainsFunc(policy.BootFilePools, inPool) {
+		return "the pool"
+	}
+	if policy.BootFileOption {
+		return "the subnet, its shared network or the global options"
+	}
+	assigned := slices.Concat([]string{"ALL", "KNOWN"}, host.ClientClasses, outline.Additional, c.NetworkClasses[outline.SharedNetwork].Additional)
+	for _, p := range outline.Pools {
+		if inPool(p.Range) {
+			assigned = append(assigned, p.Additional...)
+		}
+	}
+	for name, class := range c.Globals.Classes {
+		if class.BootFileOption && (slices.Contains(assigned, name) || c.Globals.DependsOnRequest(name)) {
+			return "a client class"
+		}
+	}
+	return ""
 }

@@ -13,9 +13,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// A Difference is a setting that a step changes. Observed or Want is empty if the setting is absent.
-type Difference struct{ Field, Observed, Want string }
-
 // NetStep combines the steps of one server. It returns false if the server has no step.
 func NetStep(steps []Step, server string) (net Step, found bool) {
 	for _, step := range steps {
@@ -32,7 +29,7 @@ func NetStep(steps []Step, server string) (net Step, found bool) {
 
 // FieldDifferences lists the settings that a step changes, except for the ownership marker. Options
 // and pools are compared one by one.
-func FieldDifferences(step Step) (out []Difference) {
+func FieldDifferences(step Step) (out []kea.Difference) {
 	var observed kea.SubnetConfig
 	if step.Old != nil {
 		observed = step.Old.AsKept()
@@ -51,21 +48,21 @@ func FieldDifferences(step Step) (out []Difference) {
 	}
 	out = memberDifferences("", from, to)
 	if step.From != step.To {
-		out = append(out, Difference{"shared-network-name", step.From, step.To})
+		out = append(out, kea.Difference{Field: "shared-network-name", Observed: step.From, Want: step.To})
 	}
 	out = append(out, optionDifferences("", observed.OptionData, want.OptionData)...)
 	return append(out, poolDifferences(observed.Pools, want.Pools)...)
 }
 
 // poolDifferences compares a resized or moved pool with the pool whose settings it keeps.
-func poolDifferences(observed, want []kea.PoolConfig) (out []Difference) {
+func poolDifferences(observed, want []kea.PoolConfig) (out []kea.Difference) {
 	removed := slices.DeleteFunc(slices.Clone(observed), func(p kea.PoolConfig) bool { return indexOfRange(want, p.Range) >= 0 })
 	for _, p := range want {
 		var before kea.PoolConfig
 		if i := indexOfRange(observed, p.Range); i >= 0 {
 			before = observed[i]
 		} else {
-			d := Difference{Field: "pool", Want: p.Range.String()}
+			d := kea.Difference{Field: "pool", Want: p.Range.String()}
 			if sources := predecessors(p.Range, observed, want); len(sources) > 0 {
 				if j := indexOfRange(removed, sources[0].Range); j >= 0 {
 					before, d.Observed = sources[0], sources[0].Range.String()
@@ -79,25 +76,26 @@ func poolDifferences(observed, want []kea.PoolConfig) (out []Difference) {
 		out = slices.Concat(out, memberDifferences(prefix, before.Members(), p.Members()), optionDifferences(prefix, before.OptionData, p.OptionData))
 	}
 	for _, p := range removed {
-		out = append(out, Difference{Field: "pool", Observed: p.Range.String()})
+		out = append(out, kea.Difference{Field: "pool", Observed: p.Range.String()})
 	}
 	return out
 }
 
-func optionDifferences(prefix string, observed, want []kea.OptionData) (out []Difference) {
+func optionDifferences(prefix string, observed, want []kea.OptionData) (out []kea.Difference) {
 	for _, d := range option.Differences(observed, want) {
-		out = append(out, Difference{prefix + d.Option, d.Observed, d.Want})
+		d.Field = prefix + d.Field
+		out = append(out, d)
 	}
 	return out
 }
 
 // memberDifferences compares all members except for pools and options.
-func memberDifferences(prefix string, observed, want kea.Members) (out []Difference) {
+func memberDifferences(prefix string, observed, want kea.Members) (out []kea.Difference) {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(observed)), maps.Keys(want))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		if from, to := memberText(observed[name]), memberText(want[name]); from != to && name != fieldPools && name != "option-data" {
-			out = append(out, Difference{prefix + name, from, to})
+			out = append(out, kea.Difference{Field: prefix + name, Observed: from, Want: to})
 		}
 	}
 	return out

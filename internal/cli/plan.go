@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
-
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/cli/plan"
@@ -19,21 +16,21 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// planCommand shows what the provider would change in Kea.
-type planCommand struct {
+// PlanCommand shows what the provider would change in Kea.
+type PlanCommand struct {
 	Filename  []string `short:"f" sep:"none" placeholder:"FILE|DIR|-" help:"File or directory with manifests, or - for standard input. The flag can be repeated. Without it, the cluster's resources and NetworkConfigurations are planned."`
 	Recursive bool     `short:"R" help:"Also read the subdirectories of a directory."`
 	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the manifests that do not set one. The default is the namespace of the kubeconfig context if a cluster is used, and otherwise default. Without -f, only this namespace is shown."`
 
 	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 
-	Composition compositionFlags `embed:""`
+	Composition CompositionFlags `embed:""`
 	Target      targetFlags      `embed:""`
 	Output      outputFlags      `embed:""`
 }
 
 // Run prints the plan.
-func (c *planCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	use, makePlan := clusterIfNamed, c.planFiles
 	if len(c.Filename) == 0 {
 		use, makePlan = clusterAlways, c.planCluster
@@ -47,7 +44,7 @@ func (c *planCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	}
 	o := plan.Options{Kinds: kinds, Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
 	if t.Kube != nil {
-		limitGarbage()
+		LimitGarbage()
 		if o.Cluster, err = plan.ReadCluster(ctx, t, kinds); err != nil {
 			return err
 		}
@@ -60,7 +57,7 @@ func (c *planCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 }
 
 // planFiles reads the files before Kea, so that invalid input costs Kea nothing.
-func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+func (c *PlanCommand) planFiles(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
 	manifests, err := c.readFiles(o.Kinds, o.Cluster)
 	if err != nil {
 		return nil, err
@@ -71,12 +68,12 @@ func (c *planCommand) planFiles(ctx context.Context, t *connection.Target, o pla
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
 }
 
-func (c *planCommand) planCluster(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+func (c *PlanCommand) planCluster(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
 	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, c.Target.connectionFlags())
 	if err != nil {
 		return nil, err
 	}
-	policy, err := c.Composition.policy(settings)
+	policy, err := c.Composition.Policy(settings)
 	if err != nil {
 		return nil, err
 	}
@@ -112,11 +109,11 @@ func withServers(ctx context.Context, t *connection.Target, o plan.Options, make
 const maxProblems = 50
 
 // readFiles reads the manifests, and prints their problems.
-func (c *planCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
+func (c *PlanCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
 	o := manifest.Options{Kinds: kinds, Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
 	if cluster != nil {
 		o.Stored = cluster.Stored
-		if o.Namespace, err = contextNamespace(c.Namespace); err != nil {
+		if o.Namespace, err = ContextNamespace(c.Namespace, "--namespace"); err != nil {
 			return manifests, err
 		}
 	}
@@ -132,7 +129,7 @@ func (c *planCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (m
 	return manifests, err
 }
 
-func (c *planCommand) print(report *plan.Report) (err error) {
+func (c *PlanCommand) print(report *plan.Report) (err error) {
 	for _, note := range report.Notes {
 		notef("%s", note)
 	}
@@ -151,18 +148,4 @@ func (c *planCommand) print(report *plan.Report) (err error) {
 	default:
 		return nil
 	}
-}
-
-// contextNamespace returns the configured namespace, or else that of the kubeconfig context.
-func contextNamespace(configured string) (string, error) {
-	if configured != "" {
-		return configured, nil
-	}
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = kubeconfigPath()
-	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
-	if err != nil {
-		return "", fmt.Errorf("cannot determine the namespace of the manifests (set --namespace): %w", err)
-	}
-	return namespace, nil
 }

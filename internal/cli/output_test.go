@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"errors"
@@ -20,7 +20,7 @@ func TestExitStatusOf(t *testing.T) {
 		{errors.New("cannot read a.yaml"), 2, "provider: error: cannot read a.yaml\n"},
 	} {
 		var stderr strings.Builder
-		if status := exitStatusOf(&stderr, tc.err); status != tc.status || stderr.String() != tc.printed {
+		if status := ExitStatusOf(&stderr, tc.err); status != tc.status || stderr.String() != tc.printed {
 			t.Errorf("%v: got %d and %q, want %d and %q", tc.err, status, stderr.String(), tc.status, tc.printed)
 		}
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package leadership
 
 import (
 	"context"
@@ -61,20 +61,20 @@ func TestLeadership(t *testing.T) {
 		"Frozen":      {reason: "A process that was frozen since cannot know.", after: time.Minute, want: errNotLeader, writes: 1},
 		"Slow":        {reason: "The lease runs from when its renewal was sent, not from when that was answered.", lease: lease{takes: 8 * time.Second}, after: 3 * time.Second, want: errNotLeader, writes: 1},
 		"Refused":     {reason: "Another one has it.", lease: lease{err: conflict}, want: errNotLeader, writes: 1},
-		"LongSince":   {reason: "No renewal has come for the time in which another one may not yet take over.", after: renewDeadline + 1, want: errNotLeader, writes: 1},
+		"LongSince":   {reason: "No renewal has come for the time in which another one may not yet take over.", after: RenewDeadline + 1, want: errNotLeader, writes: 1},
 		"GivenBack":   {reason: "Another one may have it at once.", after: time.Second, gives: gives, want: errNotLeader, writes: 2},
 		"StillSaving": {reason: "What is still to be saved in Kea needs the lease.", ending: 5 * time.Second, gives: gives, want: errNotLeader, writes: 2},
 		"Hangs":       {reason: "A Kea that hangs does not hold up the next leader.", ending: time.Hour, gives: gives, want: errNotLeader, writes: 2},
-		"GivesLate":   {reason: "Another one may have it already: it is not taken from that.", after: renewDeadline + 1, gives: gives, want: errNotLeader, writes: 1},
+		"GivesLate":   {reason: "Another one may have it already: it is not taken from that.", after: RenewDeadline + 1, gives: gives, want: errNotLeader, writes: 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				l := &leadership{now: time.Now}
-				l.ending = func() {
+				l := &Leader{now: time.Now}
+				l.Ending = func() {
 					time.Sleep(tc.ending) // fake clock
-					if got := l.mayWrite(); tc.ending < endLimit && got != nil {
+					if got := l.MayWrite(); tc.ending < endLimit && got != nil {
 						t.Errorf("%s\nmayWrite() while the process ends: %v", tc.reason, got)
 					}
 				}
@@ -89,7 +89,7 @@ func TestLeadership(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				if got := l.mayWrite(); !errors.Is(got, tc.want) || tc.lease.writes != tc.writes {
+				if got := l.MayWrite(); !errors.Is(got, tc.want) || tc.lease.writes != tc.writes {
 					t.Errorf("%s\nmayWrite(): %v, want %v; the lease was written %d times, want %d", tc.reason, got, tc.want, tc.lease.writes, tc.writes)
 				}
 			})
@@ -126,12 +126,12 @@ func TestGuard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				l := &leadership{now: time.Now}
+				l := &Leader{now: time.Now}
 				l.renewed = time.Now()
 				if tc.frozen {
 					time.Sleep(time.Minute) // fake clock
 				}
-				g := &guarded{RoundTripper: answers{status: http.StatusOK}, of: l}
+				g := l.Guard(&rest.Config{}, "kea.crossplane.io", "vitistack.io").WrapTransport(answers{status: http.StatusOK})
 				req, err := http.NewRequestWithContext(t.Context(), tc.method, "https://api.example.com"+tc.path, http.NoBody)
 				if err != nil {
 					t.Fatal(err)
@@ -153,7 +153,7 @@ func TestGuard(t *testing.T) {
 func TestLockTimeout(t *testing.T) {
 	t.Parallel()
 	cfg := &rest.Config{Host: "https://api.example.com"}
-	if _, err := new(leadership).lock(cfg, "crossplane-system", "provider"); err != nil {
+	if _, err := New().Lock(cfg, "crossplane-system", "provider"); err != nil {
 		t.Fatal(err)
 	}
 	if cfg.Timeout != 0 || cfg.UserAgent != "" {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -24,13 +24,14 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
+	"github.com/vitistack/provider-kea/internal/kube/leadership"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // TestHelmHooks runs the commands of the chart's hooks against a real API server.
 func TestHelmHooks(t *testing.T) {
 	plane := testenv.StartControlPlane(t)
-	s, err := newScheme()
+	s, err := NewScheme()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +122,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 	objects := []client.Object{reservation, reservation6, subnet, config, cluster}
 	pod := &corev1.Pod{ObjectMeta: meta("provider-kea"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "provider", Image: "provider-kea"}}}}
 	pod.Labels = map[string]string{"app.kubernetes.io/name": "provider-kea"}
-	lease := &coordinationv1.Lease{ObjectMeta: meta(leaseName)}
+	lease := &coordinationv1.Lease{ObjectMeta: meta(leadership.LeaseName)}
 	deployment := &appsv1.Deployment{ObjectMeta: meta("provider-kea"), Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()},
@@ -187,7 +188,7 @@ func testRemoveFinalizers(t *testing.T, c client.Client) {
 // finalizers from the other kinds.
 func TestRemoveOtherFinalizers(t *testing.T) {
 	t.Parallel()
-	s, err := newScheme()
+	s, err := NewScheme()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+// Package leadership stops the writes of a replica that may have lost the leader election.
+package leadership
 
 import (
 	"context"
@@ -17,24 +18,24 @@ import (
 	"k8s.io/client-go/tools/record"
 	"sigs.k8s.io/controller-runtime/pkg/leaderelection"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
-
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
-	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 )
 
-// renewDeadline is how long a leader may keep writing after it last renewed its Lease. It is also
+// LeaseName is the name of the leader election Lease. See also connection.Shard.LeaseName.
+const LeaseName = "crossplane-leader-election-provider-kea"
+
+// RenewDeadline is how long a leader may keep writing after it last renewed its Lease. It is also
 // the deadline after which controller-runtime gives up leadership. Another replica takes over no
 // earlier than 15s after the last renewal, which leaves 5s for a write in flight to arrive.
-const renewDeadline = 10 * time.Second
+const RenewDeadline = 10 * time.Second
 
-// leadership prevents a replica that has lost its Lease from writing to Kea or to the API server. A
+// A Leader prevents a replica that has lost its Lease from writing to Kea or to the API server. A
 // process that was paused only learns at its next renewal that another replica has taken over.
 // Resource versions are no protection: the stale process could remove the finalizer of a
-// KeaReservation whose reservation it has not seen in Kea. leadership is safe for concurrent use.
-type leadership struct {
+// KeaReservation whose reservation it has not seen in Kea. A Leader is safe for concurrent use.
+type Leader struct {
 	now func() time.Time
-	// ending blocks until the process has finished its last writes during shutdown. It may be nil.
-	ending func()
+	// Ending blocks until the process has finished its last writes during shutdown. It may be nil.
+	Ending func()
 
 	mu      sync.Mutex // guards the fields below
 	renewed time.Time
@@ -42,11 +43,14 @@ type leadership struct {
 	ended bool
 }
 
+// New returns a Leader that does not hold the Lease yet.
+func New() *Leader { return &Leader{now: time.Now} }
+
 // errNotLeader is the error of a write that was refused because leadership is uncertain.
 var errNotLeader = errors.New("another replica of the provider may have taken over because the leader election Lease was not renewed in time")
 
-// mayWrite returns an error if the Lease was released or was not renewed within renewDeadline.
-func (l *leadership) mayWrite() error {
+// MayWrite returns an error if the Lease was released or was not renewed within RenewDeadline.
+func (l *Leader) MayWrite() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.ended || !l.isCertain() {
@@ -56,17 +60,18 @@ func (l *leadership) mayWrite() error {
 }
 
 // isCertain reports whether this process is certain to hold the Lease. The caller holds mu.
-func (l *leadership) isCertain() bool {
+func (l *Leader) isCertain() bool {
 	now := l.now()
 	// Check both clocks: the monotonic clock stops while the machine is suspended, and the wall
 	// clock can be set back.
-	return max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0))) <= renewDeadline
+	return max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0))) <= RenewDeadline
 }
 
-// guard returns a copy of cfg whose clients write to ledGroups only while mayWrite allows it.
-func (l *leadership) guard(cfg *rest.Config) *rest.Config {
+// Guard returns a copy of cfg whose clients write to some API groups only while MayWrite allows it.
+// Other writes are harmless: events, access reviews and the Lease itself.
+func (l *Leader) Guard(cfg *rest.Config, groups ...string) *rest.Config {
 	cfg = rest.CopyConfig(cfg)
-	cfg.Wrap(func(rt http.RoundTripper) http.RoundTripper { return &guarded{RoundTripper: rt, of: l} })
+	cfg.Wrap(func(rt http.RoundTripper) http.RoundTripper { return &guarded{RoundTripper: rt, of: l, groups: groups} })
 	return cfg
 }
 
@@ -74,18 +79,15 @@ func (l *leadership) guard(cfg *rest.Config) *rest.Config {
 type guarded struct {
 	http.RoundTripper
 
-	of *leadership
+	of     *Leader
+	groups []string
 }
-
-// ledGroups are the URL paths of the API groups that only the leader may write to. Other writes are
-// harmless: events, access reviews and the Lease itself.
-var ledGroups = []string{"/apis/" + v1alpha1.Group + "/", "/apis/" + vitistack.GroupVersion.Group + "/"}
 
 // RoundTrip implements http.RoundTripper.
 func (g *guarded) RoundTrip(req *http.Request) (*http.Response, error) {
-	inPath := func(group string) bool { return strings.Contains(req.URL.Path, group) }
-	if req.Method != http.MethodGet && slices.ContainsFunc(ledGroups, inPath) {
-		if err := g.of.mayWrite(); err != nil {
+	inPath := func(group string) bool { return strings.Contains(req.URL.Path, "/apis/"+group+"/") }
+	if req.Method != http.MethodGet && slices.ContainsFunc(g.groups, inPath) {
+		if err := g.of.MayWrite(); err != nil {
 			if req.Body != nil {
 				_ = req.Body.Close() // A RoundTripper must close the body even on errors.
 			}
@@ -95,12 +97,12 @@ func (g *guarded) RoundTrip(req *http.Request) (*http.Response, error) {
 	return g.RoundTripper.RoundTrip(req)
 }
 
-// lock returns the resource lock for leader election.
-func (l *leadership) lock(cfg *rest.Config, namespace, name string) (resourcelock.Interface, error) {
+// Lock returns the resource lock for leader election.
+func (l *Leader) Lock(cfg *rest.Config, namespace, name string) (resourcelock.Interface, error) {
 	// NewResourceLock sets a short timeout in the configuration that it is given. Pass a copy, or
 	// the timeout would abort the watches and long lists of other clients.
 	of, err := leaderelection.NewResourceLock(rest.CopyConfig(cfg), noEvents{}, leaderelection.Options{
-		LeaderElection: true, LeaderElectionNamespace: namespace, LeaderElectionID: name, RenewDeadline: renewDeadline,
+		LeaderElection: true, LeaderElectionNamespace: namespace, LeaderElectionID: name, RenewDeadline: RenewDeadline,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot set up leader election: %w", err)
@@ -118,7 +120,7 @@ func (noEvents) GetEventRecorderFor(string) record.EventRecorder { return nil }
 type lock struct {
 	resourcelock.Interface
 
-	of *leadership
+	of *Leader
 }
 
 // Create implements resourcelock.Interface.
@@ -140,7 +142,7 @@ func (l *lock) Update(ctx context.Context, r resourcelock.LeaderElectionRecord) 
 }
 
 // renew calls write and, if it succeeds, records the time at which the renewal was sent.
-func (l *leadership) renew(write func() error) error {
+func (l *Leader) renew(write func() error) error {
 	sent := l.now()
 	err := write()
 	if err == nil {
@@ -156,8 +158,8 @@ func (l *leadership) renew(write func() error) error {
 const endLimit = 7 * time.Second
 
 // awaitEnd waits up to endLimit for the last writes, provided that the process may still write.
-func (l *leadership) awaitEnd(ctx context.Context) {
-	if l.ending == nil || l.mayWrite() != nil {
+func (l *Leader) awaitEnd(ctx context.Context) {
+	if l.Ending == nil || l.MayWrite() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, endLimit)
@@ -165,7 +167,7 @@ func (l *leadership) awaitEnd(ctx context.Context) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		l.ending()
+		l.Ending()
 	}()
 	select {
 	case <-ended:
@@ -174,7 +176,7 @@ func (l *leadership) awaitEnd(ctx context.Context) {
 }
 
 // giveBack blocks all further writes, and reports whether this process still holds the Lease.
-func (l *leadership) giveBack() bool {
+func (l *Leader) giveBack() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.ended = true

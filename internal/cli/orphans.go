@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -19,26 +19,26 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// orphansCommand lists the reservations or subnets in Kea whose resources no longer exist.
-type orphansCommand struct {
+// OrphansCommand lists the reservations or subnets in Kea whose resources no longer exist.
+type OrphansCommand struct {
 	ProviderConfig string `placeholder:"KIND/[NAMESPACE/]NAME" help:"Provider configuration to check: ClusterProviderConfig/name or ProviderConfig/namespace/name. The default is all of them."`
 	Subnets        bool   `xor:"list" help:"List orphaned subnets instead of orphaned reservations."`
 	Held           bool   `xor:"list" help:"List the reservations that spec.release.delay holds, with their time of release, instead of orphaned reservations."`
 
-	Network networkFlags `embed:""`
+	Network NetworkFlags `embed:""`
 }
 
 // Run prints a table of the orphans.
-func (c *orphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+func (c *OrphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	only, err := c.ref()
 	if err != nil {
 		return err
 	}
-	settings, err := loadSettings()
+	settings, err := LoadSettings()
 	if err != nil {
 		return err
 	}
-	network, err := c.Network.parse(settings.Connection)
+	network, err := c.Network.Parse(settings.Connection)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (c *orphansCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 
 // print writes one table to stdout, so that scripts can parse it, and any notes to stderr. listErr is
 // the error that came with the orphans.
-func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.Orphans, listErr error) error {
+func (c *OrphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.Orphans, listErr error) error {
 	var note string
 	switch {
 	case c.Held && len(orphans.Held) == 0 && listErr == nil:
@@ -85,7 +85,7 @@ func (c *orphansCommand) print(stdout, stderr io.Writer, orphans providerconfig.
 }
 
 // ref returns the provider configuration in the flag; the zero Ref means all.
-func (c *orphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
+func (c *OrphansCommand) ref() (connection.Ref, error) { return parseConfigFlag(c.ProviderConfig) }
 
 // printOrphans prints a table with a line for each reservation. The column KIND appears only if there
 // are DHCPv6 orphans, so that scripts written for IPv4 keep working. held adds the column RELEASE-AT.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -36,9 +36,9 @@ const (
 // Error implements error.
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
 
-// exitStatusOf returns the status with which doctor, import or plan ends after an error, and prints
+// ExitStatusOf returns the status with which doctor, import or plan ends after an error, and prints
 // the error unless it is an exitStatus.
-func exitStatusOf(stderr io.Writer, err error) int {
+func ExitStatusOf(stderr io.Writer, err error) int {
 	if status, ok := errors.AsType[exitStatus](err); ok {
 		return int(status)
 	}
@@ -70,7 +70,7 @@ func notef(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", arg
 // readTarget reads the servers of a target once, and shows the progress on a terminal. Close the set
 // after use.
 func readTarget(ctx context.Context, t *connection.Target) (*servers.Set, error) {
-	limitGarbage()
+	LimitGarbage()
 	line := newProgressLine()
 	defer line.clear()
 	line.show("Connecting to Kea")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -22,8 +22,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
-// doctorCommand checks whether the provider will work with Kea servers, and with a cluster.
-type doctorCommand struct {
+// DoctorCommand checks whether the provider will work with Kea servers, and with a cluster.
+type DoctorCommand struct {
 	Target targetFlags `embed:""`
 	Output outputFlags `embed:""`
 
@@ -31,7 +31,7 @@ type doctorCommand struct {
 }
 
 // Run prints the report.
-func (c *doctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	account, err := c.account()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (c *doctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 }
 
 // account returns the ServiceAccount in the flag, or the zero value.
-func (c *doctorCommand) account() (types.NamespacedName, error) {
+func (c *DoctorCommand) account() (types.NamespacedName, error) {
 	namespace, name, _ := strings.Cut(c.ServiceAccount, "/")
 	if c.ServiceAccount != "" && len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return types.NamespacedName{}, fmt.Errorf("cannot use --service-account %q: write <namespace>/<name>", c.ServiceAccount)
@@ -92,7 +92,7 @@ func (c *doctorCommand) account() (types.NamespacedName, error) {
 }
 
 func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, dhcp6 bool) ([]findings.Finding, error) {
-	cfg, err := loadRESTConfig()
+	cfg, err := LoadRESTConfig()
 	if err != nil {
 		return nil, err
 	}

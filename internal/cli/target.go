@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -30,7 +30,7 @@ type targetFlags struct {
 	TLSServerName         string `name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
 	InsecureSkipTLSVerify bool   `name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
 
-	Network networkFlags `embed:""`
+	Network NetworkFlags `embed:""`
 }
 
 // clusterUse says whether a command needs a cluster.
@@ -61,7 +61,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 	if _, err := settings.Connection.ReadFiles(); err != nil {
 		return nil, flags.Rename(os.Getenv, err)
 	}
-	network, err := f.Network.parse(settings.Connection)
+	network, err := f.Network.Parse(settings.Connection)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"cmp"
@@ -30,11 +30,12 @@ import (
 	"github.com/vitistack/provider-kea/charts"
 	"github.com/vitistack/provider-kea/internal/controller/providerconfig"
 	"github.com/vitistack/provider-kea/internal/kube"
+	"github.com/vitistack/provider-kea/internal/kube/leadership"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// helmCommands are the commands that the Helm chart runs.
-type helmCommands struct {
+// HelmCommands are the commands that the Helm chart runs.
+type HelmCommands struct {
 	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
 	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
 }
@@ -145,7 +146,7 @@ func removeFinalizers(ctx context.Context, c client.Client, kinds lifecycle.Kind
 	}
 	// The provider could not release its Lease because Helm had already deleted its role. Delete
 	// the Lease so that the next installation does not have to wait for it to expire.
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaseName}}
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leadership.LeaseName}}
 	if err := c.Delete(ctx, lease); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot delete the leader election Lease: %w", err)
 	}

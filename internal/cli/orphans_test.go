@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"errors"
@@ -37,7 +37,7 @@ func TestOrphansRef(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got, err := (&orphansCommand{ProviderConfig: tc.text}).ref()
+			got, err := (&OrphansCommand{ProviderConfig: tc.text}).ref()
 			if diff := cmp.Diff(tc.want, got); diff != "" || (err == nil) != (tc.err == "") || err != nil && !strings.Contains(err.Error(), tc.err) {
 				t.Errorf("%s\nref(%q): %v; -want, +got:\n%s", tc.reason, tc.text, err, diff)
 			}
@@ -113,7 +113,7 @@ func TestOrphansOutput(t *testing.T) {
 	}
 	for name, tc := range cases {
 		var stdout, stderr strings.Builder
-		err := (&orphansCommand{Subnets: tc.flag, Held: tc.held}).print(&stdout, &stderr, tc.orphans, nil)
+		err := (&OrphansCommand{Subnets: tc.flag, Held: tc.held}).print(&stdout, &stderr, tc.orphans, nil)
 		if got := strings.Join(strings.Fields(stdout.String()), " "); got != tc.stdout || !strings.Contains(stderr.String(), tc.stderr) || (err != nil) != tc.fails {
 			t.Errorf("%s: stdout %q, stderr %q, error %v; want stdout %q and %q in stderr", name, got, &stderr, err, tc.stdout, tc.stderr)
 		}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"context"
@@ -21,8 +21,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// importCommand prints manifests for the subnets and reservations in Kea.
-type importCommand struct {
+// ImportCommand prints manifests for the subnets and reservations in Kea.
+type ImportCommand struct {
 	Subnet    []string `placeholder:"PREFIX|ID" help:"Import only this subnet and its reservations. Repeat the flag for several subnets."`
 	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the resources. The default is the namespace of a ProviderConfig, or else none."`
 	Manage    bool     `help:"Let the provider change and delete the imported objects. Without this flag, the resources only observe Kea."`
@@ -33,7 +33,7 @@ type importCommand struct {
 }
 
 // Run prints the manifests to standard output, and everything that they lack to standard error.
-func (c *importCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	target, err := c.Target.resolve(ctx, clusterIfNamed)
 	if err != nil {
 		return err
@@ -92,7 +92,7 @@ func (c *importCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 // existingResources returns the cluster's resources that use the provider configuration that is read,
 // or the one that the manifests refer to.
 func existingResources(ctx context.Context, t *connection.Target, o importer.Options) (out []lifecycle.Resource, _ error) {
-	limitGarbage()
+	LimitGarbage()
 	stored, err := plan.ReadResources(ctx, t, o.Kinds)
 	if kerrors.IsForbidden(err) {
 		notef("caution: objects without an ownership marker are imported even if a resource manages them: %s", kea.Printable(err.Error(), kea.MaxMessage))
@@ -109,7 +109,7 @@ func existingResources(ctx context.Context, t *connection.Target, o importer.Opt
 
 // options returns the options that the flags select. read is the provider configuration of the
 // servers.
-func (c *importCommand) options(read connection.Ref) (importer.Options, error) {
+func (c *ImportCommand) options(read connection.Ref) (importer.Options, error) {
 	o := importer.Options{Namespace: c.Namespace, Manage: c.Manage, ProviderConfig: xpv2.ProviderConfigReference{Kind: read.Kind, Name: read.Name}}
 	if c.Namespace != "" && len(validation.IsDNS1123Label(c.Namespace)) > 0 {
 		return o, fmt.Errorf("cannot use --namespace %q: write up to 63 lowercase letters, digits and hyphens, such as dhcp", c.Namespace)

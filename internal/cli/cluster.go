@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package cli
 
 import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -20,18 +19,18 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 )
 
-// kubeconfigFlag is the value of --kubeconfig.
-type kubeconfigFlag string
+// KubeconfigFlag is the value of --kubeconfig.
+type KubeconfigFlag string
 
 // AfterApply passes the value to controller-runtime, which reads it from Go's flag package.
-func (k kubeconfigFlag) AfterApply() error { return flag.Set(config.KubeconfigFlagName, string(k)) }
+func (k KubeconfigFlag) AfterApply() error { return flag.Set(config.KubeconfigFlagName, string(k)) }
 
 // kubeconfigPath returns the value of --kubeconfig.
 func kubeconfigPath() string { return flag.Lookup(config.KubeconfigFlagName).Value.String() }
 
-// loadRESTConfig finds the cluster. Call it before ctrl.SetLogger, because controller-runtime
+// LoadRESTConfig finds the cluster. Call it before ctrl.SetLogger, because controller-runtime
 // otherwise logs a failure with a stack trace.
-func loadRESTConfig() (*rest.Config, error) {
+func LoadRESTConfig() (*rest.Config, error) {
 	cfg, err := ctrl.GetConfig()
 	switch {
 	case clientcmd.IsEmptyConfig(err):
@@ -42,22 +41,8 @@ func loadRESTConfig() (*rest.Config, error) {
 	return cfg, nil
 }
 
-// leaseNamespace returns the namespace of the leader election's Lease. In a pod the default is "",
-// which means the pod's namespace. Elsewhere it is the namespace of the current kubeconfig context.
-func leaseNamespace(configured string) (string, error) {
-	if configured != "" || os.Getenv("KUBERNETES_SERVICE_HOST") != "" {
-		return configured, nil
-	}
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = kubeconfigPath()
-	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
-	if err != nil {
-		return "", fmt.Errorf("cannot determine the namespace for leader election (set --leader-election-namespace): %w", err)
-	}
-	return namespace, nil
-}
-
-func newScheme() (*runtime.Scheme, error) {
+// NewScheme returns the scheme of the provider's clients.
+func NewScheme() (*runtime.Scheme, error) {
 	s := runtime.NewScheme() // VitiStack's kinds are added when their controller is set up.
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(s); err != nil {
@@ -69,12 +54,12 @@ func newScheme() (*runtime.Scheme, error) {
 
 // newClient returns a client without a cache, for the commands other than start.
 func newClient() (client.Client, error) {
-	cfg, err := loadRESTConfig()
+	cfg, err := LoadRESTConfig()
 	if err != nil {
 		return nil, err
 	}
 	ctrl.SetLogger(klog.NewKlogr())
-	s, err := newScheme()
+	s, err := NewScheme()
 	if err != nil {
 		return nil, err
 	}
@@ -83,4 +68,19 @@ func newClient() (client.Client, error) {
 		return nil, fmt.Errorf("cannot create a Kubernetes API client: %w", err)
 	}
 	return c, nil
+}
+
+// ContextNamespace returns the configured namespace, or else that of the kubeconfig context. flagName is the
+// flag that configures the namespace.
+func ContextNamespace(configured, flagName string) (string, error) {
+	if configured != "" {
+		return configured, nil
+	}
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = kubeconfigPath()
+	namespace, _, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{}).Namespace()
+	if err != nil {
+		return "", fmt.Errorf("cannot determine the namespace (set %s): %w", flagName, err)
+	}
+	return namespace, nil
 }

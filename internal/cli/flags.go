@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"fmt"
+	"os"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/vitistack/provider-kea/internal/composition"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/connection/environment"
+)
+
+// CompositionFlags configure how VitiStack's objects are expanded into managed resources.
+type CompositionFlags struct {
+	StrictProvider        bool   `env:"STRICT_PROVIDER" help:"Report an error for NetworkConfigurations without spec.provider and NetworkNamespaces without spec.ipAllocation. Existing reservations are kept. By default, both kinds are assumed to use Kea."`
+	ManageSubnets         *bool  `env:"MANAGE_SUBNETS" help:"Create a KeaSubnet for every NetworkNamespace that Kea serves, not only for those with the annotation kea.crossplane.io/subnet: managed. The default is true if KEA_URL, KEA_BASE_URL or KEA_HOST is set, and false otherwise."`
+	DefaultProviderConfig string `default:"ClusterProviderConfig/default" env:"DEFAULT_PROVIDER_CONFIG" help:"Provider configuration, as Kind/name, for NetworkNamespaces without the annotation kea.crossplane.io/provider-config."`
+}
+
+// Policy returns the settings in effect. ManageSubnets defaults to true for users of kea-operator's
+// variables, because kea-operator always creates missing subnets.
+func (f CompositionFlags) Policy(settings environment.Settings) (composition.Policy, error) {
+	ref, err := connection.ParseRef(f.DefaultProviderConfig)
+	if err != nil {
+		return composition.Policy{}, fmt.Errorf("cannot use --default-provider-config %q: %w", f.DefaultProviderConfig, err)
+	}
+	return composition.Policy{
+		DefaultConfig: ref, StrictProvider: f.StrictProvider || settings.StrictDefaults, ManageSubnets: ptr.Deref(f.ManageSubnets, settings.HasServers()),
+	}, nil
+}
+
+// NetworkFlags are the flags for connections to Kea servers.
+type NetworkFlags struct {
+	AllowedKeaHosts []string `default:"*" env:"ALLOWED_KEA_HOSTS" help:"Comma-separated list of the hosts that namespaced ProviderConfigs may connect to. An entry is *, a host name, *.example.com, an IP address or a CIDR prefix. Loopback, link-local and cloud metadata addresses are blocked, even with *, unless you list them by address or prefix. ClusterProviderConfigs are not restricted."`
+	UseProxy        bool     `name:"use-proxy-from-environment" env:"USE_PROXY_FROM_ENVIRONMENT" help:"Connect to Kea through the proxy set in HTTP_PROXY, HTTPS_PROXY and NO_PROXY. The proxy resolves host names, so it must block the addresses that tenants are not allowed to reach."`
+}
+
+// Parse returns the settings for all connections.
+func (f *NetworkFlags) Parse(env connection.Environment) (connection.Network, error) {
+	hosts, err := connection.ParseAllowedHosts(f.AllowedKeaHosts)
+	if err != nil {
+		return connection.Network{}, fmt.Errorf("cannot use --allowed-kea-hosts: %w", err)
+	}
+	return connection.Network{TenantHosts: hosts, Proxy: f.UseProxy, Environment: env}, nil
+}
+
+// LoadSettings parses the KEA_* variables and checks the certificate files that they name.
+func LoadSettings() (environment.Settings, error) {
+	settings, err := environment.Parse(os.Getenv)
+	if err == nil {
+		_, err = settings.Connection.ReadFiles()
+	}
+	return settings, err
+}

@@ -24,7 +24,7 @@ func TestProviderConfigDHCP6(t *testing.T) {
 			want: "server urls must be unique: list each server once",
 		}},
 		"SharedMemory": {cluster, check{
-			reason: "Memory cannot be shared.", object: `servers: [{` + kea1 + `}], hosts: {storage: Memory, shared: true}`,
+			reason: "Servers cannot share reservations that are stored in memory.", object: `servers: [{` + kea1 + `}], hosts: {storage: Memory, shared: true}`,
 			want: "shared requires a hosts-database: set storage to Database or Auto, or shared to false",
 		}},
 		"Environment": {namespaced, check{

@@ -81,17 +81,17 @@ func TestEmptyListsSurviveTheTypedClient(t *testing.T) {
 		want   map[string]any // the lists that the API server holds
 	}{
 		"Empty": {
-			reason: "Two empty lists stay.",
+			reason: "Empty lists stay empty after an update by the typed client.",
 			object: `{subnetId: 1, hwAddress: "00:02:12:34:56:78", clientClasses: [], optionData: []}`,
 			want:   map[string]any{"clientClasses": []any{}, "optionData": []any{}},
 		},
 		"LeftOut": {
-			reason: "What is not managed does not become managed.",
+			reason: "Omitted lists stay omitted after an update by the typed client.",
 			object: `{subnetId: 1, hwAddress: "00:02:12:34:56:78"}`,
 			want:   map[string]any{},
 		},
 		"Full": {
-			reason: "What is there stays.",
+			reason: "List items are unchanged after an update by the typed client.",
 			object: `{subnetId: 1, hwAddress: "00:02:12:34:56:78", clientClasses: [gold], optionData: [{code: 6, data: 10.0.0.2, alwaysSend: false}]}`,
 			want:   map[string]any{"clientClasses": []any{"gold"}, "optionData": []any{map[string]any{"code": int64(6), "data": "10.0.0.2", "alwaysSend": false}}},
 		},

@@ -26,9 +26,9 @@ func TestManifests(t *testing.T) {
 		// unlike handles the fields in which this manifest is expected to differ.
 		unlike func(*corev1.PodSpec)
 	}{
-		"Crossplane": {reason: "It should run with flags that it has.", file: "cluster/crossplane/deploymentruntimeconfig.yaml", unlike: func(*corev1.PodSpec) {}},
+		"Crossplane": {reason: "The DeploymentRuntimeConfig should use only flags that the provider accepts.", file: "cluster/crossplane/deploymentruntimeconfig.yaml", unlike: func(*corev1.PodSpec) {}},
 		"Standalone": {
-			reason: "Without Crossplane it should run as it does with it, which fills in the image, the metrics port and POD_NAMESPACE.",
+			reason: "The standalone pod should match the Crossplane pod, except for the fields that Crossplane fills in.",
 			file:   "cluster/standalone/deployment.yaml",
 			unlike: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]
@@ -38,7 +38,7 @@ func TestManifests(t *testing.T) {
 			},
 		},
 		"ChangeLogs": {
-			reason: "With change logs it should run as it does without, but for these.",
+			reason: "The change log example should match the Crossplane pod, except for the sidecar, volume, user ID and flag.",
 			file:   "examples/deploymentruntimeconfig-changelogs.yaml",
 			unlike: func(s *corev1.PodSpec) {
 				c := &s.Containers[0]

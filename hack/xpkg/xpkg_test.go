@@ -88,20 +88,20 @@ func TestPack(t *testing.T) {
 		want   string // in the error
 	}{
 		"AsItIs": {
-			reason: "The package and the examples of the project are what Crossplane takes.",
+			reason: "The project's own package and examples are valid.",
 		},
 		"ForeignObject": {
-			reason: "A package may not hold what Crossplane does not install.",
+			reason: "A package must not contain a kind that Crossplane does not install.",
 			files:  map[string]string{"package/extra.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: extra}\n"},
 			want:   `no kind "Namespace" is registered`,
 		},
 		"ObjectOfAnotherPackageType": {
-			reason: "Crossplane's linter has the last word: a Configuration may hold this, a provider may not.",
+			reason: "Crossplane's linter rejects a Composition in a provider package.",
 			files:  map[string]string{"package/extra.yaml": "apiVersion: apiextensions.crossplane.io/v1\nkind: Composition\nmetadata: {name: extra}\n"},
 			want:   "failed to lint package",
 		},
 		"BrokenExample": {
-			reason: "An example is an object.",
+			reason: "An example must be a Kubernetes object.",
 			files:  map[string]string{"examples/extra.yaml": "just: a map\n"},
 			want:   "failed to parse examples",
 		},

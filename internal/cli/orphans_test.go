@@ -27,12 +27,12 @@ func TestOrphansRef(t *testing.T) {
 		want   connection.Ref
 		err    string
 	}{
-		"All":         {reason: "Without a name all are looked at."},
-		"Cluster":     {reason: "One of the cluster has no namespace.", text: "ClusterProviderConfig/a", want: connection.Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"Namespaced":  {reason: "That of a namespace has one.", text: "ProviderConfig/ns/a", want: connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
-		"NoNamespace": {reason: "It must have one.", text: "ProviderConfig/a", err: help},
-		"TooMuch":     {reason: "One of the cluster must not.", text: "ClusterProviderConfig/ns/a", err: help},
-		"NoKind":      {reason: "The kind must be one of the two.", text: "a", err: help},
+		"All":         {reason: "An empty flag selects all provider configurations."},
+		"Cluster":     {reason: "A ClusterProviderConfig is selected by kind and name.", text: "ClusterProviderConfig/a", want: connection.Ref{Kind: "ClusterProviderConfig", Name: "a"}},
+		"Namespaced":  {reason: "A ProviderConfig is selected by kind, namespace and name.", text: "ProviderConfig/ns/a", want: connection.Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
+		"NoNamespace": {reason: "A ProviderConfig without a namespace is rejected.", text: "ProviderConfig/a", err: help},
+		"TooMuch":     {reason: "A ClusterProviderConfig with a namespace is rejected.", text: "ClusterProviderConfig/ns/a", err: help},
+		"NoKind":      {reason: "A name without a kind is rejected.", text: "a", err: help},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -47,12 +47,12 @@ func TestWritesWhileUnavailable(t *testing.T) {
 		happen func(fx *fixture)
 	}{
 		"Restarted": {reason: "A restart changes nothing for the resource.", happen: func(fx *fixture) { bringBack(fx.keas...) }},
-		"OneUnavailable": {reason: "One server has the reservation, and the unavailable server had it.", happen: func(fx *fixture) {
+		"OneUnavailable": {reason: "The outage of one of two servers causes no write if both servers have the reservation.", happen: func(fx *fixture) {
 			makeUnavailable(fx.keas[1])
 			fx.pass(5 * time.Minute)
 			bringBack(fx.keas[1])
 		}},
-		"Edited": {reason: "The status already reports the error.", happen: func(fx *fixture) {
+		"Edited": {reason: "An error that the status already reports is not written again.", happen: func(fx *fixture) {
 			makeUnavailable(fx.keas...)
 			edit(fx, "a", hostname(new("b")))
 			fx.pass(time.Minute)

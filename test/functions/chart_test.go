@@ -121,7 +121,7 @@ func TestChartValues(t *testing.T) {
 		secret string // its data
 	}{
 		"Credentials": {
-			reason: "What is secret should be in a Secret.",
+			reason: "Inline credentials and the CA certificate should be stored in a Secret.",
 			values: `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {username: me, password: "<1&"}, tls: {ca: PEM}}`,
 			config: `
 servers: [{name: kea1, url: "https://kea1:8000"}]
@@ -130,7 +130,7 @@ tls: {caSecretRef: {namespace: provider-kea, name: provider-kea, key: ca.crt}}`,
 			secret: `{username: me, password: "<1&", ca.crt: PEM}`,
 		},
 		"ExistingSecrets": {
-			reason: "Secrets that are there should be used, and no other made.",
+			reason: "The chart should reference existing Secrets and not render its own Secret.",
 			values: `kea: {servers: [{name: kea1, url: "https://kea1:8000"}], credentials: {existingSecret: a}, tls: {existingSecret: b, clientCertificateSecret: c}}`,
 			config: `
 servers: [{name: kea1, url: "https://kea1:8000"}]
@@ -154,7 +154,7 @@ credentials: {source: Secret, secretRef: {namespace: provider-kea, name: provide
 tls: {clientCertificateSecretRef: {namespace: provider-kea, name: provider-kea}}`,
 		},
 		"ServersAlone": {
-			reason: "A server may want neither credentials nor TLS.",
+			reason: "Credentials and TLS settings should be optional.",
 			values: `kea: {servers: [{name: kea1, url: "http://kea1:8000"}]}`,
 			config: `servers: [{name: kea1, url: "http://kea1:8000"}]`,
 		},

@@ -42,7 +42,7 @@ func TestRender(t *testing.T) {
 			xr:     composition + "/host.yaml",
 		},
 		"first-with-address": {
-			reason: "The address of a new Host should be its reservation's.",
+			reason: "The address of a new Host should be copied to its reservation.",
 			xr:     goldens + "/host-with-address.yaml",
 		},
 		"waiting": {
@@ -51,7 +51,7 @@ func TestRender(t *testing.T) {
 			observed: goldens + "/observed-waiting.yaml",
 		},
 		"reserved": {
-			reason:   "A Host should be ready when its reservation is, have the address that Kea holds, and not lay claim to the ipAddress that the provider has filled in.",
+			reason:   "A Host with a ready reservation should be ready, report the reserved address, and not manage the ipAddress that the provider filled in.",
 			xr:       composition + "/host.yaml",
 			observed: goldens + "/observed-reserved.yaml",
 		},

@@ -54,32 +54,32 @@ func TestHealthCheck(t *testing.T) {
 		want   [2]string
 	}{
 		"New": {
-			reason: "The provider has not seen it.",
+			reason: "A resource that the provider has not reconciled yet is Progressing.",
 			object: `{metadata = {generation = 1}, status = {observedGeneration = -1}}`,
 			want:   [2]string{"Progressing", "The provider has not applied this generation yet"},
 		},
 		"Ready": {
-			reason: "A KeaReservation is healthy that Kea has as wanted.",
+			reason: "A resource that is Synced and Ready is Healthy.",
 			object: `{metadata = {generation = 2}, status = {observedGeneration = 2, conditions = {{type = "Synced", status = "True"}, {type = "Ready", status = "True"}}}}`,
 			want:   [2]string{"Healthy", "nil"},
 		},
 		"Stored": {
-			reason: "The status is from an earlier version of the provider.",
+			reason: "A ready resource is Healthy even if an earlier provider version wrote no status.observedGeneration.",
 			object: `{metadata = {generation = 2}, status = {conditions = {{type = "Ready", status = "True", observedGeneration = 2}, {type = "Synced", status = "True"}}}}`,
 			want:   [2]string{"Healthy", "nil"},
 		},
 		"Changed": {
-			reason: "Its conditions are those of the version before.",
+			reason: "A resource whose conditions describe an earlier generation is Progressing.",
 			object: `{metadata = {generation = 3}, status = {observedGeneration = 2, conditions = {{type = "Synced", status = "True"}, {type = "Ready", status = "True"}}}}`,
 			want:   [2]string{"Progressing", "The provider has not applied this generation yet"},
 		},
 		"ChangedWhileDown": {
-			reason: "A sync is not to fail because Kea is down for a while, and should say so.",
+			reason: "A resource that changed while Kea is unavailable is Progressing, with the error as its message.",
 			object: `{metadata = {generation = 3}, status = {observedGeneration = 2, conditions = {{type = "Synced", status = "False", message = "kea1: connection refused"}, {type = "Ready", status = "True"}}}}`,
 			want:   [2]string{"Progressing", "kea1: connection refused"},
 		},
 		"Failed": {
-			reason: "What cannot be synced is degraded, whatever it was before.",
+			reason: "A resource whose current generation has Synced=False is Degraded, even if it is Ready.",
 			object: `{metadata = {generation = 2}, status = {observedGeneration = 2, conditions = {{type = "Ready", status = "True"}, {type = "Synced", status = "False", message = "no"}}}}`,
 			want:   [2]string{"Degraded", "no"},
 		},
@@ -89,7 +89,7 @@ func TestHealthCheck(t *testing.T) {
 			want:   [2]string{"Suspended", "paused"},
 		},
 		"ProviderConfig": {
-			reason: "Provider configurations have no Synced.",
+			reason: "A ready provider configuration is Healthy, although it has no Synced condition.",
 			object: `{metadata = {generation = 1}, status = {observedGeneration = 1, users = 3, conditions = {{type = "Ready", status = "True"}}}}`,
 			want:   [2]string{"Healthy", "nil"},
 		},

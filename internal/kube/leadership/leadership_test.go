@@ -57,15 +57,15 @@ func TestLeadership(t *testing.T) {
 		want   error
 		writes int
 	}{
-		"Renewed":     {reason: "The lease was renewed just now.", after: time.Second, writes: 1},
-		"Frozen":      {reason: "A process that was frozen since cannot know.", after: time.Minute, want: errNotLeader, writes: 1},
-		"Slow":        {reason: "The lease runs from when its renewal was sent, not from when that was answered.", lease: lease{takes: 8 * time.Second}, after: 3 * time.Second, want: errNotLeader, writes: 1},
-		"Refused":     {reason: "Another one has it.", lease: lease{err: conflict}, want: errNotLeader, writes: 1},
-		"LongSince":   {reason: "No renewal has come for the time in which another one may not yet take over.", after: RenewDeadline + 1, want: errNotLeader, writes: 1},
-		"GivenBack":   {reason: "Another one may have it at once.", after: time.Second, gives: gives, want: errNotLeader, writes: 2},
-		"StillSaving": {reason: "What is still to be saved in Kea needs the lease.", ending: 5 * time.Second, gives: gives, want: errNotLeader, writes: 2},
-		"Hangs":       {reason: "A Kea that hangs does not hold up the next leader.", ending: time.Hour, gives: gives, want: errNotLeader, writes: 2},
-		"GivesLate":   {reason: "Another one may have it already: it is not taken from that.", after: RenewDeadline + 1, gives: gives, want: errNotLeader, writes: 1},
+		"Renewed":     {reason: "A process may write just after it has renewed the Lease.", after: time.Second, writes: 1},
+		"Frozen":      {reason: "A process that was paused for longer than RenewDeadline must not write.", after: time.Minute, want: errNotLeader, writes: 1},
+		"Slow":        {reason: "RenewDeadline starts when the renewal is sent, not when the response arrives.", lease: lease{takes: 8 * time.Second}, after: 3 * time.Second, want: errNotLeader, writes: 1},
+		"Refused":     {reason: "A process must not write if another replica holds the Lease.", lease: lease{err: conflict}, want: errNotLeader, writes: 1},
+		"LongSince":   {reason: "A process must not write once RenewDeadline has passed without a renewal.", after: RenewDeadline + 1, want: errNotLeader, writes: 1},
+		"GivenBack":   {reason: "A process must not write after it has released the Lease.", after: time.Second, gives: gives, want: errNotLeader, writes: 2},
+		"StillSaving": {reason: "A process may still write while it saves Kea's configuration during shutdown.", ending: 5 * time.Second, gives: gives, want: errNotLeader, writes: 2},
+		"Hangs":       {reason: "The Lease is released even if the last writes to Kea hang.", ending: time.Hour, gives: gives, want: errNotLeader, writes: 2},
+		"GivesLate":   {reason: "A process does not release the Lease after RenewDeadline, because another replica may hold it.", after: RenewDeadline + 1, gives: gives, want: errNotLeader, writes: 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -112,15 +112,15 @@ func TestGuard(t *testing.T) {
 		frozen       bool
 		want         bool
 	}{
-		"Leads":       {"The leader writes.", http.MethodPut, reservation, false, sent},
-		"Finalizer":   {"A finalizer is removed by an update.", http.MethodPut, reservation, true, !sent},
-		"Status":      {"What it saw last may be old.", http.MethodPatch, machine, true, !sent},
-		"Behind":      {"The API server may be behind a path, as with a proxy.", http.MethodPut, "/k8s/clusters/c" + reservation, true, !sent},
-		"Create":      {"Its successor may have created it, and a user deleted it.", http.MethodPost, reservation, true, !sent},
-		"Delete":      {"It may be wanted again.", http.MethodDelete, reservation, true, !sent},
-		"Read":        {"Reading does no harm.", http.MethodGet, reservation, true, sent},
-		"Permissions": {"Every replica asks what it may do.", http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", true, sent},
-		"Event":       {"It may say what went wrong.", http.MethodPost, "/apis/events.k8s.io/v1/namespaces/ns/events", true, sent},
+		"Leads":       {"The leader's writes are sent.", http.MethodPut, reservation, false, sent},
+		"Finalizer":   {"A stale leader's update is blocked, because it could remove a finalizer.", http.MethodPut, reservation, true, !sent},
+		"Status":      {"A stale leader's status patch is blocked, because the status may be outdated.", http.MethodPatch, machine, true, !sent},
+		"Behind":      {"A stale leader's write is blocked even if a proxy adds a path prefix.", http.MethodPut, "/k8s/clusters/c" + reservation, true, !sent},
+		"Create":      {"A stale leader's create request is blocked, because it could recreate a deleted object.", http.MethodPost, reservation, true, !sent},
+		"Delete":      {"A stale leader's delete request is blocked, because the object may be needed again.", http.MethodDelete, reservation, true, !sent},
+		"Read":        {"A stale leader may read objects.", http.MethodGet, reservation, true, sent},
+		"Permissions": {"A stale leader may check its permissions with a SelfSubjectAccessReview.", http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", true, sent},
+		"Event":       {"A stale leader may create events.", http.MethodPost, "/apis/events.k8s.io/v1/namespaces/ns/events", true, sent},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

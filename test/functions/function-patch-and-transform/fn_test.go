@@ -43,17 +43,17 @@ func TestRunFunction(t *testing.T) {
 		want     *fnv1.State
 	}{
 		"NothingObserved": {
-			reason:   "Values of the composite resource should be patched onto the base; an optional one that is absent should leave no trace.",
+			reason:   "Fields of the composite resource should be patched onto the base, and an absent optional field should be skipped.",
 			observed: state(host, nil),
 			want:     state(hostStatus, map[string]string{"thing": `{"apiVersion":"example.org/v1","kind":"Thing","spec":{"kept":true,"mac":"aa"}}`}),
 		},
 		"OptionalPresent": {
-			reason:   "An optional value that is there should be patched.",
+			reason:   "An optional field that is set should be patched onto the base.",
 			observed: state(hostAddress, nil),
 			want:     state(hostStatus, map[string]string{"thing": `{"apiVersion":"example.org/v1","kind":"Thing","spec":{"kept":true,"mac":"aa","address":"10.0.0.1"}}`}),
 		},
 		"ObservedWithoutStatus": {
-			reason: "An observed resource should keep its name, should lend the desired one nothing else, and should hand up only what it has.",
+			reason: "Only the name and namespace should be copied from an observed resource that has no status.",
 			observed: state(host, map[string]string{
 				"thing": `{"apiVersion":"example.org/v1","kind":"Thing","metadata":{"namespace":"default","name":"vm-1"},"spec":{"address":"10.0.0.9"}}`,
 			}),
@@ -62,7 +62,7 @@ func TestRunFunction(t *testing.T) {
 			}),
 		},
 		"ObservedWithStatus": {
-			reason: "A value of the observed resource should be handed up to the composite one.",
+			reason: "A status field of the observed resource should be patched to the composite resource.",
 			observed: state(host, map[string]string{
 				"thing": `{"apiVersion":"example.org/v1","kind":"Thing","metadata":{"name":"vm-1"},"status":{"address":"10.0.0.9"}}`,
 			}),
@@ -71,7 +71,7 @@ func TestRunFunction(t *testing.T) {
 			}),
 		},
 		"EarlierSteps": {
-			reason:   "What earlier functions of the pipeline want should be passed on.",
+			reason:   "The desired state from earlier pipeline steps should be preserved.",
 			observed: state(host, nil),
 			desired:  state(`{"status":{"other":1}}`, map[string]string{"other": `{"apiVersion":"example.org/v1","kind":"Other"}`}),
 			want: state(`{"apiVersion":"example.org/v1","kind":"Host","status":{"other":1}}`, map[string]string{
@@ -106,17 +106,17 @@ func TestRunFunctionRefuses(t *testing.T) {
 		want   string
 	}{
 		"OtherKind":       {"Another function's input is a mistake in the pipeline.", `{"apiVersion":"gotemplating.fn.crossplane.io/v1beta1","kind":"GoTemplate"}`, `kind "GoTemplate"`},
-		"PatchSets":       {"Patch sets are beyond the stand-in.", `{"apiVersion":"pt.fn.crossplane.io/v1beta1","kind":"Resources","patchSets":[]}`, `unknown field "patchSets"`},
-		"NoBase":          {"Patching what an earlier function made is beyond the stand-in.", `{"apiVersion":"pt.fn.crossplane.io/v1beta1","kind":"Resources","resources":[{"name":"thing"}]}`, "has no base"},
-		"SameName":        {"A second resource would replace the first.", template(`"patches":[]},{"name":"thing","base":{}`), "no name of its own"},
+		"PatchSets":       {"This test function does not support patch sets.", `{"apiVersion":"pt.fn.crossplane.io/v1beta1","kind":"Resources","patchSets":[]}`, `unknown field "patchSets"`},
+		"NoBase":          {"This test function does not support a resource without a base.", `{"apiVersion":"pt.fn.crossplane.io/v1beta1","kind":"Resources","resources":[{"name":"thing"}]}`, "has no base"},
+		"SameName":        {"Two resources with the same name are rejected.", template(`"patches":[]},{"name":"thing","base":{}`), "no name of its own"},
 		"ReadinessChecks": {"Readiness is left to function-auto-ready.", template(`"readinessChecks":[{"type":"None"}]`), `unknown field "readinessChecks"`},
-		"Combine":         {"Other types of patches are beyond the stand-in.", template(`"patches":[{"type":"CombineFromComposite","fromFieldPath":"a","toFieldPath":"b"}]`), `unknown type "CombineFromComposite"`},
-		"Transforms":      {"Transforms are beyond the stand-in.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","transforms":[]}]`), `unknown field "transforms"`},
-		"Required":        {"A required path is beyond the stand-in.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","policy":{"fromFieldPath":"Required"}}]`), `unknown policy.fromFieldPath "Required"`},
-		"ToPolicy":        {"Merging is beyond the stand-in.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","policy":{"toFieldPath":"MergeObjects"}}]`), `unknown field "toFieldPath"`},
-		"NoToFieldPath":   {"A path that is left out is beyond the stand-in.", template(`"patches":[{"fromFieldPath":"a"}]`), "must both be set"},
-		"Wildcard":        {"Wildcards are beyond the stand-in.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b[*].c"}]`), "wildcards"},
-		"BadPath":         {"A path that is none is an error, not an absent value.", template(`"patches":[{"fromFieldPath":"a[","toFieldPath":"b"}]`), "cannot get a["},
+		"Combine":         {"This test function does not support CombineFromComposite patches.", template(`"patches":[{"type":"CombineFromComposite","fromFieldPath":"a","toFieldPath":"b"}]`), `unknown type "CombineFromComposite"`},
+		"Transforms":      {"This test function does not support transforms.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","transforms":[]}]`), `unknown field "transforms"`},
+		"Required":        {"This test function does not support the fromFieldPath policy Required.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","policy":{"fromFieldPath":"Required"}}]`), `unknown policy.fromFieldPath "Required"`},
+		"ToPolicy":        {"This test function does not support a toFieldPath policy.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b","policy":{"toFieldPath":"MergeObjects"}}]`), `unknown field "toFieldPath"`},
+		"NoToFieldPath":   {"This test function does not support a patch without toFieldPath.", template(`"patches":[{"fromFieldPath":"a"}]`), "must both be set"},
+		"Wildcard":        {"This test function does not support wildcards in field paths.", template(`"patches":[{"fromFieldPath":"a","toFieldPath":"b[*].c"}]`), "wildcards"},
+		"BadPath":         {"A malformed field path is an error, not an absent value.", template(`"patches":[{"fromFieldPath":"a[","toFieldPath":"b"}]`), "cannot get a["},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

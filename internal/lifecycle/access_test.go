@@ -93,9 +93,9 @@ func TestServes(t *testing.T) {
 		reason string
 		want   []string
 	}{
-		"":                {reason: "One process serves all.", want: []string{"of-a", "of-b", "of-missing"}},
-		"shard=a":         {reason: "A shard serves its own.", want: []string{"of-a"}},
-		"shard notin (a)": {reason: "What is missing is without labels.", want: []string{"of-b", "of-missing"}},
+		"":                {reason: "Without a shard selector, every resource is reconciled.", want: []string{"of-a", "of-b", "of-missing"}},
+		"shard=a":         {reason: "A shard reconciles only the resources whose provider configuration matches its selector.", want: []string{"of-a"}},
+		"shard notin (a)": {reason: "A missing provider configuration is treated as having no labels.", want: []string{"of-b", "of-missing"}},
 	}
 	for selector, tc := range cases {
 		t.Run(selector, func(t *testing.T) {

@@ -46,26 +46,26 @@ func TestUsageTracker(t *testing.T) {
 	}
 	h.OnAdd(userOf("a"), true)
 	h.OnAdd(newThing(func(r *thing) { r.Name = "default" }), true)
-	was("Nothing is announced before all are known.", false, 1, 0, 0)
+	was("No change is announced before the initial count is complete.", false, 1, 0, 0)
 	u.setCounted(things(nil))
-	was("Then all are.", true, 1, 0, 1)
+	was("The users are announced when the initial count is complete.", true, 1, 0, 1)
 	h.OnUpdate(userOf("a"), userOf("a", existed))
 	h.OnUpdate(userOf("a", existed), userOf("a", existed, denied))
-	was("What changes nothing about its use is no change.", true, 1, 0, 0)
+	was("An update that does not affect usage is not announced.", true, 1, 0, 0)
 	h.OnUpdate(nil, userOf("a", denied))
-	was("One that may not use it is no user.", true, 0, 0, 1)
+	was("A resource that becomes NotAllowed before it is created stops being a user.", true, 0, 0, 1)
 	h.OnUpdate(nil, userOf("a"))
-	was("One that may again is.", true, 1, 0, 1)
+	was("A resource that is allowed again becomes a user again.", true, 1, 0, 1)
 	h.OnUpdate(nil, userOf("b"))
-	was("A reference that changes is two changes.", true, 0, 1, 2)
+	was("A changed providerConfigRef is announced for both configurations.", true, 0, 1, 2)
 	h.OnUpdate(nil, userOf("b", unprotected))
-	was("Without the finalizer it is no user.", true, 0, 0, 1)
+	was("A resource stops being a user when its finalizer is removed.", true, 0, 0, 1)
 	h.OnUpdate(nil, userOf("b"))
 	h.OnDelete(userOf("b", unprotected))
-	was("One that is gone is none, however it was last seen.", true, 0, 0, 2)
+	was("A deleted resource stops being a user, regardless of its last observed state.", true, 0, 0, 2)
 	h.OnAdd(userOf("a"), false)
 	h.OnDelete(toolscache.DeletedFinalStateUnknown{Key: "ns/a", Obj: userOf("a", unprotected)})
-	was("Nor is one that went unseen.", true, 0, 0, 2)
+	was("A resource stops being a user even if the watch missed its deletion.", true, 0, 0, 2)
 	if len(u.configs) > 0 || len(u.counts) > 0 {
 		t.Errorf("something is left: %v, %v", u.configs, u.counts)
 	}
@@ -186,14 +186,14 @@ func TestIsNew(t *testing.T) {
 		it            *thing
 		counts, isNew bool
 	}{
-		"Waits":          {reason: "One with the finalizer counts, and has nothing in Kea yet.", it: userOf("a"), counts: true, isNew: true},
-		"Reserved":       {reason: "One that was in Kea has something there.", it: userOf("a", existed), counts: true},
-		"Creating":       {reason: "One that was about to be created may have.", it: userOf("a", begun), counts: true},
-		"NoFinalizer":    {reason: "One without the finalizer is not removed from Kea.", it: userOf("a", unprotected), isNew: true},
-		"FinalizerTaken": {reason: "So is one that lost it.", it: userOf("a", existed, unprotected), isNew: true},
-		"NotAllowed":     {reason: "One that may not use the configuration does not keep it.", it: userOf("a", denied), isNew: true},
-		"Revoked":        {reason: "It does while it has something in Kea.", it: userOf("a", denied, existed), counts: true},
-		"Forged":         {reason: "An annotation says nothing: its owner can set it.", it: userOf("a", denied, begun), isNew: true},
+		"Waits":          {reason: "A resource with the finalizer is a user, and is new until its creation starts.", it: userOf("a"), counts: true, isNew: true},
+		"Reserved":       {reason: "A resource that was created in Kea is an existing user.", it: userOf("a", existed), counts: true},
+		"Creating":       {reason: "A resource whose creation has started is an existing user.", it: userOf("a", begun), counts: true},
+		"NoFinalizer":    {reason: "A resource without the finalizer is not a user.", it: userOf("a", unprotected), isNew: true},
+		"FinalizerTaken": {reason: "A resource whose finalizer was removed is not a user, even if it was created in Kea.", it: userOf("a", existed, unprotected), isNew: true},
+		"NotAllowed":     {reason: "A resource that is NotAllowed and was never created is not a user.", it: userOf("a", denied), isNew: true},
+		"Revoked":        {reason: "A resource that is NotAllowed is still a user if it was created in Kea.", it: userOf("a", denied, existed), counts: true},
+		"Forged":         {reason: "The external-create-pending annotation does not make a NotAllowed resource a user, because a tenant can set it.", it: userOf("a", denied, begun), isNew: true},
 	}
 	k := things(nil)
 	for name, tc := range cases {
@@ -234,13 +234,13 @@ func TestInUseAsksSeldom(t *testing.T) {
 		gone := func(name string) {
 			u.set(user{"KeaReservation", types.NamespacedName{Namespace: "ns", Name: name}}, connection.Ref{})
 		}
-		check("At first it is asked.", 1)
+		check("The first check lists the users from the API server.", 1)
 		gone("a")
-		check("Not if a user goes, and there are others.", 1)
+		check("The users are not listed again when one user is deleted and others remain.", 1)
 		time.Sleep(listInterval)
-		check("A minute later it is.", 2)
+		check("The users are listed again after listInterval.", 2)
 		gone("b")
-		check("If the last one goes, at once.", 3)
+		check("The users are listed again immediately when the last user is deleted.", 3)
 	})
 }
 

@@ -114,12 +114,12 @@ func TestConcerned(t *testing.T) {
 		changes mirror.Changes
 		want    int
 	}{
-		"Topic":      {"Someone has changed its reservation.", changed(device, ""), 1},
-		"OwnWrite":   {"It knows of that.", changed(device, "KeaReservation ns/a"), 0},
-		"OtherKind":  {"A resource of another kind and the same name is another.", changed(device, "KeaSubnet ns/a"), 1},
-		"OtherTopic": {"None depends on it.", changed("ip/10.123.0.51", ""), 0},
-		"Twice":      {"Each is enqueued once.", mirror.TopicsChanged(device, device+"0", "id/hw-address/00:02:12:34:56:79"), 2},
-		"Everything": {"All of the provider configuration.", mirror.Changes{Everything: true}, 2},
+		"Topic":      {"An external change to a reservation enqueues its resource.", changed(device, ""), 1},
+		"OwnWrite":   {"A resource's own write does not enqueue the resource.", changed(device, "KeaReservation ns/a"), 0},
+		"OtherKind":  {"A write by a resource of another kind with the same name enqueues the resource.", changed(device, "KeaSubnet ns/a"), 1},
+		"OtherTopic": {"A change that no resource depends on enqueues nothing.", changed("ip/10.123.0.51", ""), 0},
+		"Twice":      {"Each affected resource is enqueued once.", mirror.TopicsChanged(device, device+"0", "id/hw-address/00:02:12:34:56:79"), 2},
+		"Everything": {"A change of everything enqueues all resources of the provider configuration.", mirror.Changes{Everything: true}, 2},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -150,9 +150,9 @@ func TestHeadStart(t *testing.T) {
 			asked, isInitial bool
 			want             int
 		}{
-			{reason: "What Kea answers enqueues it before.", asked: true},
-			{reason: "If Kea is not asked, nothing is waited for.", want: 1},
-			{reason: "Nor is it at the start.", asked: true, isInitial: true, want: 1},
+			{reason: "A new resource is enqueued after a delay if a lookup in Kea was started for it.", asked: true},
+			{reason: "A new resource is enqueued immediately if no lookup in Kea was started.", want: 1},
+			{reason: "A resource from the initial list is enqueued immediately.", asked: true, isInitial: true, want: 1},
 		} {
 			q := queueOf(t)
 			p.r.kind.(*thingKind).expects = tc.asked

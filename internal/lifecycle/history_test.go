@@ -23,7 +23,7 @@ func TestHistoryOf(t *testing.T) {
 		want     ownership.History
 	}{
 		"New":       {"The resource has written nothing.", newThing(), NotCreated, ownership.History{New: true}},
-		"Blocked":   {"A resource that waits can still meet more fields of its predecessor.", newThing(retains), MaybeCreated, ownership.History{New: true, Retained: fields}},
+		"Blocked":   {"A resource whose creation has not started is still new, even if it has retained fields.", newThing(retains), MaybeCreated, ownership.History{New: true, Retained: fields}},
 		"Started":   {"The marker can be the resource's own although the status was not saved.", newThing(begun, retains), CreationStarted, ownership.History{Retained: fields}},
 		"Restored":  {"A resource from a backup has not written the marker.", newThing(restored), CreationStarted, ownership.History{New: true}},
 		"Reclaimed": {"A resource from a backup has observed its object.", newThing(restored), Created, ownership.History{}},

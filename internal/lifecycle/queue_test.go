@@ -109,10 +109,10 @@ func TestQueueSharesWorkers(t *testing.T) {
 		// most is how many workers each of these has at the same time.
 		most []int
 	}{
-		"One":     {reason: "One tenant should have half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
-		"Two":     {reason: "A second one should find half of what is left.", workers: 16, hanging: []string{"a", "b"}, most: []int{8, 4}},
-		"Few":     {reason: "With two workers one is left.", workers: 2, hanging: []string{"a"}, most: []int{1}},
-		"One for": {reason: "A single worker should serve all.", workers: 1, hanging: []string{"a"}, most: []int{1}},
+		"One":     {reason: "One tenant gets at most half of the workers.", workers: 16, hanging: []string{"a"}, most: []int{8}},
+		"Two":     {reason: "A second tenant gets at most half of the remaining workers.", workers: 16, hanging: []string{"a", "b"}, most: []int{8, 4}},
+		"Few":     {reason: "With two workers, one worker stays free for other tenants.", workers: 2, hanging: []string{"a"}, most: []int{1}},
+		"One for": {reason: "A single worker still processes all of a tenant's requests.", workers: 1, hanging: []string{"a"}, most: []int{1}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -39,37 +39,37 @@ func TestReconcile(t *testing.T) {
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"CreateWithAddress": {
-			reason: "What is filled in is written with them.", it: newThing(), config: config(),
+			reason: "A late-initialized address is written in the same patch as the finalizer and the annotation.", it: newThing(), config: config(),
 			external: fakeExternal{missing: true, lateInit: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.50; polled",
 		},
 		"Comes": {
-			reason: "One that comes with both costs one write.", it: newThing(protected, begun), config: config(),
+			reason: "A resource that already has the finalizer and the annotation needs only a status write.", it: newThing(protected, begun), config: config(),
 			external: fakeExternal{missing: true, ready: ready},
 			want:     "observe create observe; status; Ready=Available Synced=ReconcileSuccess; begun; polled",
 		},
 		"FilledInLate": {
-			reason: "What a step finds out is written after it.", it: newThing(protected, begun), config: config(),
+			reason: "An address that is late-initialized during Create is written afterwards.", it: newThing(protected, begun), config: config(),
 			external: fakeExternal{missing: true, lateInitOnWrite: true, ready: ready},
 			want:     "observe create observe; patch status; Ready=Available Synced=ReconcileSuccess; begun 10.123.0.60; polled",
 		},
 		"CreateFails": {
-			reason: "It is being created until Kea has it.", it: newThing(protected, begun), config: config(),
+			reason: "After a failed create, the Ready reason is Creating.", it: newThing(protected, begun), config: config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable(), err: boom},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"CreateBlocked": {
-			reason: "What a user has to know is told at once.", it: newThing(protected, begun), config: config(),
+			reason: "If a create is blocked, Ready reports the blocking reason instead of Creating.", it: newThing(protected, begun), config: config(),
 			external: fakeExternal{missing: true, ready: conflict, err: boom},
 			want:     "observe create; status; Ready=AddressConflict Synced=ReconcileError create failed: cannot reach Kea; begun; soon CannotCreateExternalResource",
 		},
 		"NotReadBack": {
-			reason: "What could not be read back is looked at again.", it: newThing(protected, begun), config: config(),
+			reason: "A resource that is not Ready after Create is requeued soon.", it: newThing(protected, begun), config: config(),
 			external: fakeExternal{missing: true, ready: xpv2.Unavailable()},
 			want:     "observe create; status; Ready=Creating Synced=ReconcileSuccess; begun; soon",
 		},
 		"Update": {
-			reason: "An update that goes well is an event.", it: newThing(protected, existed), config: config(),
+			reason: "A successful update records an event.", it: newThing(protected, existed), config: config(),
 			external: fakeExternal{differs: true, ready: ready},
 			want:     "observe update observe; status; Ready=Available Synced=ReconcileSuccess; ; polled UpdatedExternalResource",
 		},
@@ -105,71 +105,71 @@ func TestReconcile(t *testing.T) {
 			want: "; ; Ready= Synced=ReconcilePaused; no finalizer; never",
 		},
 		"Nothing": {
-			reason: "What is as wanted is reported once.", it: newThing(protected, existed), config: config(), external: fakeExternal{ready: ready},
+			reason: "An up-to-date resource causes only one status write.", it: newThing(protected, existed), config: config(), external: fakeExternal{ready: ready},
 			want: "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 		"NoUpdates": {
-			reason: "The policies forbid the step.", it: newThing(protected, existed, may(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)), config: config(),
+			reason: "Update is not called if the management policies forbid it.", it: newThing(protected, existed, may(xpv2.ManagementActionObserve, xpv2.ManagementActionCreate)), config: config(),
 			external: fakeExternal{differs: true},
 			want:     "observe; status; Ready= Synced=ReconcileSuccess; ; polled",
 		},
 		"Absent": {
-			reason: "There must be something to observe.", it: newThing(may(xpv2.ManagementActionObserve)), config: config(),
+			reason: "An observe-only resource reports an error if the external resource does not exist.", it: newThing(may(xpv2.ManagementActionObserve)), config: config(),
 			external: fakeExternal{missing: true},
 			want:     "observe; status; Ready= Synced=ReconcileError observe failed: external resource does not exist; no finalizer; polled CannotObserveExternalResource",
 		},
 		"Denied": {
-			reason: "One that may not use its subnet does not keep the configuration.", it: newThing(), config: config(),
+			reason: "A resource that is NotAllowed gets no finalizer.", it: newThing(), config: config(),
 			external: fakeExternal{ready: Unavailable(string(v1alpha1.ReasonNotAllowed), "")},
 			want:     "observe; status; Ready=NotAllowed Synced=ReconcileSuccess; no finalizer; polled",
 		},
 		"Paused": {
-			reason: "Nothing is done.", it: newThing(may()), config: config(),
+			reason: "A paused resource is not observed or requeued.", it: newThing(may()), config: config(),
 			want: "; status; Ready= Synced=ReconcilePaused; no finalizer; never ReconciliationPaused",
 		},
 		"UnknownPolicies": {
-			reason: "It is said which are not supported.", it: newThing(may(xpv2.ManagementActionCreate)), config: config(),
+			reason: "Unsupported management policies are named in the Synced condition.", it: newThing(may(xpv2.ManagementActionCreate)), config: config(),
 			want: "; status; Ready= Synced=ReconcileError `spec.managementPolicies` is set to a value([Create]) which is not supported. Check docs for supported policies; no finalizer; never CannotUseInvalidManagementPolicy",
 		},
 		"NoConfig": {
-			reason: "A missing configuration is no reason to wait for Kea.", it: newThing(),
+			reason: "A missing provider configuration is reported and retried soon.", it: newThing(),
 			want: `; status; Ready= Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; no finalizer; soon CannotConnectToProvider`,
 		},
 		"Closing": {
-			reason: "A configuration that is being deleted gets no new users,", it: newThing(protected), config: config(closing),
+			reason: "A configuration that is being deleted accepts no new users.", it: newThing(protected), config: config(closing),
 			want: `; status; Ready= Synced=ReconcileError connect failed: cannot use ClusterProviderConfig "default" because it is being deleted: recreate it after the deletion, or set spec.providerConfigRef to another configuration; ; soon CannotConnectToProvider`,
 		},
 		"ClosingUsed": {
-			reason: "and keeps those that it has.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},
+			reason: "A configuration that is being deleted still serves its existing users.", it: newThing(protected, existed), config: config(closing), external: fakeExternal{ready: ready},
 			want: "observe; status; Ready=Available Synced=ReconcileSuccess; ; polled",
 		},
 
 		"Delete": {
-			reason: "What is removed in Kea is gone with one write.", it: newThing(protected, existed, deleted), config: config(),
+			reason: "After a successful Delete, one patch removes the finalizer.", it: newThing(protected, existed, deleted), config: config(),
 			want: "observe delete; patch; gone; never DeletedExternalResource",
 		},
-		"DeleteAbsent": {reason: "What was not there is no event.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{missing: true}, want: "observe; patch; gone; never"},
-		"DeleteLater":  {reason: "It waits for something without a word.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{observeErr: errConflict}, want: "observe; ; Ready= Synced=; ; soon"},
+		"DeleteAbsent": {reason: "No event is recorded if the external resource is already absent.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{missing: true}, want: "observe; patch; gone; never"},
+		"DeleteLater":  {reason: "A conflict error during deletion requeues the resource without a status write or an event.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{observeErr: errConflict}, want: "observe; ; Ready= Synced=; ; soon"},
 		"DeleteFails": {
-			reason: "An error is told.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{err: boom},
+			reason: "A failed Delete is reported in the Synced condition and in an event.", it: newThing(protected, existed, deleted), config: config(), external: fakeExternal{err: boom},
 			want: "observe delete; status; Ready=Deleting Synced=ReconcileError delete failed: cannot reach Kea; ; soon CannotDeleteExternalResource",
 		},
-		"DeleteUntouched": {reason: "What was never in Kea goes without a look there, or a configuration.", it: newThing(protected, deleted), want: "; patch; gone; never"},
+		"DeleteUntouched": {reason: "A resource that was never created in Kea is deleted without Kea or a provider configuration.", it: newThing(protected, deleted), want: "; patch; gone; never"},
 		"DeleteKept": {
-			reason: "The policies leave it in Kea.", it: newThing(protected, existed, deleted, may(xpv2.ManagementActionObserve)), want: "; patch; gone; never",
+			reason: "Without the Delete policy, the resource is deleted and its object stays in Kea.", it: newThing(protected, existed, deleted, may(xpv2.ManagementActionObserve)), want: "; patch; gone; never",
 		},
 		"DeleteWithoutConfig": {
-			reason: "What may be in Kea stays known without its configuration.", it: newThing(protected, begun, deleted),
+			reason: "A resource that may exist in Kea keeps its finalizer while its provider configuration is missing.", it: newThing(protected, begun, deleted),
 			want: `; status; Ready= Synced=ReconcileError connect failed: cannot find ClusterProviderConfig "default": create it, or correct spec.providerConfigRef; begun; soon CannotConnectToProvider`,
 		},
-		"DeleteDenied": {reason: "One that could not use it goes without.", it: newThing(protected, begun, denied, deleted), want: "; patch; gone; never"},
+		"DeleteDenied": {reason: "A resource that is NotAllowed and was never created is deleted without a provider configuration.", it: newThing(protected, begun, denied, deleted), want: "; patch; gone; never"},
 		"DeleteInOrder": {
-			reason: "Others that look after it come first.", config: config(),
+			reason: "Delete is not called until the other finalizers are removed.", config: config(),
 			it:   newThing(protected, existed, deleted, func(r *thing) { r.Finalizers = append(r.Finalizers, "example.com/other") }),
 			want: "observe; ; Ready= Synced=; ; soon",
 		},
 		"DeleteOthers": {
-			reason: "Without the finalizer nothing is left to do.", config: config(),
+			reason: "A deleted resource without the provider's finalizer is ignored.", config: config(),
 			it:   newThing(existed, deleted, func(r *thing) { r.Finalizers = []string{"example.com/other"} }),
 			want: "; ; Ready= Synced=; no finalizer; never",
 		},
@@ -227,9 +227,9 @@ func TestWritesOnce(t *testing.T) {
 		meanwhile func(p *fixture, r *thing)
 		want      int
 	}{
-		"Same":   {reason: "Nothing has changed.", meanwhile: func(*fixture, *thing) {}},
-		"Failed": {reason: "A write that failed may have been carried out.", meanwhile: func(p *fixture, r *thing) { p.r.written.Add(r, errors.New("timeout")) }, want: 1},
-		"Refused": {reason: "One that was refused was not.", meanwhile: func(p *fixture, r *thing) {
+		"Same":   {reason: "An unchanged status is not written again.", meanwhile: func(*fixture, *thing) {}},
+		"Failed": {reason: "The status is written again after a write with an unknown outcome.", meanwhile: func(p *fixture, r *thing) { p.r.written.Add(r, errors.New("timeout")) }, want: 1},
+		"Refused": {reason: "The status is not written again after a write that the API server rejected.", meanwhile: func(p *fixture, r *thing) {
 			p.r.written.Add(r, kerrors.NewConflict(v1alpha1.KeaReservationGroupResource, "a", errors.New("changed")))
 		}},
 	}
@@ -276,13 +276,13 @@ func TestObservedGeneration(t *testing.T) {
 		ready, synced xpv2.Condition
 		has, want     int64
 	}{
-		"UpToDate":    {reason: "Kea has what this generation wants.", ready: ready(xpv2.Available(), generation), synced: done, has: 2, want: 3},
-		"First":       {reason: "So it is with one that the provider had not seen.", ready: ready(xpv2.Available(), generation), synced: done, has: -1, want: 3},
-		"Unreachable": {reason: "What Kea has was not compared with this generation.", ready: ready(xpv2.Available(), generation-1), synced: failed, has: 2, want: 2},
-		"NotWritten":  {reason: "It was compared, and could not be brought to Kea: Ready is about the address, which stays.", ready: ready(xpv2.Available(), generation), synced: failed, has: 2, want: 2},
-		"Blocked":     {reason: "It needs a user.", ready: ready(conflict, generation), synced: failed, has: 2, want: 3},
-		"Failed":      {reason: "It differs, and Kea has not answered.", ready: ready(xpv2.Unavailable(), generation), synced: failed, has: 2, want: 2},
-		"Stored":      {reason: "One that an earlier version has written gets it with a write that is needed.", ready: ready(xpv2.Available(), generation), synced: done, want: 3},
+		"UpToDate":    {reason: "observedGeneration advances when Kea matches the current generation.", ready: ready(xpv2.Available(), generation), synced: done, has: 2, want: 3},
+		"First":       {reason: "observedGeneration is set on the first successful reconcile.", ready: ready(xpv2.Available(), generation), synced: done, has: -1, want: 3},
+		"Unreachable": {reason: "observedGeneration does not advance if Kea was not compared with the current generation.", ready: ready(xpv2.Available(), generation-1), synced: failed, has: 2, want: 2},
+		"NotWritten":  {reason: "observedGeneration does not advance if the write to Kea failed, even though Ready is True.", ready: ready(xpv2.Available(), generation), synced: failed, has: 2, want: 2},
+		"Blocked":     {reason: "observedGeneration advances if Ready reports a problem that a user must fix.", ready: ready(conflict, generation), synced: failed, has: 2, want: 3},
+		"Failed":      {reason: "observedGeneration does not advance if the resource is unavailable and the reconcile failed.", ready: ready(xpv2.Unavailable(), generation), synced: failed, has: 2, want: 2},
+		"Stored":      {reason: "A status from an earlier version gets observedGeneration with the next status write.", ready: ready(xpv2.Available(), generation), synced: done, want: 3},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -31,13 +31,13 @@ func TestPollInterval(t *testing.T) {
 		reason, interval string
 		want             time.Duration
 	}{
-		"None":     {reason: "The provider's own.", want: 30 * time.Minute},
-		"Shorter":  {reason: "A resource may ask for a shorter one.", interval: "1m", want: time.Minute},
-		"Longer":   {reason: "It may ask for a longer one.", interval: "24h", want: 24 * time.Hour},
-		"Shortest": {reason: "What is polled all the time keeps others waiting.", interval: "1s", want: 10 * time.Second},
-		"Zero":     {reason: "What is no interval asks for nothing.", interval: "0s", want: 30 * time.Minute},
-		"Negative": {reason: "Nor is this one.", interval: "-1m", want: 30 * time.Minute},
-		"Rubbish":  {reason: "Nor is what cannot be read.", interval: "often", want: 30 * time.Minute},
+		"None":     {reason: "Without the annotation, the provider's poll interval applies.", want: 30 * time.Minute},
+		"Shorter":  {reason: "The annotation can shorten the poll interval.", interval: "1m", want: time.Minute},
+		"Longer":   {reason: "The annotation can lengthen the poll interval.", interval: "24h", want: 24 * time.Hour},
+		"Shortest": {reason: "A poll interval below 10s is raised to 10s.", interval: "1s", want: 10 * time.Second},
+		"Zero":     {reason: "A poll interval of zero is ignored.", interval: "0s", want: 30 * time.Minute},
+		"Negative": {reason: "A negative poll interval is ignored.", interval: "-1m", want: 30 * time.Minute},
+		"Rubbish":  {reason: "A poll interval that cannot be parsed is ignored.", interval: "often", want: 30 * time.Minute},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

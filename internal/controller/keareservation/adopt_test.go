@@ -38,23 +38,23 @@ func TestAdoptsFirst(t *testing.T) {
 		want   bool
 		spare  []string
 	}{
-		"Older":       {reason: "The older one should.", rival: adopting("z", someTime.Add(-time.Second), same), want: false},
-		"Younger":     {reason: "A younger one should not.", rival: adopting("0", someTime.Add(time.Second), same), want: true},
-		"SameTime":    {reason: "Of two of the same second the one that is first by name should.", rival: adopting("0", someTime, same), want: false},
-		"OtherDevice": {reason: "Another device's reservation is none of it.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }), want: true},
-		"OtherSubnet": {reason: "Nor is one in another subnet.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet = "10.124.0.0/24" }), want: true},
-		"SameSubnetID": {reason: "A subnet that is named in two ways is the same.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
+		"Older":       {reason: "An older resource with the adopt annotation takes precedence.", rival: adopting("z", someTime.Add(-time.Second), same), want: false},
+		"Younger":     {reason: "A newer resource with the adopt annotation does not take precedence.", rival: adopting("0", someTime.Add(time.Second), same), want: true},
+		"SameTime":    {reason: "If the creation times are equal, the resource whose name sorts first takes precedence.", rival: adopting("0", someTime, same), want: false},
+		"OtherDevice": {reason: "A resource for another device does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }), want: true},
+		"OtherSubnet": {reason: "A resource in another subnet does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.Subnet = "10.124.0.0/24" }), want: true},
+		"SameSubnetID": {reason: "An older resource that names the same subnet by ID takes precedence.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
 			mg.Spec.ForProvider.Subnet, mg.Spec.ForProvider.SubnetID, mg.Status.AtProvider.SubnetID = "", new(int64(1)), new(int64(1))
 		}), want: false},
-		"Observing":     {reason: "Nor is one that only looks.", rival: adopting("0", someTime, policies(xpv2.ManagementActionObserve)), want: true},
-		"NotAdopting":   {reason: "Who does not take it over is no rival.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }), want: true},
-		"Ready":         {reason: "One that has it keeps it.", rival: adopting("0", someTime, conditioned(xpv2.Available())), want: false},
-		"Paused":        {reason: "One that is paused takes nothing over.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }), want: true},
-		"NotAllowed":    {reason: "Nor does one that may not.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))), want: true},
-		"InConflict":    {reason: "One that cannot does not hold up another, which takes nothing of its own.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, spare: []string{"ns/0"}},
-		"NotSynced":     {reason: "So it is with one that fails.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, spare: []string{"ns/0"}},
-		"AboutToCreate": {reason: "One that is about to take it over does.", rival: adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())), want: false},
-		"OtherKea": {reason: "Nor is who means another Kea.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
+		"Observing":     {reason: "An observe-only resource does not block adoption.", rival: adopting("0", someTime, policies(xpv2.ManagementActionObserve)), want: true},
+		"NotAdopting":   {reason: "A resource without the adopt annotation does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations = nil }), want: true},
+		"Ready":         {reason: "An older resource that is Ready keeps its precedence.", rival: adopting("0", someTime, conditioned(xpv2.Available())), want: false},
+		"Paused":        {reason: "A paused resource does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }), want: true},
+		"NotAllowed":    {reason: "A resource that is NotAllowed does not block adoption.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))), want: true},
+		"InConflict":    {reason: "An older resource with an address conflict does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, spare: []string{"ns/0"}},
+		"NotSynced":     {reason: "An older resource whose reconcile fails does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, spare: []string{"ns/0"}},
+		"AboutToCreate": {reason: "An older resource that is about to adopt the reservation takes precedence.", rival: adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())), want: false},
+		"OtherKea": {reason: "A resource that uses other Kea servers does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
 			mg.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
 		}), want: true},
 	}

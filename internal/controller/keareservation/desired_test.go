@@ -20,11 +20,11 @@ func TestDesiredClasses(t *testing.T) {
 		reason     string
 		spec, want []string
 	}{
-		"NotManaged": {reason: "What Kea has stays."},
-		"None":       {reason: "An empty list is one.", spec: []string{}, want: []string{}},
-		"Twice":      {reason: "Kea keeps one of each, in their order.", spec: []string{"b", "a", "b"}, want: []string{"b", "a"}},
-		"Blanks":     {reason: "Kea removes those around a name.", spec: []string{"gold ", "\tgold\n", "a b"}, want: []string{"gold", "a b"}},
-		"OnlyBlanks": {reason: "Kea keeps no class without a name.", spec: []string{" "}, want: []string{}},
+		"NotManaged": {reason: "Unset client classes stay unmanaged."},
+		"None":       {reason: "An empty list of client classes stays empty, not unset.", spec: []string{}, want: []string{}},
+		"Twice":      {reason: "Duplicate client classes are removed, and the order is kept.", spec: []string{"b", "a", "b"}, want: []string{"b", "a"}},
+		"Blanks":     {reason: "Whitespace around a client class name is trimmed.", spec: []string{"gold ", "\tgold\n", "a b"}, want: []string{"gold", "a b"}},
+		"OnlyBlanks": {reason: "A blank client class name is dropped.", spec: []string{" "}, want: []string{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

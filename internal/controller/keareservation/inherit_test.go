@@ -33,16 +33,16 @@ func TestInherits(t *testing.T) {
 		// closing means that the provider configuration is being deleted.
 		closing bool
 	}{
-		"Renamed":        {reason: "The same device and subnet.", before: same, after: same, leaves: true, gets: true},
-		"NamedByID":      {reason: "A subnet that is named in two ways is the same.", before: same, after: bySubnetID(1), leaves: true, gets: true},
-		"Closing":        {reason: "A provider configuration that is being deleted gets no new users.", before: same, after: same, gets: true, closing: true},
-		"Stays":          {reason: "Nothing is taken from one that stays.", before: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = nil }, after: same, leaves: true, gets: false},
-		"OtherNamespace": {reason: "Another namespace gets nothing.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Namespace = "other" }},
-		"OtherDevice":    {reason: "Nor does another device.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }},
-		"OtherSubnet":    {reason: "Nor one in another subnet.", before: same, after: bySubnetID(2)},
-		"NoSubnet":       {reason: "Nor one in a subnet that is not there.", before: same, after: bySubnetID(3)},
-		"DeletedToo":     {reason: "Who goes, too, removes what is left.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = now }, gets: true},
-		"ObservesOnly":   {reason: "Who may not change it cannot take it over.", before: same, after: policies(xpv2.ManagementActionObserve), gets: true},
+		"Renamed":        {reason: "A resource with the same device and subnet inherits the reservation.", before: same, after: same, leaves: true, gets: true},
+		"NamedByID":      {reason: "A resource that names the same subnet by ID inherits the reservation.", before: same, after: bySubnetID(1), leaves: true, gets: true},
+		"Closing":        {reason: "A deleted resource has no successor if the provider configuration is being deleted.", before: same, after: same, gets: true, closing: true},
+		"Stays":          {reason: "Nothing is inherited from a resource that is not being deleted.", before: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = nil }, after: same, leaves: true, gets: false},
+		"OtherNamespace": {reason: "A resource in another namespace does not inherit the reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Namespace = "other" }},
+		"OtherDevice":    {reason: "A resource for another device does not inherit the reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.Spec.ForProvider.HWAddress = "00:02:12:34:56:79" }},
+		"OtherSubnet":    {reason: "A resource in another subnet does not inherit the reservation.", before: same, after: bySubnetID(2)},
+		"NoSubnet":       {reason: "A resource whose subnet does not exist does not inherit the reservation.", before: same, after: bySubnetID(3)},
+		"DeletedToo":     {reason: "A resource that is also being deleted is not a successor, but may remove the remaining reservation.", before: same, after: func(mg *v1alpha1.KeaReservation) { mg.DeletionTimestamp = now }, gets: true},
+		"ObservesOnly":   {reason: "An observe-only resource is not a successor.", before: same, after: policies(xpv2.ManagementActionObserve), gets: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

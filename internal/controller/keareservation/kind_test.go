@@ -31,12 +31,12 @@ func TestTopicsOf(t *testing.T) {
 		ready  xpv2.ConditionReason
 		want   []mirror.Topic
 	}{
-		"New":      {"Nothing is known but the spec.", p, v1alpha1.KeaReservationObservation{}, "", []mirror.Topic{device, "subnet/10.1.0.0/24"}},
-		"SubnetID": {"The subnet is named by its id, and the address counts that is wanted.", byID, leased, "", []mirror.Topic{device, "ip/10.1.0.7", "ip/10.1.0.8", "subnet/12"}},
-		"Leased":   {"It would get the address of the lease.", p, leased, "", []mirror.Topic{device, "ip/10.1.0.9", "ip/10.1.0.8", "subnet/10.1.0.0/24"}},
-		"Seen":     {"It has an address and subnet-ids.", p, seen, v1alpha1.ReasonReserved, []mirror.Topic{device, "ip/10.1.0.8", "subnet/10.1.0.0/24", "subnet/7", "subnet/8"}},
-		"NoSubnet": {"It waits for a subnet.", p, v1alpha1.KeaReservationObservation{}, v1alpha1.ReasonSubnetNotFound, []mirror.Topic{device, "subnet/10.1.0.0/24", mirror.AnySubnet}},
-		"Invalid":  {"Nothing in it can be read.", v1alpha1.KeaReservationParameters{HWAddress: "x", IPAddress: "x"}, v1alpha1.KeaReservationObservation{}, "", nil},
+		"New":      {"A new resource subscribes to its device and its subnet.", p, v1alpha1.KeaReservationObservation{}, "", []mirror.Topic{device, "subnet/10.1.0.0/24"}},
+		"SubnetID": {"A resource subscribes to the subnet ID and address in its spec, not to the leased address.", byID, leased, "", []mirror.Topic{device, "ip/10.1.0.7", "ip/10.1.0.8", "subnet/12"}},
+		"Leased":   {"A resource without an address in its spec subscribes to the leased address.", p, leased, "", []mirror.Topic{device, "ip/10.1.0.9", "ip/10.1.0.8", "subnet/10.1.0.0/24"}},
+		"Seen":     {"A resource subscribes to the address and the subnet IDs in its status.", p, seen, v1alpha1.ReasonReserved, []mirror.Topic{device, "ip/10.1.0.8", "subnet/10.1.0.0/24", "subnet/7", "subnet/8"}},
+		"NoSubnet": {"A resource whose subnet is missing subscribes to every subnet change.", p, v1alpha1.KeaReservationObservation{}, v1alpha1.ReasonSubnetNotFound, []mirror.Topic{device, "subnet/10.1.0.0/24", mirror.AnySubnet}},
+		"Invalid":  {"A resource with an invalid spec has no topics.", v1alpha1.KeaReservationParameters{HWAddress: "x", IPAddress: "x"}, v1alpha1.KeaReservationObservation{}, "", nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -57,14 +57,14 @@ func TestCreationStateOf(t *testing.T) {
 		mg     *v1alpha1.KeaReservation
 		want   lifecycle.CreationState
 	}{
-		"New":       {reason: "One that was never looked at has nothing.", mg: made(), want: lifecycle.NotCreated},
-		"Waits":     {reason: "Nor has one that waits for its lease.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: lifecycle.NotCreated},
-		"Asks":      {reason: "One with an address may have been adopted by an earlier version.", mg: made(address("10.123.0.50")), want: lifecycle.MaybeCreated},
-		"Started":   {reason: "A create may have ended after the provider had.", mg: made(pending), want: lifecycle.CreationStarted},
-		"Expecting": {reason: "One that was created with the annotation has not begun to.", mg: made(pending, expecting), want: lifecycle.MaybeCreated},
-		"Reserved":  {reason: "Kea had it.", mg: made(withAddress), want: lifecycle.Created},
-		"Marked":    {reason: "So it had without an address.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: lifecycle.Created},
-		"Expected":  {reason: "It has something there once it has its address.", mg: made(pending, expecting, withAddress), want: lifecycle.Created},
+		"New":       {reason: "A resource that was never reconciled is NotCreated.", mg: made(), want: lifecycle.NotCreated},
+		"Waits":     {reason: "A resource that waits for a lease is NotCreated.", mg: made(isNotReady(v1alpha1.ReasonAwaitingLease)), want: lifecycle.NotCreated},
+		"Asks":      {reason: "A resource with an address in its spec is MaybeCreated, because an earlier version may have adopted a reservation.", mg: made(address("10.123.0.50")), want: lifecycle.MaybeCreated},
+		"Started":   {reason: "A resource with the external-create-pending annotation is CreationStarted.", mg: made(pending), want: lifecycle.CreationStarted},
+		"Expecting": {reason: "A resource created with an expected address is only MaybeCreated, despite the external-create-pending annotation.", mg: made(pending, expecting), want: lifecycle.MaybeCreated},
+		"Reserved":  {reason: "A resource with an address in its status is Created.", mg: made(withAddress), want: lifecycle.Created},
+		"Marked":    {reason: "A resource with only a hardware address in its status is Created.", mg: made(func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.HWAddress = apiMAC }), want: lifecycle.Created},
+		"Expected":  {reason: "A resource created with an expected address is Created once its status has the address.", mg: made(pending, expecting, withAddress), want: lifecycle.Created},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -106,13 +106,13 @@ func TestHasExpectedAddress(t *testing.T) {
 		mg     *v1alpha1.KeaReservation
 		want   bool
 	}{
-		"New":      {reason: "Nothing is reserved yet.", mg: made(pending, expecting), want: true},
-		"Failed":   {reason: "Nor is it after a create that has failed.", mg: made(pending, expecting, ready("False", xpv2.ReasonCreating)), want: true},
-		"Reserved": {reason: "The device was promised the address.", mg: made(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved))},
-		"Lost":     {reason: "It still is while Kea lacks the subnet.", mg: made(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound))},
-		"Edited":   {reason: "A user wants another one.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" })},
-		"Wanted":   {reason: "A user has written it.", mg: made(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" })},
-		"Restored": {reason: "A backup has the address that was reserved, and no status.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) {
+		"New":      {reason: "An address copied from a lease counts as expected until it is reserved.", mg: made(pending, expecting), want: true},
+		"Failed":   {reason: "An address copied from a lease still counts as expected after a failed create.", mg: made(pending, expecting, ready("False", xpv2.ReasonCreating)), want: true},
+		"Reserved": {reason: "A reserved address no longer counts as expected.", mg: made(pending, expecting, withAddress, ready("True", v1alpha1.ReasonReserved))},
+		"Lost":     {reason: "An address does not count as expected while Kea lacks the subnet.", mg: made(pending, expecting, ready("False", v1alpha1.ReasonSubnetNotFound))},
+		"Edited":   {reason: "An address that a user changed does not count as expected.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.51" })},
+		"Wanted":   {reason: "An address without the expected-address annotation does not count as expected.", mg: made(pending, func(r *v1alpha1.KeaReservation) { r.Spec.ForProvider.IPAddress = "10.123.0.50" })},
+		"Restored": {reason: "The address of a resource restored from a backup does not count as expected.", mg: made(pending, expecting, func(r *v1alpha1.KeaReservation) {
 			r.CreationTimestamp = metav1.NewTime(time.Now().Add(time.Hour))
 		})},
 	}

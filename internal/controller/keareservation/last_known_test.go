@@ -22,17 +22,17 @@ func TestLastKnown(t *testing.T) {
 		servers         []v1alpha1.ServerObservation
 		drifts, removes bool
 	}{
-		"Ready":    {reason: "What Kea held as wanted is the resource's.", ip: "10.123.0.50", ready: reserved(""), servers: server(v1alpha1.ServerStateReserved), drifts: true, removes: true},
-		"Observed": {reason: "What was only looked at, and has another address, is not.", ip: "10.123.0.60", ready: reserved("Kea differs"), servers: server(v1alpha1.ServerStateBlocked)},
+		"Ready":    {reason: "The reservation of a Ready resource counts as the resource's own.", ip: "10.123.0.50", ready: reserved(""), servers: server(v1alpha1.ServerStateReserved), drifts: true, removes: true},
+		"Observed": {reason: "A reservation that was only observed on a blocked server is not the resource's own.", ip: "10.123.0.60", ready: reserved("Kea differs"), servers: server(v1alpha1.ServerStateBlocked)},
 		"NoSubnet": {
-			reason: "A server that lacks the subnet says nothing about it.", ip: "10.123.0.50", ready: reserved(""), drifts: true, removes: true,
+			reason: "A server that lacks the subnet does not affect ownership of the reservation.", ip: "10.123.0.50", ready: reserved(""), drifts: true, removes: true,
 			servers: append(server(v1alpha1.ServerStateReserved), v1alpha1.ServerObservation{Name: "kea2", State: v1alpha1.ServerStateBlocked}),
 		},
-		"Drifted":    {reason: "What could not be restored yet is.", ip: "10.123.0.60", ready: xpv2.Unavailable(), servers: server(v1alpha1.ServerStateOutOfDate), drifts: true},
-		"Conflict":   {reason: "So is what is in conflict with another host.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), drifts: true},
-		"Differs":    {reason: "What was not moved is not.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressDiffers", ""), servers: server(v1alpha1.ServerStateBlocked)},
-		"NotAllowed": {reason: "Nor is what is no longer allowed.", ip: "10.123.0.50", ready: lifecycle.Unavailable("NotAllowed", "")},
-		"Nothing":    {reason: "Nor is nothing.", ready: xpv2.Unavailable()},
+		"Drifted":    {reason: "An out-of-date reservation counts as drift, but not as reserved.", ip: "10.123.0.60", ready: xpv2.Unavailable(), servers: server(v1alpha1.ServerStateOutOfDate), drifts: true},
+		"Conflict":   {reason: "A reservation with an address conflict counts as drift, but not as reserved.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressConflict", ""), servers: server(v1alpha1.ServerStateBlocked), drifts: true},
+		"Differs":    {reason: "A reservation blocked by AddressDiffers is not the resource's own.", ip: "10.123.0.60", ready: lifecycle.Unavailable("AddressDiffers", ""), servers: server(v1alpha1.ServerStateBlocked)},
+		"NotAllowed": {reason: "A resource that is NotAllowed counts as having no reservation.", ip: "10.123.0.50", ready: lifecycle.Unavailable("NotAllowed", "")},
+		"Nothing":    {reason: "A resource without an address in its status counts as having no reservation.", ready: xpv2.Unavailable()},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

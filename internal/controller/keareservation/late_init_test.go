@@ -31,15 +31,15 @@ func TestPin(t *testing.T) {
 		change   []func(*v1alpha1.KeaReservation)
 		want     string
 	}{
-		"New":      {reason: "The API server has it before Kea does.", state: decide.Pending, want: "10.123.0.50"},
-		"Lost":     {reason: "So it has where it was made before.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
-		"Outage":   {reason: "Nothing was tried while no server could be asked.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
-		"Again":    {reason: "A create that failed is tried again without it.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
-		"Made":     {reason: "It is filled in once Kea has it.", state: decide.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Adopted":  {reason: "What Kea has of the device is no create.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
-		"Conflict": {reason: "What is in the way has to go first.", state: decide.AddressConflict},
-		"Observed": {reason: "A lease's address that is not to be reserved may be another device's tomorrow.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
-		"Found":    {reason: "What is reserved is filled in where it is only observed.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
+		"New":      {reason: "The leased address is written to the spec before the reservation is created.", state: decide.Pending, want: "10.123.0.50"},
+		"Lost":     {reason: "The address is written to the spec before a lost reservation is recreated.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began}, want: "10.123.0.50"},
+		"Outage":   {reason: "The address is written to the spec after an error that preceded any create.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){failed}, want: "10.123.0.50"},
+		"Again":    {reason: "The address is not written to the spec before a failed create is retried.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){began, failed}},
+		"Made":     {reason: "After a failed create, the address is written to the spec once Kea has the reservation.", state: decide.Reserved, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Adopted":  {reason: "The address of an existing reservation is written to the spec even after a failed create.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){began, failed}, want: "10.123.0.50"},
+		"Conflict": {reason: "An address that is in conflict is not written to the spec.", state: decide.AddressConflict},
+		"Observed": {reason: "A leased address is not written to the spec if the management policies forbid reserving it.", state: decide.Pending, change: []func(*v1alpha1.KeaReservation){observes}},
+		"Found":    {reason: "A reserved address is written to the spec even if the policies allow only Observe and LateInitialize.", state: decide.Pending, observed: observed, change: []func(*v1alpha1.KeaReservation){observes}, want: "10.123.0.50"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mg := wanted(func(mg *v1alpha1.KeaReservation) {
@@ -67,14 +67,14 @@ func TestUnpins(t *testing.T) {
 		byUser, creates bool
 		want            bool
 	}{
-		"Reserved":        {reason: "What is reserved stays.", creates: true},
-		"ByUser":          {reason: "What a user has set is a user's.", err: boom, creates: true, byUser: true},
-		"NotAnswered":     {reason: "The device may have got another one.", err: boom, creates: true, want: true},
-		"Conflict":        {reason: "Another host has it.", err: blocked(decide.AddressConflict), creates: true, want: true},
-		"Refused":         {reason: "Another address would not be accepted either.", err: blocked(decide.Refused), creates: true},
-		"UpdateAnswer":    {reason: "A reservation that was read before an update has that address.", err: boom},
-		"UpdateConflict":  {reason: "Of several servers one may have been updated.", err: blocked(decide.AddressConflict), want: true},
-		"UpdateByAnother": {reason: "So it may have if the other has an owner.", err: blocked(decide.OwnedByAnother), want: true},
+		"Reserved":        {reason: "A late-initialized address is kept after a successful create.", creates: true},
+		"ByUser":          {reason: "An address that a user set is never cleared.", err: boom, creates: true, byUser: true},
+		"NotAnswered":     {reason: "A late-initialized address is cleared after a failed create, because the lease may have changed.", err: boom, creates: true, want: true},
+		"Conflict":        {reason: "A late-initialized address is cleared if a create finds an address conflict.", err: blocked(decide.AddressConflict), creates: true, want: true},
+		"Refused":         {reason: "A late-initialized address is kept if Kea refuses the create.", err: blocked(decide.Refused), creates: true},
+		"UpdateAnswer":    {reason: "A late-initialized address is kept after an update fails without being blocked.", err: boom},
+		"UpdateConflict":  {reason: "A late-initialized address is cleared if an update finds an address conflict.", err: blocked(decide.AddressConflict), want: true},
+		"UpdateByAnother": {reason: "A late-initialized address is cleared if an update finds another owner.", err: blocked(decide.OwnedByAnother), want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := (&external{pinned: !tc.byUser}).unpins(tc.err, tc.creates); got != tc.want {

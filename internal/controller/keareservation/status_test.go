@@ -74,7 +74,7 @@ func TestSetStatus(t *testing.T) {
 		want   want
 	}{
 		"Reserved": {
-			reason: "A device that has what is reserved is confirmed.",
+			reason: "LeaseConfirmed is True if the device has leased the reserved address.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.LeasesKnown, o.Lease, o.Servers = true, observed(ip50), true, lease(ip50), servers(decide.Reserved)
@@ -127,7 +127,7 @@ func TestSetStatus(t *testing.T) {
 			},
 		},
 		"InUse": {
-			reason: "A reserved address that another device has is named with the device.",
+			reason: "If another device has leased the reserved address, the message names that device.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
@@ -141,7 +141,7 @@ func TestSetStatus(t *testing.T) {
 			},
 		},
 		"InUseAndOther": {
-			reason: "A device that has another address is not promised the one that is in use.",
+			reason: "The message does not promise the reserved address while another device has leased it.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Lease = true, observed(ip50), true, servers(decide.Reserved), lease(ip51)
@@ -155,7 +155,7 @@ func TestSetStatus(t *testing.T) {
 			},
 		},
 		"Declined": {
-			reason: "Kea offers no one an address that was declined.",
+			reason: "A declined address is reported as AddressDeclined.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Reserved, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.LeasesKnown, o.Servers = true, observed(ip50), true, servers(decide.Reserved)
@@ -192,7 +192,7 @@ func TestSetStatus(t *testing.T) {
 			},
 		},
 		"ObservedDiffers": {
-			reason: "How Kea differs is what a change of the policies would do.",
+			reason: "An observe-only resource is Ready, and the message reports how Kea differs from the spec.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve)),
 			o: seen(decide.Pending, func(o *apply.Observation) {
 				o.Exists, o.Observed, o.LeasesKnown, o.Servers, o.Differences = true, observed(ip50), true, servers(decide.Pending), hostname
@@ -226,7 +226,7 @@ func TestSetStatus(t *testing.T) {
 			},
 		},
 		"Differs": {
-			reason: "What differs is not the address: the address is pinned.",
+			reason: "A reservation stays Ready if only a field other than the address differs.",
 			mg:     wanted(policies("*")),
 			o: seen(decide.Pending, func(o *apply.Observation) {
 				o.Subnet.ID = 1
@@ -293,10 +293,10 @@ func TestFirstSubnetID(t *testing.T) {
 		servers []decide.ServerPlan
 		want    *int64
 	}{
-		"Both":       {reason: "The ids of a prefix can differ.", servers: []decide.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstDown":  {reason: "It has the subnet as before.", servers: []decide.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)}, want: new(int64(1))},
-		"FirstLacks": {reason: "A server without the subnet has no id for it.", servers: []decide.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)}, want: new(int64(7))},
-		"NoneHas":    {reason: "There is none.", servers: []decide.ServerPlan{server("kea1", 0, false)}},
+		"Both":       {reason: "If the servers' subnet IDs differ, the status reports the ID on the first server.", servers: []decide.ServerPlan{server("kea1", 1, false), server("kea2", 7, false)}, want: new(int64(1))},
+		"FirstDown":  {reason: "The status reports the first server's subnet ID even while that server is down.", servers: []decide.ServerPlan{server("kea1", 1, true), server("kea2", 7, false)}, want: new(int64(1))},
+		"FirstLacks": {reason: "The status reports the second server's subnet ID if the first server lacks the subnet.", servers: []decide.ServerPlan{server("kea1", 0, false), server("kea2", 7, false)}, want: new(int64(7))},
+		"NoneHas":    {reason: "The status has no subnet ID if no server has the subnet.", servers: []decide.ServerPlan{server("kea1", 0, false)}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -324,15 +324,15 @@ func TestSubnetOptions(t *testing.T) {
 		options kea.SubnetOptions
 		want    want
 	}{
-		"Unknown": {reason: "What cannot be read should be as it was.", subnet: subnet, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
-		"ByID":    {reason: "So should it where Kea cannot list its subnets.", subnet: kea.Subnet{ID: 1}, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
-		"Moved":   {reason: "What another subnet gave should go.", subnet: kea.Subnet{ID: 2, Prefix: netip.MustParsePrefix("10.124.0.0/24")}},
-		"MovedID": {reason: "So should it where Kea cannot list its subnets.", subnet: kea.Subnet{ID: 2}},
-		"Gone":    {reason: "A subnet that is not there should give nothing."},
-		"None":    {reason: "What the subnet no longer gives should go.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}},
-		"Partly":  {reason: "What it may inherit should be as it was.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4()}}, want: want{ip50.String(), []string{"10.0.0.3"}}},
+		"Unknown": {reason: "Subnet options that cannot be read keep their last values.", subnet: subnet, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
+		"ByID":    {reason: "Unreadable options keep their last values if the prefix is unknown and the subnet ID is unchanged.", subnet: kea.Subnet{ID: 1}, want: want{"10.123.0.254", []string{"10.0.0.3"}}},
+		"Moved":   {reason: "The last options are cleared when the subnet changes.", subnet: kea.Subnet{ID: 2, Prefix: netip.MustParsePrefix("10.124.0.0/24")}},
+		"MovedID": {reason: "The last options are cleared if the prefix is unknown and the subnet ID changes.", subnet: kea.Subnet{ID: 2}},
+		"Gone":    {reason: "The last options are cleared if the subnet does not exist."},
+		"None":    {reason: "Options that were removed from the subnet are cleared.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{}, DNSServers: [][4]byte{}}},
+		"Partly":  {reason: "An unknown option keeps its last value while a known option is updated.", subnet: subnet, options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4()}}, want: want{ip50.String(), []string{"10.0.0.3"}}},
 		"Some": {
-			reason: "What it gives should be reported.", subnet: subnet,
+			reason: "The subnet's first router and its DNS servers are reported.", subnet: subnet,
 			options: kea.SubnetOptions{Routers: [][4]byte{ip50.As4(), ip51.As4()}, DNSServers: [][4]byte{ip51.As4()}}, want: want{ip50.String(), []string{ip51.String()}},
 		},
 	}
@@ -358,13 +358,13 @@ func TestLeaseOf(t *testing.T) {
 		lease  *kea.Lease
 		want   *v1alpha1.Lease6
 	}{
-		"None":     {reason: "No lease is none.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
-		"First":    {reason: "A lease is told with its end.", lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Renewed":  {reason: "A renewal is not told while the end told before is to come.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}},
-		"Passed":   {reason: "It is once that has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(-time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Sooner":   {reason: "An end that comes sooner than told is told.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Other":    {reason: "Another address is told at once.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.51", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
-		"Infinite": {reason: "A lease without end has none.", lease: &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime}, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
+		"None":     {reason: "The lease is removed from the status if the device has no lease.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
+		"First":    {reason: "A new lease is reported with its expiry time.", lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Renewed":  {reason: "A renewal is not reported until the previously reported expiry time has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Minute)}},
+		"Passed":   {reason: "A renewal is reported once the previously reported expiry time has passed.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(-time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Sooner":   {reason: "An expiry time earlier than the reported time is reported immediately.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(2 * time.Hour)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Other":    {reason: "A lease of a different address is reported immediately.", before: &v1alpha1.Lease6{IPAddress: "10.123.0.51", Expires: at(time.Minute)}, lease: lease, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50", Expires: at(time.Hour)}},
+		"Infinite": {reason: "An infinite lease has no expiry time.", lease: &kea.Lease{IPAddress: ip50, ValidLifetime: kea.InfiniteLifetime}, want: &v1alpha1.Lease6{IPAddress: "10.123.0.50"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -387,14 +387,14 @@ func TestExists(t *testing.T) {
 		o      apply.Observation
 		want   want
 	}{
-		"Absent":         {reason: "What is not there is to be created.", mg: wanted(policies("*")), o: absent},
-		"Drifted":        {reason: "What differs is to be updated.", mg: wanted(policies("*")), o: drifted, want: want{Exists: true}},
-		"Waiting":        {reason: "What waits is neither created nor updated.", mg: wanted(policies("*")), o: seen(decide.AwaitingLease, nothing), want: want{true, true}},
-		"Blocked":        {reason: "Nor is what is blocked.", mg: wanted(policies("*")), o: seen(decide.AddressConflict, nothing), want: want{true, true}},
-		"ObserveNothing": {reason: "What is only observed and not there does not exist.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: absent, want: want{false, true}},
-		"ObserveDrifted": {reason: "What is only observed is never updated.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: drifted, want: want{true, true}},
+		"Absent":         {reason: "A missing reservation is created.", mg: wanted(policies("*")), o: absent},
+		"Drifted":        {reason: "A reservation that has drifted is updated.", mg: wanted(policies("*")), o: drifted, want: want{Exists: true}},
+		"Waiting":        {reason: "A resource that waits for a lease triggers neither a create nor an update.", mg: wanted(policies("*")), o: seen(decide.AwaitingLease, nothing), want: want{true, true}},
+		"Blocked":        {reason: "A blocked resource triggers neither a create nor an update.", mg: wanted(policies("*")), o: seen(decide.AddressConflict, nothing), want: want{true, true}},
+		"ObserveNothing": {reason: "An observe-only resource without a reservation is reported as not existing.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: absent, want: want{false, true}},
+		"ObserveDrifted": {reason: "An observe-only resource is never updated.", mg: wanted(policies(xpv2.ManagementActionObserve)), o: drifted, want: want{true, true}},
 		"MayNotCreate": {
-			reason: "What may not be created is not created as an update either.",
+			reason: "Without the Create policy, an update does not create a missing reservation.",
 			mg:     wanted(policies(xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate)), o: absent, want: want{true, true},
 		},
 	}
@@ -415,10 +415,10 @@ func TestSetExternalName(t *testing.T) {
 		missing bool
 		failed  bool
 	}{
-		"None":    {reason: "It is set where it is missing.", missing: true},
-		"Right":   {reason: "The hardware address as Kea writes it is right.", name: "00:02:12:34:56:78"},
-		"Spelled": {reason: "Written in another way it is put in order.", name: "00-02-12-34-56-78", missing: true},
-		"Wrong":   {reason: "Another device's name is an error that says so.", name: "00:02:12:34:56:79", failed: true},
+		"None":    {reason: "A missing external name is set to the hardware address.", missing: true},
+		"Right":   {reason: "An external name in Kea's hardware address format is left unchanged.", name: "00:02:12:34:56:78"},
+		"Spelled": {reason: "An external name in another hardware address format is normalized.", name: "00-02-12-34-56-78", missing: true},
+		"Wrong":   {reason: "An external name with another device's hardware address is an error.", name: "00:02:12:34:56:79", failed: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

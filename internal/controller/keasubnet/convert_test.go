@@ -160,7 +160,7 @@ func TestSubnetFromStatus(t *testing.T) {
 		observed, want kea.SubnetConfig
 	}{
 		"NotUTF8": {
-			reason:   "The status cannot hold these bytes in a string, but it can in JSON escapes.",
+			reason:   "Bytes that are not valid UTF-8 are preserved in the status as JSON escapes.",
 			observed: kea.SubnetConfig{BootFileName: "\xff", OptionData: []kea.OptionData{latin1}},
 			want:     kea.SubnetConfig{BootFileName: "\xff", OptionData: []kea.OptionData{latin1}},
 		},
@@ -170,7 +170,7 @@ func TestSubnetFromStatus(t *testing.T) {
 			want:     kea.SubnetConfig{OptionData: []kea.OptionData{routers}, Pools: []kea.PoolConfig{{Range: pool}}},
 		},
 		"TooLarge": {
-			reason:   "The subnet and its pools share one limit, and smaller settings still fit.",
+			reason:   "The subnet and its pools share one size limit in the status, and settings that still fit are kept.",
 			observed: kea.SubnetConfig{UserContext: large, Pools: []kea.PoolConfig{{Range: pool, UserContext: large, Extra: kea.Members{"pool-id": []byte("7")}}}},
 			want:     kea.SubnetConfig{UserContext: large, Pools: []kea.PoolConfig{{Range: pool, Extra: kea.Members{"pool-id": []byte("7")}}}},
 		},

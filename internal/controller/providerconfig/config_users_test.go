@@ -159,41 +159,41 @@ func TestRelease(t *testing.T) {
 		after time.Duration
 		err   string
 	}{
-		"Unused":    {reason: "One without users goes.", usage: watched(0)},
-		"Used":      {reason: "One with a user stays.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute},
-		"UsedLots":  {reason: "The number is in the message.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
+		"Unused":    {reason: "A deleted configuration without users is released.", usage: watched(0)},
+		"Used":      {reason: "A deleted configuration with a user is kept.", usage: watched(1), there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute},
+		"UsedLots":  {reason: "The message contains the number of users.", usage: watched(3), there: []client.Object{reservation()}, stays: "3 KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
 		"CacheLags": {reason: "A user that the cache does not have yet counts.", usage: watched(0), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: time.Minute},
-		"CacheLost": {reason: "One that is gone does not, although the cache has it still.", usage: watched(1)},
-		"Unwatched": {reason: "Users count before they can be watched.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: 10 * time.Second},
-		"Starting":  {reason: "Without users it goes also then.", usage: unwatched()},
+		"CacheLost": {reason: "A deleted user that is still in the cache does not block the deletion.", usage: watched(1)},
+		"Unwatched": {reason: "A user blocks the deletion even before the watch has started.", usage: unwatched(), there: []client.Object{reservation()}, stays: "KeaReservations use this configuration: delete the resources listed by " + list, after: 10 * time.Second},
+		"Starting":  {reason: "A configuration without users is released even before the watch has started.", usage: unwatched()},
 		"Deleting": {
-			reason: "A user that is being deleted is one.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
+			reason: "A user that is being deleted still blocks the deletion.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.DeletionTimestamp = &deletedAt })},
 		},
-		"OtherConfig": {reason: "A user of another one does not count.", usage: watched(0), there: []client.Object{reservation(named("b"))}},
+		"OtherConfig": {reason: "A user of another configuration does not block the deletion.", usage: watched(0), there: []client.Object{reservation(named("b"))}},
 		"OtherKind": {
-			reason: "Nor does one of a ProviderConfig of the name.", usage: watched(0),
+			reason: "A user of a ProviderConfig with the same name does not block the deletion.", usage: watched(0),
 			there: []client.Object{reservation(func(r *v1alpha1.KeaReservation) { r.Spec.ProviderConfigReference.Kind = v1alpha1.ProviderConfigKind })},
 		},
-		"Refused": {reason: "One that came after the deletion was refused.", usage: watched(1), there: []client.Object{reservation(later)}},
+		"Refused": {reason: "A resource created after the configuration was deleted does not block the deletion.", usage: watched(1), there: []client.Object{reservation(later)}},
 		"CameBefore": {
-			reason: "One of the same second may have come before.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
+			reason: "A resource created in the same second as the deletion blocks the deletion.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(created(deletedAt.Time))},
 		},
 		"NotRefused": {
-			reason: "One that came later, and may have something in Kea, is a user.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
+			reason: "A resource created after the deletion blocks the deletion if it may have a reservation in Kea.", usage: watched(1), stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 			there: []client.Object{reservation(later, pending)},
 		},
 		"Forbidden": {
-			reason: "Without the permission it stays.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
+			reason: "A configuration is kept if the provider may not list its users.", usage: unwatched(), faults: answers(always, kerrors.NewForbidden(keaReservations, "", nil)), after: 10 * time.Second,
 			stays: "cannot check whether the configuration is in use, because the provider may not list KeaReservations, or get namespaces: " + gate.ApplyClusterRole,
 		},
-		"NoCRD":     {reason: "Without the kind there are no users.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
-		"NotServed": {reason: "A kind that is not served now says nothing.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},
-		"NoAnswer":  {reason: "No answer says nothing.", usage: watched(0), faults: answers(always, errors.New("no answer")), err: "no answer"},
-		"OldCRD":    {reason: "What cannot be selected is looked through.", usage: watched(0), faults: answers(selects, kerrors.NewBadRequest("field label not supported")), there: []client.Object{reservation(named("b"))}},
+		"NoCRD":     {reason: "A configuration is released if the KeaReservation CRD does not exist.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, ""))},
+		"NotServed": {reason: "A configuration is kept if the KeaReservation CRD exists but is not served.", usage: unwatched(), faults: answers(always, kerrors.NewNotFound(keaReservations, "")), there: []client.Object{crd}, err: "cannot list KeaReservations"},
+		"NoAnswer":  {reason: "A configuration is kept if listing its users fails.", usage: watched(0), faults: answers(always, errors.New("no answer")), err: "no answer"},
+		"OldCRD":    {reason: "Without field selector support, a user of another configuration does not block the deletion.", usage: watched(0), faults: answers(selects, kerrors.NewBadRequest("field label not supported")), there: []client.Object{reservation(named("b"))}},
 		"OldCRDAndUsed": {
-			reason: "A user is found there, too.", usage: watched(1), faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
+			reason: "Without field selector support, a user is still found and blocks the deletion.", usage: watched(1), faults: answers(selects, kerrors.NewBadRequest("field label not supported")),
 			there: []client.Object{reservation()}, stays: "1 KeaReservation uses this configuration: delete the resources listed by " + list, after: time.Minute,
 		},
 	}
@@ -281,9 +281,9 @@ func TestReleaseBarred(t *testing.T) {
 		mg     *v1alpha1.KeaReservation
 		gone   bool
 	}{
-		"Forged":  {reason: "It cannot be used there.", ns: db, mg: reservation(paused, pending), gone: true},
-		"Revoked": {reason: "It was used there.", ns: db, mg: reservation(paused, withAddress)},
-		"Allowed": {reason: "It can be used there.", ns: web, mg: reservation(paused)},
+		"Forged":  {reason: "A resource in a namespace without access cannot block the deletion with annotations.", ns: db, mg: reservation(paused, pending), gone: true},
+		"Revoked": {reason: "A resource in a namespace without access blocks the deletion if its status shows a reservation.", ns: db, mg: reservation(paused, withAddress)},
+		"Allowed": {reason: "A resource in a namespace with access blocks the deletion.", ns: web, mg: reservation(paused)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -349,10 +349,10 @@ func TestCount(t *testing.T) {
 			t.Errorf("%s\nit has %d users after %d writes, again after %s: want %d, %d, %s", reason, pc.Status.Users, writes, res.RequeueAfter, users, wantWrites, after)
 		}
 	}
-	check("What is not known is not reported.", 0, 0, recountInterval)
+	check("The number of users is not written while it is unknown.", 0, 0, recountInterval)
 	r.usage = watched(1)
-	check("What is known is.", 1, 1, 0)
-	check("It is not written again.", 1, 1, 0)
+	check("The number of users is written once it is known.", 1, 1, 0)
+	check("An unchanged number of users is not written again.", 1, 1, 0)
 	pc := &v1alpha1.ClusterProviderConfig{}
 	if err := c.Get(t.Context(), types.NamespacedName{Name: "a"}, pc); err != nil {
 		t.Fatal(err)
@@ -363,5 +363,5 @@ func TestCount(t *testing.T) {
 	}
 	check("A finalizer that was taken away is put back while there are users.", 1, 1, 0)
 	r.usage = watched(0)
-	check("The last user goes.", 0, 2, 0)
+	check("The number of users drops to 0 when the last user is deleted.", 0, 2, 0)
 }

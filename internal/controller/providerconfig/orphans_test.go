@@ -127,27 +127,27 @@ func TestOrphans(t *testing.T) {
 		before         int64
 		want           result
 	}{
-		"Orphan":    {reason: "Without the KeaReservation there is one.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
-		"Unchanged": {reason: "What is in the status is not written again.", usage: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
+		"Orphan":    {reason: "A marked reservation without its KeaReservation is an orphan.", usage: watched(0), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
+		"Unchanged": {reason: "An unchanged orphan count is not written again.", usage: watched(0), host: markedHost("here"), before: 1, want: result{1, 1, 0, 10 * time.Minute, ""}},
 		"Exists": {
-			reason: "With the KeaReservation there is none, however it writes the address.", usage: watched(0), host: markedHost("here"), before: 1,
+			reason: "A reservation is not an orphan if its KeaReservation exists, in any hardware address format.", usage: watched(0), host: markedHost("here"), before: 1,
 			there: []client.Object{reservation(withMAC(writtenMAC))}, want: result{0, 0, 1, 10 * time.Minute, ""},
 		},
 		"OtherConfig": {
-			reason: "That of another configuration of the same Kea exists, too.", usage: watched(0), host: markedHost("here"),
+			reason: "A reservation is not an orphan if its KeaReservation uses another provider configuration.", usage: watched(0), host: markedHost("here"),
 			there: []client.Object{reservation(withMAC(writtenMAC), named("b"))}, want: result{0, 0, 0, 10 * time.Minute, ""},
 		},
 		"OtherMAC": {
-			reason: "One of the name for another device is another.", usage: watched(0), host: markedHost("here"),
+			reason: "A reservation is an orphan if the KeaReservation with its owner's name is for another device.", usage: watched(0), host: markedHost("here"),
 			there: []client.Object{reservation(withMAC("00:02:12:34:56:7b"))}, want: result{1, 1, 1, time.Minute, ""},
 		},
-		"Abroad":    {reason: "What another cluster has is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
-		"Unwatched": {reason: "While KeaReservations are not known, nothing is said.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
-		"Subnets":   {reason: "Other kinds are not waited for.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
-		"NoSet":     {reason: "Nor is it without a set.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
-		"Unread":    {reason: "A server that has not been read may have what was counted before.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
-		"UnreadNew": {reason: "What the others have beyond is counted.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, time.Minute, ""}},
-		"NoAnswer":  {reason: "An error of the cache says nothing.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
+		"Abroad":    {reason: "Another cluster's reservation is not counted.", usage: watched(0), host: markedHost("there"), want: result{0, 0, 0, 10 * time.Minute, ""}},
+		"Unwatched": {reason: "Orphans are not counted until the KeaReservations are cached.", usage: unwatched(), host: markedHost("here"), before: 5, want: result{5, unknown, 0, 10 * time.Second, ""}},
+		"Subnets":   {reason: "Counting orphans does not wait for the KeaSubnets to be cached.", usage: watchedAlone(), host: markedHost("here"), want: result{1, 1, 1, time.Minute, ""}},
+		"NoSet":     {reason: "Orphans are not counted while the configuration's server set is not running.", usage: watched(0), closed: true, before: 5, want: result{5, unknown, 0, 10 * time.Minute, ""}},
+		"Unread":    {reason: "The orphan count does not decrease while a server has not been read.", usage: watched(0), host: markedHost("here"), second: true, before: 5, want: result{5, 5, 0, 10 * time.Minute, ""}},
+		"UnreadNew": {reason: "The orphan count can increase while a server has not been read.", usage: watched(0), host: markedHost("here"), second: true, want: result{1, 1, 1, time.Minute, ""}},
+		"NoAnswer":  {reason: "A cache error leaves the orphan count in the status unchanged.", usage: watched(0), host: markedHost("here"), getErr: errors.New("no answer"), before: 5, want: result{5, unknown, 0, 0, "cannot get KeaReservation ns/vm01: no answer"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -265,15 +265,15 @@ func TestOrphanLister(t *testing.T) {
 		err    string
 	}{
 		"Pair": {
-			reason: "Each copy is a line, those of other clusters are none.", there: []client.Object{config("a", full, pair)},
+			reason: "Each copy of an orphan is listed, and other clusters' reservations are omitted.", there: []client.Object{config("a", full, pair)},
 			want: []string{"a a/b/c 00:02:12:34:56:7c memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea1", "a ns/vm01 00:02:12:34:56:7a memory@kea2", "a ns/vm01 00:02:12:34:56:7b memory@kea2"},
 		},
 		"Exists": {
-			reason: "What a KeaReservation has is left out.", there: []client.Object{config("a", pair), reservation(withMAC(writtenMAC))},
+			reason: "A reservation whose KeaReservation exists is not listed.", there: []client.Object{config("a", pair), reservation(withMAC(writtenMAC))},
 			want: []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
 		"One": {
-			reason: "One configuration alone is looked at.", there: []client.Object{config("a", full), config("b", pair), reservation(withMAC(writtenMAC))}, only: refOf("b"),
+			reason: "Only the requested provider configuration is checked.", there: []client.Object{config("a", full), config("b", pair), reservation(withMAC(writtenMAC))}, only: refOf("b"),
 			want: []string{"b ns/vm01 00:02:12:34:56:7b memory@kea1"},
 		},
 		"Held": {
@@ -281,13 +281,13 @@ func TestOrphanLister(t *testing.T) {
 			there:  []client.Object{config("a", serverWith(heldHost("uid", time.Now())), serverWith(heldHost("uid", time.Now().Add(-2*time.Hour))))},
 			want:   []string{"a ns/vm01 00:02:12:34:56:7a memory@kea2", "held ns/vm01 memory@kea1"},
 		},
-		"Missing": {reason: "One that does not exist is an error.", there: []client.Object{config("a", full)}, only: refOf("b"), err: `cannot find ClusterProviderConfig "b"`},
+		"Missing": {reason: "Requesting a provider configuration that does not exist is an error.", there: []client.Object{config("a", full)}, only: refOf("b"), err: `cannot find ClusterProviderConfig "b"`},
 		"NotGenerated": {
 			reason: "Servers in KEA_URL that were not read must not look free of orphans.",
 			env:    connection.Environment{URLs: []string{"http://kea.example"}}, err: "start the provider once",
 		},
 		"Refused": {
-			reason: "A tenant's may not lead everywhere, and the others are listed.", there: []client.Object{config("a", pair), tenant, reservation(withMAC(writtenMAC))},
+			reason: "A ProviderConfig with a forbidden server address is an error, and other configurations are still listed.", there: []client.Object{config("a", pair), tenant, reservation(withMAC(writtenMAC))},
 			want: []string{"a ns/vm01 00:02:12:34:56:7b memory@kea1"}, err: `cannot read server kea1 of ProviderConfig "own": `,
 		},
 	}

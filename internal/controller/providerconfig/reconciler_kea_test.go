@@ -40,7 +40,7 @@ func TestBadInputRests(t *testing.T) {
 		want   xpv2.ConditionReason
 	}{
 		"NoSecret":     {reason: "The Secret is missing.", spoil: func(*v1alpha1.ProviderConfigSpec) {}, want: v1alpha1.ReasonSecretUnusable},
-		"Unreachable":  {reason: "Nobody answers.", spoil: func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials }, fault: keatest.Refuse, want: v1alpha1.ReasonUnreachable},
+		"Unreachable":  {reason: "Kea refuses the connection.", spoil: func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials }, fault: keatest.Refuse, want: v1alpha1.ReasonUnreachable},
 		"Unauthorized": {reason: "Kea wants other credentials.", spoil: func(p *v1alpha1.ProviderConfigSpec) { p.Credentials = noCredentials }, fault: keatest.Unauthorized, want: v1alpha1.ReasonUnauthorized},
 		"NoDatabase": {
 			reason: "Kea has no database.", want: v1alpha1.ReasonNoHostDatabase,
@@ -197,11 +197,11 @@ func TestClose(t *testing.T) {
 			again  time.Duration
 			closed bool
 		}{
-			{reason: "It is missing.", again: closeDelay},
-			{reason: "One of its Secrets is deleted, too.", passes: 3 * time.Second, again: closeDelay - 3*time.Second},
-			{reason: "It is there again.", exists: true},
-			{reason: "The delay begins anew.", passes: 8 * time.Second, again: closeDelay},
-			{reason: "The time is over.", passes: closeDelay, closed: true},
+			{reason: "A missing configuration starts the close delay.", again: closeDelay},
+			{reason: "Another reconcile during the close delay neither shortens nor restarts the delay.", passes: 3 * time.Second, again: closeDelay - 3*time.Second},
+			{reason: "A recreated configuration keeps its server set running.", exists: true},
+			{reason: "A second deletion restarts the close delay.", passes: 8 * time.Second, again: closeDelay},
+			{reason: "The server set is closed after the close delay.", passes: closeDelay, closed: true},
 		} {
 			time.Sleep(step.passes)
 			exists = step.exists

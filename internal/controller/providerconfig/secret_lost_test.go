@@ -52,16 +52,16 @@ func TestSecretLost(t *testing.T) {
 		after   time.Duration
 		err     string
 	}{
-		"Deleted":          {reason: "kubectl delete -f, and helm uninstall, delete it first.", message: deleted},
-		"DeletedTenant":    {reason: "It is the same with a ProviderConfig.", tenant: true, message: deleted},
-		"ConfigDeleted":    {reason: "The configuration waits for its users.", deleted: []client.Object{&v1alpha1.ClusterProviderConfig{ObjectMeta: named("a")}}, message: deleted},
-		"NamespaceDeleted": {reason: "All goes with the namespace.", tenant: true, deleted: []client.Object{&corev1.Namespace{ObjectMeta: named("ns")}}, message: deleted},
-		"Unused":           {reason: "Nobody needs the credentials: they may have been revoked.", unused: true, message: strings.TrimSuffix(deleted, setContinues)},
+		"Deleted":          {reason: "Reservations can still be deleted after the Secret of a ClusterProviderConfig is deleted.", message: deleted},
+		"DeletedTenant":    {reason: "Reservations can still be deleted after the Secret of a ProviderConfig is deleted.", tenant: true, message: deleted},
+		"ConfigDeleted":    {reason: "Reservations can still be deleted after both the Secret and the configuration are deleted.", deleted: []client.Object{&v1alpha1.ClusterProviderConfig{ObjectMeta: named("a")}}, message: deleted},
+		"NamespaceDeleted": {reason: "Reservations can still be deleted while the namespace of the Secret is being deleted.", tenant: true, deleted: []client.Object{&corev1.Namespace{ObjectMeta: named("ns")}}, message: deleted},
+		"Unused":           {reason: "A configuration without users stops using the credentials of a deleted Secret.", unused: true, message: strings.TrimSuffix(deleted, setContinues)},
 		"Forbidden": {
-			reason: "No event says when it may be read again.", answer: kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")), after: permissionDelay,
+			reason: "A forbidden Secret is read again after a delay, because no event reports a new permission.", answer: kerrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "login", errors.New("no role")), after: permissionDelay,
 			message: `cannot get Secret ns/login: secrets "login" is forbidden: no role; until then, existing resources keep working but nothing new is created in Kea`,
 		},
-		"NoAnswer": {reason: "That says nothing of the Secret: it is tried again.", answer: errors.New("no answer"), err: "cannot get Secret ns/login: no answer"},
+		"NoAnswer": {reason: "A transient error while reading the Secret is retried, and the configuration stays Ready.", answer: errors.New("no answer"), err: "cannot get Secret ns/login: no answer"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

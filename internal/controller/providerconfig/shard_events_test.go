@@ -42,11 +42,11 @@ func TestShardEvents(t *testing.T) {
 		before, now *v1alpha1.ClusterProviderConfig
 		delay       time.Duration
 	}{
-		"Leaves":     {reason: "It is closed at once.", before: labelled("a", 1), now: labelled("b", 1)},
-		"Comes":      {reason: "The other process closes it first.", before: labelled("b", 1), now: labelled("a", 1), delay: handOver},
-		"ComesEdit":  {reason: "Also where something else has changed with it.", before: labelled("b", 1), now: labelled("a", 2), delay: handOver},
+		"Leaves":     {reason: "A configuration that leaves the shard is enqueued immediately.", before: labelled("a", 1), now: labelled("b", 1)},
+		"Comes":      {reason: "A configuration that joins the shard is delayed, so that the previous shard can close it first.", before: labelled("b", 1), now: labelled("a", 1), delay: handOver},
+		"ComesEdit":  {reason: "A configuration that joins the shard is delayed even if its spec also changed.", before: labelled("b", 1), now: labelled("a", 2), delay: handOver},
 		"Edited":     {reason: "A change of the spec takes effect at once.", before: labelled("a", 1), now: labelled("a", 2)},
-		"Unlabelled": {reason: "One whose labels are gone has left.", before: labelled("a", 1), now: &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: 1}}},
+		"Unlabelled": {reason: "A configuration that loses its shard label is enqueued immediately.", before: labelled("a", 1), now: &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "x", Generation: 1}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

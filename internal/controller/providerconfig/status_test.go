@@ -32,20 +32,20 @@ func TestProblems(t *testing.T) {
 		want    xpv2.ConditionReason
 		message string
 	}{
-		"Unreachable":  {reason: "No answer.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
-		"Unprobed":     {reason: "No answer yet.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"},
-		"Unauthorized": {reason: "Wrong password.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
-		"Secret":       {reason: "A Secret of the server's own.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
-		"Unsupported":  {reason: "A hook that nothing works without.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
-		"NoDatabase":   {reason: "A database is wanted.", change: failing(snapshot.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: snapshot.ErrNoDatabase.Error()},
-		"ReadOnly":     {reason: "A database that only others write.", change: failing(snapshot.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: snapshot.ErrDatabaseReadOnly.Error()},
-		"NoSubnets":    {reason: "A configuration that comes later.", change: failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + snapshot.ErrNoSubnets.Error()},
-		"SubnetsLost":  {reason: "The server is used all the same.", change: func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
-		"Limit":        {reason: "More than is read.", change: failing(&kea.LimitError{Command: "c", Reason: "no"}), want: v1alpha1.ReasonLimitExceeded, message: "cannot use the answer to c: no"},
-		"Long":         {reason: "A condition has a bounded size.", change: failing(errors.New(strings.Repeat("x\n", 5000))), want: v1alpha1.ReasonUnexpectedAnswer, message: strings.Repeat("x ", 2046) + "x…"},
-		"Rejected":     {reason: "Anything else.", change: failing(&kea.RejectedError{Command: "c", Text: "no"}), want: v1alpha1.ReasonUnexpectedAnswer, message: "Kea refused c: no"},
+		"Unreachable":  {reason: "A connection failure is reported as Unreachable.", change: failing(fmt.Errorf("cannot list subnets: %w", &kea.UnreachableError{Reason: "down"})), want: v1alpha1.ReasonUnreachable, message: "cannot list subnets: cannot reach Kea: down"},
+		"Unprobed":     {reason: "A server that has not answered yet is reported as Unreachable.", change: func(st *servers.ServerStatus) { st.State = "" }, want: v1alpha1.ReasonUnreachable, message: "the server has not answered yet: check that kea-dhcp4 is running and not overloaded"},
+		"Unauthorized": {reason: "Rejected credentials are reported as Unauthorized.", change: failing(&kea.UnauthorizedError{Command: "status-get", Status: 401}), want: v1alpha1.ReasonUnauthorized, message: "Kea did not accept the credentials for status-get (HTTP 401): check username and password"},
+		"Secret":       {reason: "A missing Secret is reported as SecretUnusable.", change: failing(secretError()), want: v1alpha1.ReasonSecretUnusable, message: "cannot get Secret ns/login: not found: create the Secret, or correct the reference"},
+		"Unsupported":  {reason: "A missing required hook is reported as HookMissing.", change: failing(&kea.UnsupportedError{Command: "reservation-get-page", Hook: "x.so"}), want: v1alpha1.ReasonHookMissing, message: "Kea does not support the command reservation-get-page: load x.so in hooks-libraries of kea-dhcp4, or allow the account its commands"},
+		"NoDatabase":   {reason: "A missing hosts database is reported as NoHostDatabase.", change: failing(snapshot.ErrNoDatabase), want: v1alpha1.ReasonNoHostDatabase, message: snapshot.ErrNoDatabase.Error()},
+		"ReadOnly":     {reason: "A read-only hosts database is reported as DatabaseReadOnly.", change: failing(snapshot.ErrDatabaseReadOnly), want: v1alpha1.ReasonDatabaseReadOnly, message: snapshot.ErrDatabaseReadOnly.Error()},
+		"NoSubnets":    {reason: "A server that has no subnets yet is reported as NoSubnets.", change: failing(fmt.Errorf("cannot use it: %w", snapshot.ErrNoSubnets)), want: v1alpha1.ReasonNoSubnets, message: "cannot use it: " + snapshot.ErrNoSubnets.Error()},
+		"SubnetsLost":  {reason: "A server that is up but has lost its subnets is reported as NoSubnets.", change: func(st *servers.ServerStatus) { st.SubnetsErr = servers.ErrSubnetsLost }, want: v1alpha1.ReasonNoSubnets, message: servers.ErrSubnetsLost.Error()},
+		"Limit":        {reason: "An answer that exceeds a limit is reported as LimitExceeded.", change: failing(&kea.LimitError{Command: "c", Reason: "no"}), want: v1alpha1.ReasonLimitExceeded, message: "cannot use the answer to c: no"},
+		"Long":         {reason: "A long error message is truncated.", change: failing(errors.New(strings.Repeat("x\n", 5000))), want: v1alpha1.ReasonUnexpectedAnswer, message: strings.Repeat("x ", 2046) + "x…"},
+		"Rejected":     {reason: "Any other error is reported as UnexpectedAnswer.", change: failing(&kea.RejectedError{Command: "c", Text: "no"}), want: v1alpha1.ReasonUnexpectedAnswer, message: "Kea refused c: no"},
 		"HooksMissing": {
-			reason: "Hooks that some things work without, in one order.",
+			reason: "Missing optional hooks are reported in a fixed order.",
 			change: func(st *servers.ServerStatus) {
 				st.MissingHooks = []string{"libdhcp_subnet_cmds.so", "libdhcp_lease_cmds.so"}
 			},
@@ -54,14 +54,14 @@ func TestProblems(t *testing.T) {
 				"libdhcp_lease_cmds.so is not loaded: load libdhcp_lease_cmds.so in hooks-libraries of kea-dhcp4, or allow the account its commands; until then reservations without an ipAddress wait, but reservations with an ipAddress work",
 		},
 		"NotSaved": {
-			reason: "Reservations work, and are not saved.",
+			reason: "A rejected config-write is reported as NotSaved.",
 			change: func(st *servers.ServerStatus) { st.SaveErr = &kea.RejectedError{Command: "config-write", Text: "no"} },
 			want:   v1alpha1.ReasonNotSaved,
 			message: "cannot save changes to Kea's configuration file: Kea refused config-write: no; make the configuration file writable for kea-dhcp4; " +
 				"to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"NotSavedOnPurpose": {
-			reason: "The text of one that was not sent has its own remedy.",
+			reason: "If the provider skipped config-write, the message does not suggest making the file writable.",
 			change: func(st *servers.ServerStatus) {
 				st.SaveErr = errors.New("config-write would empty option 43 in subnet 10.64.0.0/16: remove it")
 			},
@@ -70,7 +70,7 @@ func TestProblems(t *testing.T) {
 				"to stop saving, set hosts.persist to Never; reservations and subnets keep working, and are restored after a restart of Kea",
 		},
 		"TheWorstFirst": {
-			reason: "An error hides what is less.",
+			reason: "A server error hides less severe problems.",
 			change: func(st *servers.ServerStatus) {
 				st.State, st.Err, st.SaveErr, st.MissingHooks = servers.Down, errors.New("bad"), errors.New("worse"), []string{"libdhcp_lease_cmds.so"}
 			},
@@ -134,23 +134,23 @@ func TestStatusOf(t *testing.T) {
 		healthy  condition
 		serving  string
 	}{
-		"One":      {reason: "All is well.", statuses: []servers.ServerStatus{fine}, ready: ready, healthy: healthy, serving: "1/1"},
-		"Two":      {reason: "All is well.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Up, nil)}, ready: ready, healthy: healthy, serving: "2/2"},
-		"Warnings": {reason: "The server is used all the same.", statuses: []servers.ServerStatus{with(fine, func(st *servers.ServerStatus) { st.Warnings = []string{"a", "b"} })}, ready: ready, healthy: healthy, serving: "1/1"},
+		"One":      {reason: "One working server makes the configuration Ready and Healthy.", statuses: []servers.ServerStatus{fine}, ready: ready, healthy: healthy, serving: "1/1"},
+		"Two":      {reason: "Two working servers make the configuration Ready and Healthy.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Up, nil)}, ready: ready, healthy: healthy, serving: "2/2"},
+		"Warnings": {reason: "Warnings do not affect Ready or Healthy.", statuses: []servers.ServerStatus{with(fine, func(st *servers.ServerStatus) { st.Warnings = []string{"a", "b"} })}, ready: ready, healthy: healthy, serving: "1/1"},
 		"OneDown": {
 			reason: "One server is enough to be Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), server("kea2", servers.Up, nil)},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "1/2",
 		},
 		"Returning": {
-			reason: "It does not serve before it has been read.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Returning, down)},
+			reason: "A Returning server does not count as serving.", statuses: []servers.ServerStatus{fine, server("kea2", servers.Returning, down)},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2 is Returning since "+text+": "+downText), serving: "1/2",
 		},
 		"Unprobed": {
-			reason: "It hangs from the beginning.", statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
+			reason: "A server that has never answered does not count as serving.", statuses: []servers.ServerStatus{fine, {Name: "kea2"}},
 			ready: ready, healthy: no(v1alpha1.ReasonServersNotServing, "server kea2: the server has not answered yet: check that kea-dhcp4 is running and not overloaded"), serving: "1/2",
 		},
 		"OnlyDown": {
-			reason: "Without one that serves, it is not Ready.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
+			reason: "The configuration is not Ready if no server is serving.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down)},
 			ready: no(v1alpha1.ReasonUnreachable, "server kea1: "+downText), healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText), serving: "0/1",
 		},
 		"AllDown": {
@@ -159,20 +159,20 @@ func TestStatusOf(t *testing.T) {
 			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+snapshot.ErrNoDatabase.Error()+"; server kea2 is Down since "+text+": "+downText), serving: "0/2",
 		},
 		"OnlyUnsaved": {
-			reason: "A server that serves with a problem, and no other.", statuses: []servers.ServerStatus{with(fine, unsaved)},
+			reason: "The configuration is not Ready if its only server cannot save changes.", statuses: []servers.ServerStatus{with(fine, unsaved)},
 			ready: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "1/1",
 		},
 		"OneUnsaved": {
-			reason: "Another one serves without a problem.", statuses: []servers.ServerStatus{with(fine, unsaved), server("kea2", servers.Up, nil)},
+			reason: "The configuration is Ready but not Healthy if one of two servers cannot save changes.", statuses: []servers.ServerStatus{with(fine, unsaved), server("kea2", servers.Up, nil)},
 			ready: ready, healthy: no(v1alpha1.ReasonNotSaved, "server kea1: "+notSavedText), serving: "2/2",
 		},
 		"AllWithProblems": {
-			reason: "No server serves without a problem.", statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
+			reason: "The configuration is not Ready if every server has a problem.", statuses: []servers.ServerStatus{with(fine, subnetless), with(server("kea2", servers.Up, nil), unsaved)},
 			ready:   no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText),
 			healthy: no(v1alpha1.ReasonNoSubnets, "server kea1: "+servers.ErrSubnetsLost.Error()+"; server kea2: "+notSavedText), serving: "2/2",
 		},
 		"DownAndUnsaved": {
-			reason: "What matters to Ready is what is wrong with the server that serves.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
+			reason: "Ready reports the problem of the serving server, not of the server that is down.", statuses: []servers.ServerStatus{server("kea1", servers.Down, down), with(server("kea2", servers.Up, nil), unsaved)},
 			ready:   no(v1alpha1.ReasonNotSaved, "server kea2: "+notSavedText),
 			healthy: no(v1alpha1.ReasonServersNotServing, "server kea1 is Down since "+text+": "+downText+"; server kea2: "+notSavedText), serving: "1/2",
 		},
@@ -209,9 +209,9 @@ func TestSecretErrors(t *testing.T) {
 		message, serving string
 		healthy          xpv2.ConditionReason
 	}{
-		"Serves":  {reason: "It goes on with what it had.", kept: true, serverStatus: servers.ServerStatus{State: servers.Up}, message: text + "; " + stillUsed, serving: "2/2", healthy: v1alpha1.ReasonSecretUnusable},
-		"Down":    {reason: "Both are to be corrected.", kept: true, serverStatus: servers.ServerStatus{State: servers.Down, Err: down}, message: text + "; " + stillUsed + "; " + down.Error(), serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
-		"HadNone": {reason: "That is why it is down.", serverStatus: servers.ServerStatus{State: servers.Down, Err: secretError()}, message: text, serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
+		"Serves":  {reason: "A server whose Secret is missing keeps serving with its previous credentials.", kept: true, serverStatus: servers.ServerStatus{State: servers.Up}, message: text + "; " + stillUsed, serving: "2/2", healthy: v1alpha1.ReasonSecretUnusable},
+		"Down":    {reason: "A server that is down and whose Secret is missing reports both errors.", kept: true, serverStatus: servers.ServerStatus{State: servers.Down, Err: down}, message: text + "; " + stillUsed + "; " + down.Error(), serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
+		"HadNone": {reason: "A server that is down because its Secret is missing reports the error once.", serverStatus: servers.ServerStatus{State: servers.Down, Err: secretError()}, message: text, serving: "1/2", healthy: v1alpha1.ReasonServersNotServing},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -246,10 +246,10 @@ func TestAddProblem(t *testing.T) {
 		why          xpv2.ConditionReason
 		want         string
 	}{
-		"Serves":          {reason: "Nothing but the Secret is missing.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + setContinues},
-		"PasswordChanged": {reason: "Kea refuses the former password.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
-		"Moved":           {reason: "Without the Secret it is not asked at another URL.", serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
-		"NoPermission":    {reason: "The servers know nothing of that.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},
+		"Serves":          {reason: "If only the Secret is missing, Ready reports that existing resources keep working.", serverStatus: servers.ServerStatus{State: servers.Up}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: secret + setContinues},
+		"PasswordChanged": {reason: "If Kea rejects the previous password, Ready reports both the missing Secret and the rejection.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: lostSecret(true), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret + "; " + stillUsed + "; " + refused.Error()},
+		"Moved":           {reason: "If the previous credentials were not kept, Ready reports only the missing Secret.", serverStatus: servers.ServerStatus{State: servers.Down, Err: lostSecret(false)}, err: lostSecret(false), why: v1alpha1.ReasonSecretUnusable, want: "server kea1: " + secret},
+		"NoPermission":    {reason: "A missing permission is reported before the servers' errors.", serverStatus: servers.ServerStatus{State: servers.Down, Err: refused}, err: errors.New("no permission"), why: v1alpha1.ReasonNoPermission, want: "no permission; server kea1: " + refused.Error()},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -316,10 +316,10 @@ func TestUntilReport(t *testing.T) {
 		wait     time.Duration
 		one      bool
 	}{
-		"None":    {reason: "No server has answered.", statuses: []servers.ServerStatus{{}, {}}},
-		"OneDown": {reason: "The other one may serve in a moment.", statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}}},
-		"JustNow": {reason: "The other one may serve in a moment.", statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)}, wait: unprobedDelay - time.Second, one: true},
-		"LongAgo": {reason: "A server was added, and hangs.", statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}}, one: true},
+		"None":    {reason: "The status is not reported early while no server has answered.", statuses: []servers.ServerStatus{{}, {}}},
+		"OneDown": {reason: "The status is not reported early while one server is down and the other has not answered.", statuses: []servers.ServerStatus{server(servers.Down, time.Hour), {}}},
+		"JustNow": {reason: "After the first server starts serving, the status waits briefly for the other server.", statuses: []servers.ServerStatus{{}, server(servers.Up, time.Second)}, wait: unprobedDelay - time.Second, one: true},
+		"LongAgo": {reason: "A new server that hangs does not delay the status if another server has been serving for long.", statuses: []servers.ServerStatus{server(servers.Up, time.Second), server(servers.Up, time.Hour), {}}, one: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -368,18 +368,18 @@ func TestAsReported(t *testing.T) {
 		state    servers.Health
 		since    time.Time
 	}{
-		"Up":            {"It serves as before.", found(servers.Up), was(v1alpha1.ServerUp, earlier), servers.Up, earlier},
-		"Down":          {"It is down as before.", found(servers.Down), was(v1alpha1.ServerDown, earlier), servers.Down, earlier},
-		"Returns":       {"It does not serve yet.", found(servers.Returning), was(v1alpha1.ServerDown, earlier), servers.Returning, earlier},
-		"DownAgain":     {"It has not served in between.", found(servers.Down), was(v1alpha1.ServerReturning, earlier), servers.Down, earlier},
-		"Ceased":        {"It has ceased to serve meanwhile.", found(servers.Down), was(v1alpha1.ServerUp, earlier), servers.Down, now},
-		"Began":         {"It has begun to serve meanwhile.", found(servers.Up), was(v1alpha1.ServerDown, earlier), servers.Up, now},
-		"Changed":       {"It was seen down, and serves again.", seen(servers.Up), was(v1alpha1.ServerUp, earlier), servers.Up, now},
-		"HangsAsBefore": {"It has not answered since.", unprobed, was(v1alpha1.ServerDown, earlier), servers.Down, earlier},
-		"Hangs":         {"Whether it serves turns out soon.", unprobed, was(v1alpha1.ServerUp, earlier), "", time.Time{}},
-		"New":           {"Nothing was reported of it.", found(servers.Up), nil, servers.Up, now},
-		"Unknown":       {"Since when was not known.", found(servers.Up), []v1alpha1.ServerStatus{{Name: "kea1", State: v1alpha1.ServerUp}}, servers.Up, now},
-		"Future":        {"The clock of another node is ahead.", found(servers.Up), was(v1alpha1.ServerUp, now.Add(time.Hour)), servers.Up, now},
+		"Up":            {"A server that is still up after a provider restart keeps its since time.", found(servers.Up), was(v1alpha1.ServerUp, earlier), servers.Up, earlier},
+		"Down":          {"A server that is still down after a provider restart keeps its since time.", found(servers.Down), was(v1alpha1.ServerDown, earlier), servers.Down, earlier},
+		"Returns":       {"A server that was Down and is Returning after a provider restart keeps its since time.", found(servers.Returning), was(v1alpha1.ServerDown, earlier), servers.Returning, earlier},
+		"DownAgain":     {"A server that was Returning and is Down after a provider restart keeps its since time.", found(servers.Down), was(v1alpha1.ServerReturning, earlier), servers.Down, earlier},
+		"Ceased":        {"A server that went down during a provider restart gets a new since time.", found(servers.Down), was(v1alpha1.ServerUp, earlier), servers.Down, now},
+		"Began":         {"A server that came up during a provider restart gets a new since time.", found(servers.Up), was(v1alpha1.ServerDown, earlier), servers.Up, now},
+		"Changed":       {"A server whose state changed after the provider started gets a new since time.", seen(servers.Up), was(v1alpha1.ServerUp, earlier), servers.Up, now},
+		"HangsAsBefore": {"A server that was Down and has not answered since the provider started stays Down.", unprobed, was(v1alpha1.ServerDown, earlier), servers.Down, earlier},
+		"Hangs":         {"A server that was Up and has not answered since the provider started has no state yet.", unprobed, was(v1alpha1.ServerUp, earlier), "", time.Time{}},
+		"New":           {"A server without a previous status gets a new since time.", found(servers.Up), nil, servers.Up, now},
+		"Unknown":       {"A server whose previous status has no since time gets a new since time.", found(servers.Up), []v1alpha1.ServerStatus{{Name: "kea1", State: v1alpha1.ServerUp}}, servers.Up, now},
+		"Future":        {"A previous since time in the future is ignored.", found(servers.Up), was(v1alpha1.ServerUp, now.Add(time.Hour)), servers.Up, now},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -410,9 +410,9 @@ func TestKeepLastKnown(t *testing.T) {
 		serverStatus servers.ServerStatus
 		want         v1alpha1.ServerStatus
 	}{
-		"Down":     {"It has not answered.", servers.ServerStatus{Initial: true}, known},
-		"Answered": {"What it answered counts.", servers.ServerStatus{Initial: true, Version: "3.0.3"}, fresh},
-		"Added":    {"A server with another URL is another one.", servers.ServerStatus{}, fresh},
+		"Down":     {"A server that has not answered since the provider started keeps its last known details.", servers.ServerStatus{Initial: true}, known},
+		"Answered": {"A server that has answered does not keep its last known details.", servers.ServerStatus{Initial: true, Version: "3.0.3"}, fresh},
+		"Added":    {"A server whose URL changed does not keep its last known details.", servers.ServerStatus{}, fresh},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -37,8 +37,8 @@ func TestCommandsPerMachine(t *testing.T) {
 		before, just func(*fixture, int)
 		leases       float64
 	}{
-		"LeaseSeen": {"The snapshot has the lease.", lease, nil, share},
-		"LeaseNew":  {"The lease is as new as the machine.", nil, lease, share},
+		"LeaseSeen": {"Leases that are already in the snapshot need few lease reads.", lease, nil, share},
+		"LeaseNew":  {"Leases created just before their resources need few lease reads.", nil, lease, share},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -82,7 +82,7 @@ func TestCommandsPerMachine(t *testing.T) {
 			}
 			fx.tick(5 * time.Second)
 			checkReserved(t, fx, batch)
-			checkCommands(t, "Leases of devices that wait together.", fx, batch, batch, share)
+			checkCommands(t, "The leases of devices that wait at the same time are read in batches.", fx, batch, batch, share)
 		})
 	})
 	t.Run("Alone", func(t *testing.T) {
@@ -120,7 +120,7 @@ func TestCommandsPerMachine(t *testing.T) {
 			fx.kea.ResetCommands()
 			fx.tick(10 * time.Second)
 			checkReserved(t, fx, batch)
-			checkCommands(t, "What Kea lost with its memory is put back.", fx, batch, 0, 0)
+			checkCommands(t, "Reservations that Kea lost in a restart are restored.", fx, batch, 0, 0)
 		})
 	})
 }
@@ -174,31 +174,31 @@ func TestAddWithoutReading(t *testing.T) {
 		observed, before []string
 	}{
 		"Nothing": {
-			reason: "Nothing is read before an add that Kea checks.", want: mac + " 10.64.0.50",
+			reason: "No reservation is read before an add if Kea checks for duplicates itself.", want: mac + " 10.64.0.50",
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"},
 		},
 		"Newer": {
-			reason: "A reservation of the device counts more than its lease.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac,
+			reason: "A reservation created after the snapshot takes precedence over the device's lease.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac,
 			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerAdopt": {
-			reason: "Its address stays also where it may be moved.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac + " adopt",
+			reason: "A reservation created after the snapshot keeps its address even with the adopt annotation.", put: mac + " 10.64.0.60 hostname=by-hand", want: mac + " adopt",
 			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 by-hand owner ns/vm01"},
 		},
 		"NewerOthers": {
-			reason: "Another resource's is left alone, and the address of the lease is not kept in the spec.", put: mac + " 10.64.0.60 owner=b", want: mac,
+			reason: "Another resource's reservation is not changed, and the leased address is not kept in the spec.", put: mac + " 10.64.0.60 owner=b", want: mac,
 			state: "OwnedBySibling 10.64.0.60: the reservation of " + mac + " in 10.64.0.0/16 belongs to KeaReservation ns/b", observed: []string{mac + " 10.64.0.60 owner ns/b"},
 		},
 		"NewerSame": {
-			reason: "One with the address of the lease is adopted.", put: mac + " 10.64.0.50 hostname=by-hand", want: mac,
+			reason: "A reservation created after the snapshot with the leased address is adopted.", put: mac + " 10.64.0.50 hostname=by-hand", want: mac,
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
 		},
 		"NewerNoAddress": {
-			reason: "One without an address gets that of the lease.", put: mac + " hostname=by-hand", want: mac,
+			reason: "A reservation created after the snapshot without an address gets the leased address.", put: mac + " hostname=by-hand", want: mac,
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 by-hand owner ns/vm01"},
 		},
 		"NewerTaken": {
-			reason: "It counts also where the address of the lease is another host's.", known: "02:00:00:01:00:09 10.64.0.50", put: mac + " 10.64.0.60", want: mac,
+			reason: "A reservation created after the snapshot is adopted even if another host has the leased address.", known: "02:00:00:01:00:09 10.64.0.50", put: mac + " 10.64.0.60", want: mac,
 			state: "Reserved 10.64.0.60", observed: []string{mac + " 10.64.0.60 owner ns/vm01", "02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Taken": {
@@ -207,34 +207,34 @@ func TestAddWithoutReading(t *testing.T) {
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"TakenNotUnique": {
-			reason: "Nor is it where Kea would do so.", config: "not-unique", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
+			reason: "An address is not reserved twice even if Kea allows duplicate addresses.", config: "not-unique", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
 			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"NotUnique": {
-			reason: "Kea checks the device in any case.", config: "not-unique", want: mac + " 10.64.0.50",
+			reason: "If Kea allows duplicate addresses, only the address is looked up before the add.", config: "not-unique", want: mac + " 10.64.0.50",
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
 		},
 		"Forbidden": {
-			reason: "What Kea checks is not known where its configuration cannot be read.", config: "forbid=config-get", want: mac + " 10.64.0.50",
+			reason: "The address is looked up before the add if Kea's configuration cannot be read.", config: "forbid=config-get", want: mac + " 10.64.0.50",
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get-by-address"},
 		},
 		"HostCache": {
-			reason: "What a cache in between checks is not known.", config: "host-cache", want: mac + " 10.64.0.50",
+			reason: "With a host cache, the device and the address are looked up before the add.", config: "host-cache", want: mac + " 10.64.0.50",
 			state: "Reserved 10.64.0.50", observed: []string{mac + " 10.64.0.50 owner ns/vm01"}, before: []string{"reservation-get", "reservation-get-by-address"},
 		},
 		"Global": {
-			reason: "It does not check global reservations.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
+			reason: "The provider detects a conflict with a global reservation, which Kea does not check.", config: "global=true", put: "02:00:00:01:00:09 10.64.0.50 subnet=0", want: mac + " 10.64.0.50",
 			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09 as a global reservation: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50 in subnet 0"},
 		},
 		"OtherStore": {
-			reason: "Nor another store.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
+			reason: "The provider detects a conflict in the server's other store, which Kea does not check.", config: "database", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
 			state:    "AddressConflict 10.64.0.50: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},
 		"Pair": {
-			reason: "Of two servers neither is written to if the other one refuses.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
+			reason: "A conflict on one server prevents the add on both servers.", config: "servers=2", put: "02:00:00:01:00:09 10.64.0.50", want: mac + " 10.64.0.50",
 			state:    "AddressConflict 10.64.0.50: on server kea1: 10.64.0.50 is reserved for 02:00:00:01:00:09: choose another spec.forProvider.ipAddress, or remove that reservation",
 			observed: []string{"02:00:00:01:00:09 10.64.0.50"},
 		},

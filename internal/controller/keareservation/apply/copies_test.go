@@ -42,11 +42,11 @@ func TestCopies(t *testing.T) {
 		want   []string
 	}{
 		"InSubnet": {
-			reason: "Those in the subnet, whose they ever are, and those with the mark anywhere.", subnet: prefix,
+			reason: "The copies are the device's reservations in the subnet, whoever owns them, and the resource's own in any subnet.", subnet: prefix,
 			want: []string{"database@kea1 another's", "database@kea1 in a subnet that is gone", "memory@kea1 copy"},
 		},
 		"NoSubnet": {
-			reason: "Those with the mark, where the subnet is gone.", subnet: netip.MustParsePrefix("10.2.0.0/24"),
+			reason: "If the subnet does not exist, the copies are only the reservations with the resource's marker.", subnet: netip.MustParsePrefix("10.2.0.0/24"),
 			want: []string{"database@kea1 in a subnet that is gone"},
 		},
 	} {

@@ -23,9 +23,9 @@ func TestHealthEnqueues(t *testing.T) {
 		config string
 		fault  string
 	}{
-		"Unreachable": {"A server that cannot be reached.", "servers=1", "kea fail any Refuse"},
-		"Hanging":     {"One that hangs.", "servers=1", "kea fail any Hang"},
-		"OneOfTwo":    {"One of two, the other of which serves meanwhile.", "servers=2", "kea2 fail any Refuse"},
+		"Unreachable": {"When an unreachable server recovers, only the device added during the outage is enqueued.", "servers=1", "kea fail any Refuse"},
+		"Hanging":     {"When a hanging server recovers, only the device added during the outage is enqueued.", "servers=1", "kea fail any Hang"},
+		"OneOfTwo":    {"When one of two servers recovers, only the device added during the outage is enqueued.", "servers=2", "kea2 fail any Refuse"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

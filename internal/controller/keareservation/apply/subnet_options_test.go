@@ -30,10 +30,10 @@ func TestSubnetOptions(t *testing.T) {
 		routers [][4]byte
 		changed bool
 	}{
-		{"Another router concerns the subnet.", subnets(router("10.64.0.2")), [][4]byte{{10, 64, 0, 2}}, true},
-		{"Another option concerns nothing.", subnets(router("10.64.0.2"), kea.OptionData{Code: 42, Data: "10.0.0.9"}), [][4]byte{{10, 64, 0, 2}}, false},
-		{"Nor does a snapshot, whether the options can be read or not.", nil, [][4]byte{{10, 64, 0, 2}}, false},
-		{"A router that is removed does.", subnets(), [][4]byte{}, true},
+		{"A changed router enqueues the subnet's resources.", subnets(router("10.64.0.2")), [][4]byte{{10, 64, 0, 2}}, true},
+		{"A change to an unrelated option enqueues nothing.", subnets(router("10.64.0.2"), kea.OptionData{Code: 42, Data: "10.0.0.9"}), [][4]byte{{10, 64, 0, 2}}, false},
+		{"A snapshot without changes enqueues nothing, even if the options cannot be read.", nil, [][4]byte{{10, 64, 0, 2}}, false},
+		{"A removed router enqueues the subnet's resources.", subnets(), [][4]byte{}, true},
 	}
 	for name, tc := range map[string]struct {
 		forbidden  []string

@@ -29,19 +29,19 @@ func TestDecideAwaitingLease(t *testing.T) {
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"Marked": {
-			reason:  "A reservation without an address is marked meanwhile, so that it goes with its resource.",
+			reason:  "A reservation without an address is marked while it waits for a lease, so that it is deleted with its resource.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(none)))},
 			desired: in(none),
 			want:    waiting([]string{"update memory@kea2 none"}, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
 		},
 		"NothingLeftToDo": {
-			reason:  "Once it is marked there is nothing to write.",
+			reason:  "A marked reservation that waits for a lease needs no write.",
 			views:   []decide.View{view("memory@kea1", has(host(none, ownedBy(me))))},
 			desired: in(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"Opaque": {
-			reason:  "It stays without a mark if writing would erase an option.",
+			reason:  "A reservation stays unmarked if the write would erase an option.",
 			views:   []decide.View{view("memory@kea1", has(host(none, withOptions(opaque()))))},
 			desired: in(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
@@ -53,7 +53,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			want:    waiting(nil, []string{"kea1 AwaitingLease"}),
 		},
 		"LeaseOnTheOther": {
-			reason:  "The lease of one server is reserved on all.",
+			reason:  "An address leased on one server is reserved on all servers.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want: plan{
@@ -63,7 +63,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			},
 		},
 		"HookMissing": {
-			reason:  "A server that cannot list its leases is not one without the lease.",
+			reason:  "A server that cannot list leases is reported as HookMissing, not AwaitingLease.",
 			views:   []decide.View{view("memory@kea1", noHook)},
 			desired: in(none),
 			want: plan{
@@ -73,7 +73,7 @@ func TestDecideAwaitingLease(t *testing.T) {
 			},
 		},
 		"HookOnOneOfTwo": {
-			reason:  "One server that lists its leases is enough to wait for one.",
+			reason:  "The resource waits for a lease if at least one server can list leases.",
 			views:   []decide.View{view("memory@kea1", noHook), view("memory@kea2")},
 			desired: in(none),
 			want:    waiting(nil, []string{"kea1 AwaitingLease", "kea2 AwaitingLease"}),
@@ -104,13 +104,13 @@ func TestDecideAddressInSubnet(t *testing.T) {
 		"Network":     {reason: "No host has the network address.", subnet: "10.1.0.0/24", address: "10.1.0.0", want: decide.AddressNotInSubnet, message: "10.1.0.0 is the network address of 10.1.0.0/24"},
 		"Broadcast":   {reason: "No host has the broadcast address.", subnet: "10.1.0.0/22", address: "10.1.3.255", want: decide.AddressNotInSubnet, message: "10.1.3.255 is the broadcast address of 10.1.0.0/22"},
 		"InnerZero":   {reason: "In a larger subnet a host can have an address that ends in 0.", subnet: "10.1.0.0/22", address: "10.1.1.0", want: decide.Pending, message: "the reservation is missing"},
-		"InnerOnes":   {reason: "The same holds for one that ends in 255.", subnet: "10.1.0.0/22", address: "10.1.1.255", want: decide.Pending, message: "the reservation is missing"},
-		"Slash30":     {reason: "A /30 still has both.", subnet: "10.1.0.0/30", address: "10.1.0.3", want: decide.AddressNotInSubnet, message: "10.1.0.3 is the broadcast address of 10.1.0.0/30"},
-		"Slash31Low":  {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
-		"Slash31High": {reason: "A /31 has neither (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.1", want: decide.Pending, message: "the reservation is missing"},
-		"Slash32":     {reason: "Nor has a /32.", subnet: "10.1.0.9/32", address: "10.1.0.9", want: decide.Pending, message: "the reservation is missing"},
+		"InnerOnes":   {reason: "In a larger subnet a host can have an address that ends in 255.", subnet: "10.1.0.0/22", address: "10.1.1.255", want: decide.Pending, message: "the reservation is missing"},
+		"Slash30":     {reason: "The broadcast address of a /30 is rejected.", subnet: "10.1.0.0/30", address: "10.1.0.3", want: decide.AddressNotInSubnet, message: "10.1.0.3 is the broadcast address of 10.1.0.0/30"},
+		"Slash31Low":  {reason: "A /31 has no network address, so its first address is usable (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
+		"Slash31High": {reason: "A /31 has no broadcast address, so its last address is usable (RFC 3021).", subnet: "10.1.0.0/31", address: "10.1.0.1", want: decide.Pending, message: "the reservation is missing"},
+		"Slash32":     {reason: "The only address of a /32 is usable.", subnet: "10.1.0.9/32", address: "10.1.0.9", want: decide.Pending, message: "the reservation is missing"},
 		"Slash32Else": {reason: "A /32 has one address.", subnet: "10.1.0.9/32", address: "10.1.0.8", want: decide.AddressNotInSubnet, message: "10.1.0.8 is not inside 10.1.0.9/32"},
-		"Unknown":     {reason: "Where the server does not list its subnets, Kea judges.", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
+		"Unknown":     {reason: "If the subnet's prefix is unknown, validating the address is left to Kea.", address: "10.1.0.0", want: decide.Pending, message: "the reservation is missing"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +133,7 @@ func TestDecideLeaseOutsideSubnet(t *testing.T) {
 	t.Parallel()
 	runDecide(t, map[string]decideCase{
 		"Renumbered": {
-			reason:  "A lease can be outside the prefix of its subnet-id: its address is not reserved.",
+			reason:  "A leased address outside the subnet's prefix is not reserved.",
 			views:   []decide.View{view("memory@kea1", leased(lease(netip.MustParseAddr("10.9.0.5"), noon))), view("memory@kea2")},
 			desired: in(none),
 			want: plan{

@@ -35,7 +35,7 @@ func TestDecideConflict(t *testing.T) {
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 (hostname printer)"+choose, nil, "kea1 AddressConflict"),
 		},
 		"Moved": {
-			reason:  "A reservation keeps its address while the new one is another's.",
+			reason:  "A reservation keeps its address while another host has the new address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
@@ -47,25 +47,25 @@ func TestDecideConflict(t *testing.T) {
 			want:    conflict("10.123.0.50 is reserved for client-id 01AABB"+choose, nil, "kea1 AddressConflict"),
 		},
 		"NoIdentifier": {
-			reason:  "A host of a kind that is not known is another host all the same.",
+			reason:  "A host with an unknown identifier type still causes a conflict.",
 			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, IPAddress: ip(50)}))},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for another host"+choose, nil, "kea1 AddressConflict"),
 		},
 		"Global": {
-			reason:  "A global reservation is named as one.",
+			reason:  "The message states that the conflicting reservation is global.",
 			views:   []decide.View{view("memory@kea1", holder(func(r *kea.Reservation) { r.SubnetID = 0 }))},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79 as a global reservation"+choose, nil, "kea1 AddressConflict"),
 		},
 		"InCopy": {
-			reason:  "A host in memory has the address, though the server's reservations are in the database.",
+			reason:  "A host in memory causes a conflict even if the server stores reservations in the database.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, holder())},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
 		"OtherAddress": {
-			reason:  "A host that has another of the addresses looked up is not in the way.",
+			reason:  "A host with a different address causes no conflict.",
 			views:   []decide.View{view("memory@kea1", observedOn(kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(51)}))},
 			desired: in(ip(50)),
 			want: plan{
@@ -80,28 +80,28 @@ func TestDecideConflict(t *testing.T) {
 			want:    conflict("on server kea2: 10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 Pending", "kea2 AddressConflict"),
 		},
 		"Swap": {
-			reason:  "Two resources of this cluster that swap their addresses learn how from the message.",
+			reason:  "A conflict with a resource of this cluster explains how to swap addresses.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(me))), holder(ownedBy(vm02)))},
 			desired: in(ip(50)),
 			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to KeaReservation other/vm02"+swap,
 				nil, "kea1 AddressConflict"),
 		},
 		"OtherCluster": {
-			reason:  "What another cluster has cannot be swapped from here.",
+			reason:  "A conflict with a resource of another cluster does not suggest swapping addresses.",
 			views:   []decide.View{view("memory@kea1", holder(ownedBy(ownership.Owner{Cluster: "c2", Resource: "other/vm02"})))},
 			desired: in(ip(50)),
 			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79, which belongs to a KeaReservation of another cluster"+choose,
 				nil, "kea1 AddressConflict"),
 		},
 		"Tombstone": {
-			reason:  "A reservation that has gone comes back with its former address meanwhile.",
+			reason:  "During a conflict, a lost reservation is restored with its former address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want: conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, []string{"add memory@kea1 10.123.0.51"},
 				"kea1 AddressConflict"),
 		},
 		"TombstoneOnBoth": {
-			reason: "It comes back on every server that has lost it, wherever the conflict is.",
+			reason: "A lost reservation is restored on every server, even if only one server has the conflict.",
 			views: []decide.View{
 				view("memory@kea1", lost(host(ip(51), ownedBy(me))), holder()), view("memory@kea2", lost(host(ip(51), ownedBy(me)))),
 			},
@@ -110,13 +110,13 @@ func TestDecideConflict(t *testing.T) {
 				[]string{"add memory@kea1 10.123.0.51", "add memory@kea2 10.123.0.51"}, "kea1 AddressConflict", "kea2 Pending"),
 		},
 		"TombstoneWithoutAddress": {
-			reason:  "One that had no address helps the device nothing.",
+			reason:  "During a conflict, a lost reservation without an address is not restored.",
 			views:   []decide.View{view("memory@kea1", lost(host(none, ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
 		"TombstoneAndTaken": {
-			reason: "It does not come back if its former address is another's by now.",
+			reason: "A lost reservation is not restored if other hosts have both its former and its desired address.",
 			views: []decide.View{view("memory@kea1", lost(host(ip(51), ownedBy(me))), observedOn(
 				kea.Reservation{SubnetID: 1, Identifier: otherMAC, IPAddress: ip(50)},
 				kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress("00:02:12:34:56:80"), IPAddress: ip(51)},
@@ -125,7 +125,7 @@ func TestDecideConflict(t *testing.T) {
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),
 		},
 		"OwnTombstone": {
-			reason:  "The address that it had and should have is another's by now.",
+			reason:  "A lost reservation is not restored if another host now has its address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), holder())},
 			desired: in(ip(50)),
 			want:    conflict("10.123.0.50 is reserved for 00:02:12:34:56:79"+choose, nil, "kea1 AddressConflict"),

@@ -37,38 +37,38 @@ func TestDecideHonored(t *testing.T) {
 			want:    fine,
 		},
 		"Unknown": {
-			reason:  "What is not known is not judged.",
+			reason:  "A reservation is assumed to be honored if Kea's reservation settings are unknown.",
 			views:   []decide.View{view("memory@kea1", has(observed))},
 			desired: in(ip(50)),
 			want:    fine,
 		},
 		"Identifiers": {
-			reason:  "Kea that does not look for hardware addresses ignores all of ours.",
+			reason:  "Kea ignores the reservation if host-reservation-identifiers lacks hw-address.",
 			views:   []decide.View{view("memory@kea1", has(observed), identifiers("client-id"))},
 			desired: in(ip(50)),
 			want:    ignored("host-reservation-identifiers does not include hw-address: add it in Kea's configuration"),
 		},
 		"NotInSubnet": {
-			reason:  "A subnet whose reservations Kea does not look for.",
+			reason:  "Kea ignores the reservation if reservations-in-subnet is false.",
 			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false }))},
 			desired: in(ip(50)),
 			want:    ignored("reservations-in-subnet is false for 10.123.0.0/24: set it to true in Kea's configuration"),
 		},
 		"InPool": {
-			reason:  "Kea does not look for reservations of addresses in pools.",
+			reason:  "With reservations-out-of-pool, Kea ignores a reservation inside a pool.",
 			views:   []decide.View{view("memory@kea1", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
 			desired: in(ip(50)),
 			want: ignored("reservations-out-of-pool is true for 10.123.0.0/24, and 10.123.0.50 is inside a pool: " +
 				"set it to false in Kea's configuration, or choose an address outside the pools"),
 		},
 		"OutOfPool": {
-			reason:  "It looks for those outside.",
+			reason:  "With reservations-out-of-pool, Kea honors a reservation outside the pools.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(49), ownedBy(me))), policy(func(p *kea.SubnetPolicy) { p.ReservationsOutOfPool = true }))},
 			desired: in(ip(49)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.49", Servers: []string{"kea1 Reserved"}},
 		},
 		"NeverSend": {
-			reason:  "Kea sends three options to every device.",
+			reason:  "neverSend on the routers option is reported as ignored, because Kea always sends that option.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me, "option-data/dhcp4/routers"), withOptions(kea.OptionData{Name: "routers", Code: 3, NeverSend: new(true)}))))},
 			desired: in(ip(50), options(kea.OptionData{Name: "routers", NeverSend: new(true)})),
 			want: plan{
@@ -77,7 +77,7 @@ func TestDecideHonored(t *testing.T) {
 			},
 		},
 		"NoDevice": {
-			reason:  "So virtualisation reports an interface that has no address yet.",
+			reason:  "The all-zero hardware address is reported as ignored, because no device has it.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("00:00:00:00:00:00") })))},
 			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("00:00:00:00:00:00") }),
 			want: plan{
@@ -86,7 +86,7 @@ func TestDecideHonored(t *testing.T) {
 			},
 		},
 		"Multicast": {
-			reason:  "The address looks valid, so the message explains why no device has it.",
+			reason:  "The message explains that no device has a multicast hardware address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Identifier = kea.HWAddress("bb:00:00:00:00:01") })))},
 			desired: in(ip(50), func(i *decide.Desired) { i.Device = kea.HWAddress("bb:00:00:00:00:01") }),
 			want: plan{
@@ -96,7 +96,7 @@ func TestDecideHonored(t *testing.T) {
 			},
 		},
 		"OnOneOfTwo": {
-			reason: "The server that ignores it is named.",
+			reason: "The message names the server that ignores the reservation.",
 			views: []decide.View{
 				view("memory@kea1", has(observed)), view("memory@kea2", has(observed), policy(func(p *kea.SubnetPolicy) { p.ReservationsInSubnet = false })),
 			},
@@ -107,7 +107,7 @@ func TestDecideHonored(t *testing.T) {
 			},
 		},
 		"WrittenAllTheSame": {
-			reason:  "What Kea is configured to ignore is made: the configuration may change.",
+			reason:  "A reservation that Kea would ignore is still created, because Kea's configuration may change.",
 			views:   []decide.View{view("memory@kea1", identifiers("client-id"))},
 			desired: in(ip(50)),
 			want: plan{
@@ -135,7 +135,7 @@ func TestDecideOccupant(t *testing.T) {
 			want:    reserved("10.123.0.50 is leased to 00:02:12:34:56:79, so this device gets a different address" + untilLeaseEnds),
 		},
 		"NoHardwareAddress": {
-			reason:  "A lease need not say whose it is.",
+			reason:  "A lease without a hardware address is reported as leased to another device.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(50), CLTT: noon, ValidLifetime: time.Hour}))},
 			desired: in(ip(50)),
 			want:    reserved("10.123.0.50 is leased to another device, so this device gets a different address" + untilLeaseEnds),
@@ -147,7 +147,7 @@ func TestDecideOccupant(t *testing.T) {
 			want:    reserved("10.123.0.50 was declined by a client that found the address in use, and Kea withholds it" + untilLeaseEnds),
 		},
 		"OtherAddress": {
-			reason:  "A lease of another address looked up says nothing.",
+			reason:  "A lease of a different address produces no note.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), occupied(kea.Lease{IPAddress: ip(51), HWAddress: otherMAC}))},
 			desired: in(ip(50)),
 			want:    reserved(""),

@@ -25,7 +25,7 @@ func TestDecideOwner(t *testing.T) {
 			want:    blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 OwnedByAnother"),
 		},
 		"Sibling": {
-			reason:  "One of the same namespace can be replaced, and says how.",
+			reason:  "A reservation owned by another resource in the same namespace is reported as OwnedBySibling.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
 			desired: in(ip(50)),
 			want: plan{
@@ -34,7 +34,7 @@ func TestDecideOwner(t *testing.T) {
 			},
 		},
 		"Inherited": {
-			reason: "That of one which is gone is the resource's own, and it keeps the address, whatever spec.access allows.",
+			reason: "A reservation inherited from a deleted resource is taken over with its address, even if spec.access forbids takeover.",
 			views:  []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(sibling))))},
 			desired: in(none, func(i *decide.Desired) {
 				i.Grant = ownership.Grant{Limited: true, Rules: []ownership.Rule{{}}, Inherits: []string{sibling.Resource}}
@@ -52,14 +52,14 @@ func TestDecideOwner(t *testing.T) {
 				"kea1 OwnedByAnother"),
 		},
 		"Unreadable": {
-			reason:  "A mark that cannot be read is one of an unknown owner.",
+			reason:  "An unreadable marker is treated as an unknown owner.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
 			desired: in(ip(50)),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to an owner this provider does not know",
 				"kea1 OwnedByAnother"),
 		},
 		"Adopted": {
-			reason:  "The annotation takes it over, with its fields.",
+			reason:  "The adopt annotation takes over another resource's reservation.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(vm02))))},
 			desired: in(ip(50), adopt),
 			want: plan{
@@ -68,7 +68,7 @@ func TestDecideOwner(t *testing.T) {
 			},
 		},
 		"UnreadableAdopted": {
-			reason:  "So does it take over one with a mark that cannot be read.",
+			reason:  "The adopt annotation takes over a reservation with an unreadable marker.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), func(r *kea.Reservation) { r.UserContext = map[string]any{"crossplane": "?"} })))},
 			desired: in(ip(50), adopt),
 			want: plan{
@@ -77,7 +77,7 @@ func TestDecideOwner(t *testing.T) {
 			},
 		},
 		"FormerCluster": {
-			reason:  "By a UID that the cluster had before, the reservation is the resource's own, whatever differs.",
+			reason:  "A marker with the resource's name and a former UID of the cluster counts as the resource's own.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51), ownedBy(ownership.Owner{Cluster: "c0", Resource: me.Resource}))))},
 			desired: in(ip(50), formerly("c0")),
 			want: plan{
@@ -86,27 +86,27 @@ func TestDecideOwner(t *testing.T) {
 			},
 		},
 		"OtherOfFormerCluster": {
-			reason:  "It is not if another resource had it.",
+			reason:  "A marker with a former UID of the cluster and another resource's name belongs to another owner.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c0", Resource: vm02.Resource}))))},
 			desired: in(ip(50), formerly("c0")),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
 				"kea1 OwnedByAnother"),
 		},
 		"OtherThanFormerCluster": {
-			reason:  "Nor if a cluster had it that is not listed.",
+			reason:  "A marker with a cluster UID that is not listed as a former UID belongs to another owner.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: me.Resource}))))},
 			desired: in(ip(50), formerly("c0")),
 			want: blocked("the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 belongs to a KeaReservation of another cluster",
 				"kea1 OwnedByAnother"),
 		},
 		"OnOneOfTwo": {
-			reason:  "If one server refuses, none is changed, and the message names the one.",
+			reason:  "Another owner on one server blocks the write on all servers, and the message names that server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(50), ownedBy(vm02))))},
 			desired: in(ip(50)),
 			want:    blocked("on server kea2: the reservation of 00:02:12:34:56:78 in 10.123.0.0/24 "+vm02Text, "kea1 Pending", "kea2 OwnedByAnother"),
 		},
 		"InCopy": {
-			reason: "A copy in memory that is another's is not removed.",
+			reason: "A copy in memory that another resource owns is not removed.",
 			views: []decide.View{
 				view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50), ownedBy(vm02)))),
 			},

@@ -22,7 +22,7 @@ func TestDecideSubnet(t *testing.T) {
 	}
 	runDecide(t, map[string]decideCase{
 		"NotInKea": {
-			reason:  "A subnet that no server has is named, with those that there are.",
+			reason:  "The message names the missing subnet and lists the existing subnets.",
 			views:   []decide.View{view("memory@kea1", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{
@@ -31,7 +31,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"NoneAtAll": {
-			reason:  "A server without subnets is named as one.",
+			reason:  "The message reports that the server has no subnets.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
 			desired: in(none),
 			want: plan{
@@ -52,7 +52,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"HookMissing": {
-			reason:  "A server that cannot list its subnets is not one that lacks this one.",
+			reason:  "A server that cannot list subnets is reported as HookMissing, not SubnetNotFound.",
 			views:   []decide.View{view("memory@kea1", unlisted)},
 			desired: in(ip(50)),
 			want: plan{
@@ -62,7 +62,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"OnOneOfTwo": {
-			reason:  "A server may lack a subnet that another one has: the other gets the reservation.",
+			reason:  "If only one server has the subnet, that server gets the reservation.",
 			views:   []decide.View{view("memory@kea1", noSubnet(other)), view("memory@kea2")},
 			desired: in(ip(50)),
 			want: plan{
@@ -71,7 +71,7 @@ func TestDecideSubnet(t *testing.T) {
 			},
 		},
 		"OnNeitherOfTwo": {
-			reason:  "If no server has it, the first that can list its subnets says so.",
+			reason:  "If no server has the subnet, the message comes from the first server that can list subnets.",
 			views:   []decide.View{view("memory@kea1", unlisted), view("memory@kea2", noSubnet(other))},
 			desired: in(ip(50)),
 			want: plan{

@@ -22,13 +22,13 @@ func TestDecideOpaque(t *testing.T) {
 	setsIt := options(kea.OptionData{Code: 43, Data: "0104", CSVFormat: new(false)})
 	runDecide(t, map[string]decideCase{
 		"MarkOnly": {
-			reason:  "If nothing but the mark is missing, the reservation is as wanted, and the note says why it stays unmarked.",
+			reason:  "A reservation that lacks only the marker is Reserved, with a note, if marking it would erase an option.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50)),
 			want:    plan{State: decide.Reserved, Message: note, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"MarkOnlyOnOneOfTwo": {
-			reason:  "The other server is written to.",
+			reason:  "An opaque option on one server does not prevent marking the reservation on the other server.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50))))},
 			desired: in(ip(50)),
 			want: plan{
@@ -37,7 +37,7 @@ func TestDecideOpaque(t *testing.T) {
 			},
 		},
 		"MarkOnlyOnOneOfTwoAfter": {
-			reason: "The note names the server then.",
+			reason: "With several servers, the note names the server whose reservation stays unmarked.",
 			views: []decide.View{
 				view("memory@kea1", has(host(ip(50), withOptions(opaque())))), view("memory@kea2", has(host(ip(50), ownedBy(me)))),
 			},
@@ -45,7 +45,7 @@ func TestDecideOpaque(t *testing.T) {
 			want:    plan{State: decide.Reserved, Message: "on server kea1: " + note, Address: "10.123.0.50", Servers: []string{"kea1 Reserved", "kea2 Reserved"}},
 		},
 		"Field": {
-			reason:  "Another field cannot be changed without erasing the option.",
+			reason:  "A field is not updated if the update would erase an opaque option.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), withOptions(opaque()))))},
 			desired: in(ip(50), hostname("vm01")),
 			want: plan{
@@ -54,7 +54,7 @@ func TestDecideOpaque(t *testing.T) {
 			},
 		},
 		"OnOneOfTwo": {
-			reason:  "Then no server is changed.",
+			reason:  "No server is changed if the update would erase an opaque option on one server.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51), ownedBy(me), withOptions(opaque()))))},
 			desired: in(ip(50)),
 			want: plan{
@@ -83,7 +83,7 @@ func TestDecideOpaque(t *testing.T) {
 			},
 		},
 		"CopyBeside": {
-			reason: "Nor is a copy removed whose content is not known.",
+			reason: "A copy in memory is not removed if Kea does not return the content of one of its options.",
 			views: []decide.View{
 				view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50), withOptions(opaque())))),
 			},
@@ -116,7 +116,7 @@ func TestDecideRefusal(t *testing.T) {
 			},
 		},
 		"Other": {
-			reason:  "Another change is.",
+			reason:  "A change that differs from the refused change is sent.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
 			desired: in(ip(50), hostname("b")),
 			want: plan{
@@ -125,13 +125,13 @@ func TestDecideRefusal(t *testing.T) {
 			},
 		},
 		"NoLongerWanted": {
-			reason:  "A refused change that is no longer needed is not in the way.",
+			reason:  "A refusal is ignored once the spec no longer needs the refused change.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), refusal(wanted("a")))},
 			desired: in(ip(50)),
 			want:    plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"OnOneOfTwo": {
-			reason: "What one server refuses, the other does not get either.",
+			reason: "A change that one server refused is not sent to the other server.",
 			views: []decide.View{
 				view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2", has(host(ip(50), ownedBy(me))), refusal(wanted("a"))),
 			},
@@ -158,37 +158,37 @@ func TestDecidePending(t *testing.T) {
 			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"Adopted": {
-			reason:  "A reservation without a mark is marked, with its address.",
+			reason:  "An unmarked reservation is marked and keeps its address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50))))},
 			desired: in(none),
 			want:    pending("the ownership marker is missing or differs", "update memory@kea1 10.123.0.50"),
 		},
 		"Upgraded": {
-			reason:  "A reservation without an address gets that of the lease.",
+			reason:  "A reservation without an address gets the leased address.",
 			views:   []decide.View{view("memory@kea1", has(host(none, ownedBy(me))), leased(lease(ip(50), noon)))},
 			desired: in(none),
 			want:    pending("ip-address none, wanted 10.123.0.50", "update memory@kea1 10.123.0.50"),
 		},
 		"Tombstone": {
-			reason:  "A reservation that has gone comes back with its address.",
+			reason:  "A lost reservation is restored with its former address, not the leased address.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(50), ownedBy(me))), leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want:    pending("the reservation is missing", "add memory@kea1 10.123.0.50"),
 		},
 		"CopyBeside": {
-			reason:  "A copy in memory that hides the reservation in the database goes.",
+			reason:  "A copy in memory that hides the reservation in the database is removed.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50))))},
 			desired: in(ip(50)),
 			want:    pending(hidden, "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyAlone": {
-			reason:  "Where the database has none, it gets the one in memory first, with the address that the device has by it.",
+			reason:  "A reservation that exists only in memory is added to the database with the same address, then removed from memory.",
 			views:   []decide.View{view("database@kea1"), view("memory@kea1", notPrimary, has(host(ip(50))))},
 			desired: in(none),
 			want:    pending("the reservation is in memory but not in the database", "add database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
 		},
 		"CopyOtherAddress": {
-			reason:  "The address that is in force is the one in memory.",
+			reason:  "If memory and database differ, the address in memory is kept because Kea uses it.",
 			views:   []decide.View{view("database@kea1", has(host(ip(51), ownedBy(me)))), view("memory@kea1", notPrimary, has(host(ip(50))))},
 			desired: in(none),
 			want:    pending("ip-address 10.123.0.51, wanted 10.123.0.50; "+hidden, "update database@kea1 10.123.0.50", "remove memory@kea1 10.123.0.50"),
@@ -200,7 +200,7 @@ func TestDecidePending(t *testing.T) {
 			want:    plan{State: decide.Reserved, Address: "10.123.0.50", Servers: []string{"kea1 Reserved"}},
 		},
 		"OneOfTwo": {
-			reason:  "A server that has it as wanted is left alone.",
+			reason:  "A server whose reservation is up to date is not written to.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2")},
 			desired: in(none),
 			want: plan{
@@ -209,7 +209,7 @@ func TestDecidePending(t *testing.T) {
 			},
 		},
 		"TwoAddresses": {
-			reason:  "Where two servers have two addresses, that of the first is the device's.",
+			reason:  "If two servers reserve different addresses, the address on the first server is used.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("memory@kea2", has(host(ip(51), ownedBy(me))))},
 			desired: in(none),
 			want: plan{

@@ -30,20 +30,20 @@ func TestDecidePrecedence(t *testing.T) {
 		reason string
 		mend   func()
 	}{
-		{decide.NotAllowed, "What may not be used is not looked at.", func() { i.Grant = ownership.Grant{} }},
-		{decide.SubnetNotFound, "Without the subnet nothing else is known.", func() { v.SubnetFound, v.Subnet = true, subnet }},
-		{decide.OwnedByAnother, "Another's reservation comes before all that we want of it.", func() { i.Adopt = true }},
-		{decide.AwaitingLease, "Without an address none can be judged.", func() { i.Address = ip(255) }},
-		{decide.AddressNotInSubnet, "An address that no host can have comes before who has it.", func() { i.Address = ip(50) }},
-		{decide.AddressConflict, "A conflict comes before what would have to be written.", func() { v.Holders = nil }},
-		{decide.OpaqueOption, "An option that would be erased comes before what Kea says to the write.", func() {
+		{decide.NotAllowed, "NotAllowed takes precedence over every other state.", func() { i.Grant = ownership.Grant{} }},
+		{decide.SubnetNotFound, "SubnetNotFound takes precedence over OwnedByAnother.", func() { v.SubnetFound, v.Subnet = true, subnet }},
+		{decide.OwnedByAnother, "OwnedByAnother takes precedence over AwaitingLease.", func() { i.Adopt = true }},
+		{decide.AwaitingLease, "AwaitingLease takes precedence over the address checks.", func() { i.Address = ip(255) }},
+		{decide.AddressNotInSubnet, "AddressNotInSubnet takes precedence over the checks for conflicts and writes.", func() { i.Address = ip(50) }},
+		{decide.AddressConflict, "AddressConflict takes precedence over OpaqueOption.", func() { v.Holders = nil }},
+		{decide.OpaqueOption, "OpaqueOption takes precedence over Refused and Pending.", func() {
 			v.Host = host(none, ownedBy(vm02))
 			v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 		}},
-		{decide.Refused, "A refused change is not pending.", func() { v.Refusal = nil }},
-		{decide.Pending, "What Kea ignores is made first.", func() { v.Host = host(ip(50), ownedBy(me)) }},
-		{decide.IgnoredByKea, "What Kea holds and ignores is not Reserved.", func() { v.Identifiers = nil }},
-		{decide.Reserved, "Nothing is left.", func() {}},
+		{decide.Refused, "Refused takes precedence over Pending.", func() { v.Refusal = nil }},
+		{decide.Pending, "Pending takes precedence over IgnoredByKea.", func() { v.Host = host(ip(50), ownedBy(me)) }},
+		{decide.IgnoredByKea, "IgnoredByKea takes precedence over Reserved.", func() { v.Identifiers = nil }},
+		{decide.Reserved, "The state is Reserved once every problem is fixed.", func() {}},
 	}
 	for _, step := range steps {
 		p := decide.Decide([]decide.View{v}, i, me)
@@ -64,17 +64,17 @@ func TestDecideTogether(t *testing.T) {
 		change  func(*decide.Desired)
 		want    decide.State
 	}{
-		"OwnedByAnother": {reason: "Another owner.", trouble: has(host(ip(50), ownedBy(vm02))), want: decide.OwnedByAnother},
+		"OwnedByAnother": {reason: "Another owner on one server blocks the write on all servers.", trouble: has(host(ip(50), ownedBy(vm02))), want: decide.OwnedByAnother},
 		"AddressNotInSubnet": {
-			reason: "The subnet-id is that of another prefix there.", want: decide.AddressNotInSubnet,
+			reason: "An address outside the subnet on one server blocks the write on all servers.", want: decide.AddressNotInSubnet,
 			trouble: func(v *decide.View) {
 				v.Subnet.Prefix = netip.MustParsePrefix("10.124.0.0/24")
 			},
 		},
-		"AddressConflict": {reason: "Another host has the address.", trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}), want: decide.AddressConflict},
-		"OpaqueOption":    {reason: "An option would be erased.", trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))), want: decide.OpaqueOption},
+		"AddressConflict": {reason: "An address conflict on one server blocks the write on all servers.", trouble: observedOn(kea.Reservation{Identifier: otherMAC, IPAddress: ip(50)}), want: decide.AddressConflict},
+		"OpaqueOption":    {reason: "An option that would be erased on one server blocks the write on all servers.", trouble: has(host(ip(51), ownedBy(me), withOptions(opaque()))), want: decide.OpaqueOption},
 		"Refused": {
-			reason: "Kea has refused it.", want: decide.Refused,
+			reason: "A refusal by one server blocks the write on all servers.", want: decide.Refused,
 			trouble: func(v *decide.View) {
 				v.Refusal = &mirror.Refusal{Want: *host(ip(50), ownedBy(me)), Message: "no"}
 			},
@@ -105,19 +105,19 @@ func TestPlanDifference(t *testing.T) {
 		address       byte
 		want, ofField string
 	}{
-		"None":     {reason: "What is as wanted differs in nothing.", observed: host(ip(50), ownedBy(me)), address: 50},
-		"Missing":  {reason: "What is not there differs in nothing that can be named.", address: 50},
-		"Address":  {reason: "Both values are named.", observed: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
-		"Mark":     {reason: "The mark is named if it is all.", observed: host(ip(50)), address: 50, want: "the ownership marker is missing or differs"},
-		"Hostname": {reason: "It is left out beside a field.", observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
-		"NoValue":  {reason: "A field without a value has none.", observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
+		"None":     {reason: "An up-to-date reservation has no difference.", observed: host(ip(50), ownedBy(me)), address: 50},
+		"Missing":  {reason: "A missing reservation has no difference to report.", address: 50},
+		"Address":  {reason: "A difference names the observed and the desired value.", observed: host(ip(51), ownedBy(me)), address: 50, want: "ip-address 10.123.0.51, wanted 10.123.0.50", ofField: "ip-address 10.123.0.51, wanted 10.123.0.50"},
+		"Mark":     {reason: "The marker is reported if it is the only difference.", observed: host(ip(50)), address: 50, want: "the ownership marker is missing or differs"},
+		"Hostname": {reason: "The marker is not reported if a field also differs.", observed: host(ip(50), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname("b"), want: "hostname a, wanted b", ofField: "hostname a, wanted b"},
+		"NoValue":  {reason: "An empty value is reported as none.", observed: host(none, ownedBy(me, "hostname"), func(r *kea.Reservation) { r.Hostname = "a" }), address: 50, change: hostname(""), want: "ip-address none, wanted 10.123.0.50; hostname a, wanted none", ofField: "ip-address none, wanted 10.123.0.50; hostname a, wanted none"},
 		"Classes": {
-			reason: "Classes are named all.", address: 50, observed: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
+			reason: "A difference in client classes lists all observed and desired classes.", address: 50, observed: host(ip(50), ownedBy(me, "client-classes"), func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b"} }),
 			change: func(i *decide.Desired) { i.ClientClasses = []string{"b"} },
 			want:   "client-classes a,b, wanted b", ofField: "client-classes a,b, wanted b",
 		},
 		"Boot": {
-			reason: "Every text field is one.", address: 50, observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
+			reason: "Every text field that differs is reported.", address: 50, observed: host(ip(50), ownedBy(me, "boot-file-name", "next-server", "server-hostname")),
 			change: func(i *decide.Desired) {
 				i.Texts["next-server"], i.Texts["server-hostname"], i.Texts["boot-file-name"] = new("10.0.0.7"), new("s"), new("f")
 			},
@@ -125,20 +125,20 @@ func TestPlanDifference(t *testing.T) {
 			ofField: "next-server none, wanted 10.0.0.7; server-hostname none, wanted s; boot-file-name none, wanted f",
 		},
 		"Option": {
-			reason: "Of options only those that differ are named.", address: 50,
+			reason: "Only the options that differ are reported.", address: 50,
 			observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)), change: options(kea.OptionData{Code: 6, Data: "10.0.0.9", AlwaysSend: new(true)}),
 			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
 			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted 10.0.0.9 (always-send)",
 		},
 		"OptionAdded": {
-			reason: "One that is missing, by what the spec says of it.", address: 50,
+			reason: "A missing option is described with the values from the spec.", address: 50,
 			observed: host(ip(50), ownedBy(me, "option-data/vendor-4491/2"), withOptions(keaRouters)),
 			change:   options(kea.OptionData{Code: 2, Space: "vendor-4491", Data: "10.0.0.9", NeverSend: new(true), ClientClasses: []string{"gold", "vip"}}),
 			want:     "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
 			ofField:  "option 2 of space vendor-4491 none, wanted 10.0.0.9 (never-send) for gold,vip",
 		},
 		"OptionNoLongerWanted": {
-			reason: "One that goes.", address: 50, observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
+			reason: "An option that was removed from the spec is reported as wanted none.", address: 50, observed: host(ip(50), ownedBy(me, "option-data/dhcp4/6"), withOptions(keaRouters, keaDNS)),
 			want:    "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
 			ofField: "option 6 (domain-name-servers) 10.0.0.2,10.0.0.3, wanted none",
 		},

@@ -40,7 +40,7 @@ func TestDecideFields(t *testing.T) {
 			},
 		},
 		"OthersSurvive": {
-			reason: "What the spec does not set stays, in the mark as well.",
+			reason: "Fields that the spec does not set are preserved, including unknown keys in the marker.",
 			observed: &kea.Reservation{
 				SubnetID: 1, Identifier: mac, Hostname: "a", BootFileName: "caf\xe9", ClientClasses: []string{"gold"}, OptionData: []kea.OptionData{keaDNS},
 				UserContext: map[string]any{"note": "keep", "crossplane": map[string]any{"cluster": me.Cluster, "resource": me.Resource, "since": "2024"}},
@@ -64,7 +64,7 @@ func TestDecideFields(t *testing.T) {
 			want:   kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), BootFileName: "theirs", UserContext: marked(me)},
 		},
 		"Emptied": {
-			reason:   "A value that is empty is wanted, other than one that is not set.",
+			reason:   "An empty value in the spec clears the field, unlike an unset value.",
 			observed: &kea.Reservation{SubnetID: 1, Identifier: mac, Hostname: "a", ClientClasses: []string{"gold"}},
 			change:   func(i *decide.Desired) { i.Texts["hostname"], i.ClientClasses = new(""), []string{} },
 			want:     kea.Reservation{SubnetID: 1, Identifier: mac, IPAddress: ip(50), UserContext: marked(me, "client-classes", "hostname")},
@@ -117,20 +117,20 @@ func TestDecideTombstone(t *testing.T) {
 		want    kea.Reservation
 	}{
 		"PutBack": {
-			reason:  "So it is where it comes back for a while, as its new address is another host's.",
+			reason:  "A lost reservation is restored with its former address and known fields while another host has the desired address.",
 			view:    taken,
 			desired: in(ip(51)),
 			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"Restored": {
 			view:    nothing,
-			reason:  "It comes back with all that is known, and its marker lists what is not.",
+			reason:  "A lost reservation is restored with all known fields, and its marker lists the lost options.",
 			desired: in(none),
 			want:    *host(ip(50), ownedBy(me), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters), listsLoss),
 		},
 		"SetByTheSpec": {
 			view:    nothing,
-			reason:  "An option that the spec sets comes back whole.",
+			reason:  "An opaque option is restored with its data if the spec sets the option.",
 			desired: in(none, options(raw)),
 			want:    *host(ip(50), ownedBy(me, "option-data/dhcp4/43"), func(r *kea.Reservation) { r.Hostname = "theirs" }, withOptions(keaRouters, raw)),
 		},

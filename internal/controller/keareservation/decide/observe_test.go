@@ -37,19 +37,19 @@ func TestObserve(t *testing.T) {
 		want    seen
 	}{
 		"Nothing": {
-			reason:  "A server that has the subnet and no reservation.",
+			reason:  "A missing reservation is Pending and does not exist.",
 			views:   []decide.View{view("memory@kea1")},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, Observed: "", SubnetID: 1, LeasesKnown: true},
 		},
 		"NoSubnet": {
-			reason:  "A server that lacks the subnet has nothing to say.",
+			reason:  "Nothing is observed on a server that lacks the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
 			desired: in(ip(50)),
 			want:    seen{State: decide.SubnetNotFound},
 		},
 		"SecondServer": {
-			reason:  "What a server holds is found wherever it is.",
+			reason:  "A reservation on the second server is observed if the first server lacks the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet()), view("memory@kea2", has(host(ip(50), ownedBy(me))))},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
@@ -67,7 +67,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.OwnedByAnother, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"Identifiers": {
-			reason:  "Kea looks for devices by their hardware addresses.",
+			reason:  "A reservation is not ignored if host-reservation-identifiers includes hw-address.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Identifiers = []string{"hw-address"} })},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
@@ -85,13 +85,13 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"CopyInDatabase": {
-			reason:  "A copy in the database is not used beside one in memory.",
+			reason:  "The reservation in memory is observed instead of a copy in the database.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(50), ownedBy(me)))), view("database@kea1", notPrimary, has(host(ip(51))))},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true},
 		},
 		"FirstUnavailable": {
-			reason: "The subnet is that of the first server, down or not; the reservation is observed on an available server.",
+			reason: "The subnet ID comes from the first server even if it is down, and the reservation from an available server.",
 			views: []decide.View{
 				view("memory@kea1", has(host(ip(50), ownedBy(me))), func(v *decide.View) { v.Unavailable = true }),
 				view("memory@kea2", has(host(ip(51), ownedBy(me))), func(v *decide.View) { v.Subnet.ID = 7 }),
@@ -100,7 +100,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Reserved, Exists: true, Observed: "10.123.0.51", SubnetID: 1, LeasesKnown: true},
 		},
 		"Leases": {
-			reason: "The newest lease is that of any server; all of them are listed.",
+			reason: "The leases of all servers are listed, and the newest lease is selected.",
 			views: []decide.View{
 				view("memory@kea1", leased(lease(ip(60), noon), lease(ip(61), noon.Add(-time.Minute)))), view("memory@kea2", leased(lease(ip(62), noon.Add(time.Minute)))),
 			},
@@ -108,7 +108,7 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.Pending, SubnetID: 1, Lease: "10.123.0.62", Leases: 3, LeasesKnown: true},
 		},
 		"LeasesUnknown": {
-			reason:  "A server may not be able to list its leases.",
+			reason:  "Leases are unknown if the server cannot list them.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1},
@@ -120,13 +120,13 @@ func TestObserve(t *testing.T) {
 			want:    seen{State: decide.IgnoredByKea, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
 		},
 		"IgnoredNow": {
-			reason:  "The observed reservation is judged, not the desired one.",
+			reason:  "Whether Kea ignores the reservation depends on the observed address, not the desired address.",
 			views:   []decide.View{view("memory@kea1", inPool, has(host(ip(50), ownedBy(me))))},
 			desired: in(ip(49)),
 			want:    seen{State: decide.Pending, Exists: true, Observed: "10.123.0.50", SubnetID: 1, LeasesKnown: true, Ignored: ignored},
 		},
 		"Occupied": {
-			reason:  "Another device has the address that is wanted.",
+			reason:  "Another device's lease of the desired address is reported.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", func(v *decide.View) { v.Occupants = []kea.Lease{{IPAddress: ip(50), HWAddress: otherMAC}} })},
 			desired: in(ip(50)),
 			want:    seen{State: decide.Pending, SubnetID: 1, LeasesKnown: true, Occupant: otherMAC},
@@ -166,43 +166,43 @@ func TestAddress(t *testing.T) {
 		want    found
 	}{
 		"Given": {
-			reason:  "The address that is asked for comes first.",
+			reason:  "The address in the spec takes precedence over reservations and leases.",
 			views:   []decide.View{view("memory@kea1", has(host(ip(51))), leased(lease(ip(60), noon)))},
 			desired: in(ip(50)),
 			want:    found{Address: "10.123.0.50"},
 		},
 		"Reserved": {
-			reason:  "Then that of the reservation there is, on the first server that has one.",
+			reason:  "The address of an existing reservation takes precedence over a lease.",
 			views:   []decide.View{view("memory@kea1"), view("memory@kea2", has(host(ip(51))), leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"BeforeTombstone": {
-			reason:  "One that is there comes before one that was.",
+			reason:  "An existing reservation takes precedence over a lost reservation.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(52)))), view("memory@kea2", has(host(ip(51))))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"Tombstone": {
-			reason:  "One that was comes before a lease.",
+			reason:  "A lost reservation takes precedence over a lease.",
 			views:   []decide.View{view("memory@kea1", lost(host(ip(52))), leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.52"},
 		},
 		"WithoutAddress": {
-			reason:  "A reservation without an address promises none.",
+			reason:  "The leased address is used if the reservation has no address.",
 			views:   []decide.View{view("memory@kea1", has(host(none)), leased(lease(ip(60), noon)))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.60", FromLease: true},
 		},
 		"InForce": {
-			reason:  "Of two in one server, that which Kea uses.",
+			reason:  "The reservation in memory takes precedence over the reservation in the database.",
 			views:   []decide.View{view("database@kea1", has(host(ip(50)))), view("memory@kea1", notPrimary, has(host(ip(51))))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.51"},
 		},
 		"Newest": {
-			reason: "The newest lease over all servers; each address is a candidate once.",
+			reason: "The newest lease is used when it is on the second server.",
 			views: []decide.View{
 				view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(time.Second)), lease(ip(60), noon))),
 			},
@@ -210,31 +210,31 @@ func TestAddress(t *testing.T) {
 			want:    found{Address: "10.123.0.61", FromLease: true},
 		},
 		"NewestFirst": {
-			reason:  "Also where it is on the first one.",
+			reason:  "The newest lease is used when it is on the first server.",
 			views:   []decide.View{view("memory@kea1", leased(lease(ip(60), noon))), view("memory@kea2", leased(lease(ip(61), noon.Add(-time.Second))))},
 			desired: in(none),
 			want:    found{Address: "10.123.0.60", FromLease: true},
 		},
 		"Waiting": {
-			reason:  "Without any, a lease is needed.",
+			reason:  "Without an address, a reservation or a lease, the resource waits for a lease.",
 			views:   []decide.View{view("memory@kea1")},
 			desired: in(none),
 			want:    found{Address: "none", NeedLease: true},
 		},
 		"WaitingOnOne": {
-			reason:  "One server that can list its leases is enough to wait for one.",
+			reason:  "The resource waits for a lease if at least one server can list leases.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false }), view("memory@kea2")},
 			desired: in(none),
 			want:    found{Address: "none", NeedLease: true},
 		},
 		"CannotWait": {
-			reason:  "Where no server can, there is nothing to wait for.",
+			reason:  "The resource does not wait for a lease if no server can list leases.",
 			views:   []decide.View{view("memory@kea1", func(v *decide.View) { v.LeasesKnown = false })},
 			desired: in(none),
 			want:    found{Address: "none"},
 		},
 		"NoSubnet": {
-			reason:  "Nor is there where no server has the subnet.",
+			reason:  "The resource does not wait for a lease if no server has the subnet.",
 			views:   []decide.View{view("memory@kea1", noSubnet())},
 			desired: in(none),
 			want:    found{Address: "none"},

@@ -18,10 +18,10 @@ func TestSame(t *testing.T) {
 		want, got *kea.Reservation
 		same      bool
 	}{
-		"Equal":       {reason: "What was read back is what was written.", want: host(ip(50), ownedBy(me)), got: host(ip(50), ownedBy(me)), same: true},
-		"NameAndCode": {reason: "Kea fills in an option's name, space and flags.", want: host(ip(50), withOptions(kea.OptionData{Code: 6, Data: "10.0.0.2,10.0.0.3"})), got: host(ip(50), withOptions(keaDNS)), same: true},
-		"Mark":        {reason: "Another owner has written since.", want: host(ip(50), ownedBy(me)), got: host(ip(50), ownedBy(vm02))},
-		"Manages":     {reason: "The fields in the mark differ.", want: host(ip(50), ownedBy(me, "hostname")), got: host(ip(50), ownedBy(me))},
+		"Equal":       {reason: "Identical reservations are the same.", want: host(ip(50), ownedBy(me)), got: host(ip(50), ownedBy(me)), same: true},
+		"NameAndCode": {reason: "The option name, space and flags that Kea fills in are not a difference.", want: host(ip(50), withOptions(kea.OptionData{Code: 6, Data: "10.0.0.2,10.0.0.3"})), got: host(ip(50), withOptions(keaDNS)), same: true},
+		"Mark":        {reason: "Reservations with different owners differ.", want: host(ip(50), ownedBy(me)), got: host(ip(50), ownedBy(vm02))},
+		"Manages":     {reason: "Reservations whose markers list different managed fields differ.", want: host(ip(50), ownedBy(me, "hostname")), got: host(ip(50), ownedBy(me))},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -40,21 +40,21 @@ func TestNotKept(t *testing.T) {
 		got     func(*kea.Reservation)
 		want    string
 	}{
-		"Kept":          {reason: "All that the spec sets is there.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a" }},
-		"OtherSpelling": {reason: "Another spelling is kept.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a." }},
-		"NoHostname":    {reason: "A field that is empty is not.", desired: in(ip(50), hostname("a")), got: func(*kea.Reservation) {}, want: "hostname"},
-		"Emptied":       {reason: "One that is to be empty is.", desired: in(ip(50), hostname("")), got: func(*kea.Reservation) {}},
-		"NotManaged":    {reason: "What the spec does not set is not its loss.", desired: in(ip(50)), got: func(*kea.Reservation) {}},
-		"BootFileName":  {reason: "The field is named as Kea does.", desired: in(ip(50), func(i *decide.Desired) { i.Texts["boot-file-name"] = new("x") }), got: func(*kea.Reservation) {}, want: "boot-file-name"},
+		"Kept":          {reason: "Nothing is reported if Kea kept every field that the spec sets.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a" }},
+		"OtherSpelling": {reason: "A hostname that Kea returns in a different spelling counts as kept.", desired: in(ip(50), hostname("a")), got: func(r *kea.Reservation) { r.Hostname = "a." }},
+		"NoHostname":    {reason: "A field that the spec sets and Kea returns empty is reported.", desired: in(ip(50), hostname("a")), got: func(*kea.Reservation) {}, want: "hostname"},
+		"Emptied":       {reason: "An empty field counts as kept if the spec sets it to empty.", desired: in(ip(50), hostname("")), got: func(*kea.Reservation) {}},
+		"NotManaged":    {reason: "A field that the spec does not set is not reported.", desired: in(ip(50)), got: func(*kea.Reservation) {}},
+		"BootFileName":  {reason: "A dropped field is reported under Kea's name for the field.", desired: in(ip(50), func(i *decide.Desired) { i.Texts["boot-file-name"] = new("x") }), got: func(*kea.Reservation) {}, want: "boot-file-name"},
 		"Classes": {
-			reason: "One class less.", desired: in(ip(50), func(i *decide.Desired) { i.ClientClasses = []string{"a", "b"} }),
+			reason: "A dropped client class is reported.", desired: in(ip(50), func(i *decide.Desired) { i.ClientClasses = []string{"a", "b"} }),
 			got: func(r *kea.Reservation) { r.ClientClasses = []string{"a"} }, want: "client-classes",
 		},
 		"LastByte": {
-			reason: "Of 255 bytes that are in MySQL, Kea reads the last one as zero.", desired: in(ip(50), func(i *decide.Desired) { i.ClientClasses = []string{"a", "bc"} }),
+			reason: "A client class whose last byte Kea reads from MySQL as zero is reported.", desired: in(ip(50), func(i *decide.Desired) { i.ClientClasses = []string{"a", "bc"} }),
 			got: func(r *kea.Reservation) { r.ClientClasses = []string{"a", "b\x00"} }, want: "client-classes",
 		},
-		"Option": {reason: "The option is not there.", desired: in(ip(50), options(kea.OptionData{Code: 6, Data: "10.0.0.2"})), got: withOptions(keaRouters), want: "option 6"},
+		"Option": {reason: "A dropped option is reported.", desired: in(ip(50), options(kea.OptionData{Code: 6, Data: "10.0.0.2"})), got: withOptions(keaRouters), want: "option 6"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -74,11 +74,11 @@ func TestPutBack(t *testing.T) {
 		old, wanted, out *kea.Reservation
 	}{
 		"AsItWas": {
-			reason: "The old reservation comes back, without what was to change.",
+			reason: "The old reservation is restored without the attempted changes.",
 			old:    host(ip(50), ownedBy(me), withOptions(keaDNS)), wanted: host(ip(51), ownedBy(me), withOptions(keaRouters)), out: host(ip(50), ownedBy(me), withOptions(keaDNS)),
 		},
 		"HiddenData": {
-			reason: "An option whose content Kea did not return has that of the spec.",
+			reason: "An option whose content Kea did not return is restored with the data from the spec.",
 			old:    host(ip(50), withOptions(keaDNS, opaque())), wanted: host(ip(51), withOptions(keaDNS, raw)), out: host(ip(50), withOptions(keaDNS, raw)),
 		},
 	}

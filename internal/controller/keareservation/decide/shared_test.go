@@ -27,21 +27,21 @@ func TestSharedStore(t *testing.T) {
 		state  decide.State
 		steps  []string
 	}{
-		"Missing":     {"A reservation is added once.", []decide.View{shared("kea1"), shared("kea2")}, decide.Pending, []string{"add shared database through kea1"}},
-		"Unavailable": {"Through another server if the first is unavailable.", []decide.View{shared("kea1", unavailable), shared("kea2")}, decide.Pending, []string{"add shared database through kea2"}},
+		"Missing":     {"A reservation is added to a shared database only once.", []decide.View{shared("kea1"), shared("kea2")}, decide.Pending, []string{"add shared database through kea1"}},
+		"Unavailable": {"The shared database is written through the second server if the first server is unavailable.", []decide.View{shared("kea1", unavailable), shared("kea2")}, decide.Pending, []string{"add shared database through kea2"}},
 		"Copies": {
-			"Each server has a memory of its own.",
+			"Copies in memory are removed from each server separately.",
 			[]decide.View{
 				shared("kea1"), view("memory@kea1", notPrimary, has(stale)), shared("kea2"), view("memory@kea2", notPrimary, has(stale)),
 			},
 			decide.Pending, []string{"add shared database through kea1", "remove memory@kea1 through kea1", "remove memory@kea2 through kea2"},
 		},
 		"OtherID": {
-			"It is under one subnet-id alone.",
+			"A server with a different subnet-id ignores the reservation in the shared database.",
 			[]decide.View{shared("kea1", has(host(ip(50), ownedBy(me)))), shared("kea2", otherID)}, decide.IgnoredByKea, nil,
 		},
 		"OtherIDMissing": {
-			"Also when it is added.", []decide.View{shared("kea1"), shared("kea2", otherID)}, decide.Pending, []string{"add shared database through kea1"},
+			"A reservation is added to a shared database only once, even if the servers' subnet-ids differ.", []decide.View{shared("kea1"), shared("kea2", otherID)}, decide.Pending, []string{"add shared database through kea1"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

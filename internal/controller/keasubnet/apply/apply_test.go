@@ -219,10 +219,10 @@ func TestServerFails(t *testing.T) {
 		added, updated string
 		fails          bool
 	}{
-		"Refuses":       {"The standby is put back.", keatest.Fault{Kind: keatest.Reject}, "none none", "a a", true},
-		"RefusesDone":   {"Kea does what it refuses while its lease database is unavailable.", keatest.Fault{Kind: keatest.RejectDone}, "a a", "b b", false},
-		"AnswerLost":    {"Kea is asked what it has.", keatest.Fault{Kind: keatest.LoseAnswer, Times: 1}, "a a", "b b", false},
-		"ConnectionEnd": {"The standby alone serves nobody, so that nothing is lost until the primary is back.", keatest.Fault{Kind: keatest.Refuse}, "none a", "a b", true},
+		"Refuses":       {"If the primary rejects the write, the change on the standby is reverted.", keatest.Fault{Kind: keatest.Reject}, "none none", "a a", true},
+		"RefusesDone":   {"A write that the primary applies despite reporting an error counts as successful.", keatest.Fault{Kind: keatest.RejectDone}, "a a", "b b", false},
+		"AnswerLost":    {"If the primary's answer is lost, the subnet is read back to confirm the write.", keatest.Fault{Kind: keatest.LoseAnswer, Times: 1}, "a a", "b b", false},
+		"ConnectionEnd": {"If the primary is unreachable, the standby keeps the change, because a standby serves no clients.", keatest.Fault{Kind: keatest.Refuse}, "none a", "a b", true},
 	}
 	for name, tc := range cases {
 		for command, want := range map[string]string{add: tc.added, update: tc.updated} {
@@ -336,8 +336,8 @@ func TestServerUnavailable(t *testing.T) {
 		want          decide.State
 		meanwhile     string
 	}{
-		"Works": {"The partner still works with it: nothing is written, and the message names it.", hotStandby, decide.AwaitingServer, "none none"},
-		"Down":  {"The partner serves alone, and has it at once.", "partner-down", decide.Served, "a none"},
+		"Works": {"Nothing is written while an unreachable server is still in the HA pair, and the message names that server.", hotStandby, decide.AwaitingServer, "none none"},
+		"Down":  {"A server in the partner-down state gets the subnet immediately.", "partner-down", decide.Served, "a none"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -488,15 +488,15 @@ func TestRelease(t *testing.T) {
 		confirmed bool
 		want      []string // parts of the error; none if the subnet is deleted
 	}{
-		"Empty": {reason: "Nobody needs it.", leave: func(*pair) {}},
+		"Empty": {reason: "A subnet without leases or reservations is deleted.", leave: func(*pair) {}},
 		"Leases": {
-			reason: "Devices would lose their addresses. Each is counted once, whichever server tells of it.",
+			reason: "Active leases and unowned reservations block the deletion, and each is counted once across servers.",
 			leave:  func(p *pair) { lease(p, 101); lease(p, 102); host(p, 10, nil) },
 			want:   []string{"1 unowned reservation (02:00:00:00:00:0a)", "2 active leases (10.64.3.101, 10.64.3.102)", "kea.crossplane.io/confirm-removals"},
 		},
-		"Confirmed": {reason: "The annotation accepts that.", leave: func(p *pair) { lease(p, 101); host(p, 10, nil) }, confirmed: true},
+		"Confirmed": {reason: "The confirm-removals annotation allows deleting a subnet with leases and unowned reservations.", leave: func(p *pair) { lease(p, 101); host(p, 10, nil) }, confirmed: true},
 		"Marked": {
-			reason: "It does not accept the loss of what other resources have made, also those of another cluster.", confirmed: true,
+			reason: "Reservations owned by resources of any cluster block the deletion despite the confirm-removals annotation.", confirmed: true,
 			leave: func(p *pair) {
 				host(p, 10, &ownership.Owner{Cluster: "c2", Resource: "db/vm"})
 				host(p, 11, &ownership.Owner{Cluster: "c1", Resource: "web/vm"})

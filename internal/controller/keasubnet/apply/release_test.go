@@ -22,11 +22,11 @@ func TestReleaseAfterRestart(t *testing.T) {
 		restarted        []int
 		want             string
 	}{
-		"Both":     {"Neither server restores it.", hotStandby, false, false, []int{0, 1}, "none none"},
-		"Sharing":  {"Of two that share the load, none has a subnet to close.", loadBalancing, false, false, []int{0, 1}, "none none"},
-		"Primary":  {"A primary that alone restores it ends high availability.", hotStandby, false, false, []int{0}, "none none"},
-		"Leased":   {"It is restored, and deleted when the lease is gone.", hotStandby, true, false, []int{0, 1}, "a a"},
-		"Provider": {"So it is if the provider was restarted while the resource waited for its deletion.", hotStandby, true, true, []int{0, 1}, "a a"},
+		"Both":     {"A deleted subnet is not restored after both servers restart.", hotStandby, false, false, []int{0, 1}, "none none"},
+		"Sharing":  {"A deleted subnet is not restored after both load-balancing servers restart.", loadBalancing, false, false, []int{0, 1}, "none none"},
+		"Primary":  {"A deleted subnet is not restored after only the primary restarts, which would end high availability.", hotStandby, false, false, []int{0}, "none none"},
+		"Leased":   {"A subnet with an active lease is restored after a restart, and its deletion stays blocked.", hotStandby, true, false, []int{0, 1}, "a a"},
+		"Provider": {"A subnet with an active lease is restored even if the provider restarted while the deletion was blocked.", hotStandby, true, true, []int{0, 1}, "a a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -102,37 +102,37 @@ func TestDecide(t *testing.T) {
 			desired: newDesired(settingsInKea), views: []decide.View{on("kea1", nil), on("kea2", has(id, &me))}, want: decide.Pending, steps: []string{"kea1"},
 		},
 		"StandbyFirst": {
-			reason:  "The server that serves gets it last: its partner refuses leases of a subnet that it does not have.",
+			reason:  "The active server gets the subnet last, because its partner refuses leases of an unknown subnet.",
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea2", "kea1"},
 			views: []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), paired(on("kea2", nil), "b", "standby", "hot-standby", "a")},
 		},
 		"PartnerDown": {
-			reason:  "Where the partner is given up, the subnet is written at once.",
+			reason:  "In the partner-down state, the subnet is written without waiting for the partner.",
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea1"},
 			views: []decide.View{paired(on("kea1", nil), "a", "primary", "partner-down", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerUnavailable": {
-			reason:  "Where the partner works with the server, and only the provider cannot reach it, nothing is written.",
+			reason:  "Nothing is written while the HA partner is running but the provider cannot reach it.",
 			desired: newDesired(), want: decide.AwaitingServer, message: "server kea2 cannot be reached",
 			views: []decide.View{paired(on("kea1", nil), "a", "primary", "hot-standby", "b"), unavailable(on("kea2", nil))},
 		},
 		"PartnerLacksIt": {
-			reason:  "A subnet that only the standby has got is served by nobody, as long as the provider cannot reach the other one.",
+			reason:  "A subnet that only the standby has is not served while the provider cannot reach the primary.",
 			desired: newDesired(), want: decide.AwaitingServer, message: "server kea1 cannot be reached",
 			views: []decide.View{unavailable(on("kea1", nil)), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
 		},
 		"PartnerHasIt": {
-			reason:  "What the partner had when it was last read is taken for true.",
+			reason:  "An unreachable partner is assumed to still have the subnet that it had at the last read.",
 			desired: newDesired(), want: decide.Served,
 			views: []decide.View{unavailable(on("kea1", nil, other(id, prefix.String()))), paired(on("kea2", has(id, &me)), "b", "standby", "hot-standby", "a")},
 		},
 		"SharedLoad": {
-			reason:  "Each of two servers serves as soon as it has it, and would refuse the other's leases before: the first is opened last.",
+			reason:  "With load balancing, the first server gets the subnet closed to clients until the second server has the subnet.",
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea2", "kea1", "kea2"},
 			views: []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", nil), "b", "a")},
 		},
 		"SharedLoadBegun": {
-			reason:  "One that was left closed is opened once the other server has it.",
+			reason:  "A subnet that was left closed to clients is opened after the other server has the subnet.",
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea1", "kea2"},
 			views: []decide.View{peers(on("kea1", nil), "a", "b"), peers(on("kea2", new(decide.Closed(*has(id, &me), me))), "b", "a")},
 		},
@@ -146,25 +146,25 @@ func TestDecide(t *testing.T) {
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", nil), unavailable(on("kea2", nil))},
 		},
 		"Served": {
-			reason:  "Nothing is written where each server has it as wanted.",
+			reason:  "Nothing is written if the subnet matches the spec on every server.",
 			desired: newDesired(), want: decide.Served, views: []decide.View{on("kea1", has(id, &me)), on("kea2", has(id, &me))},
 		},
 		"Adopted": {
-			reason:  "One that Kea has already is marked, and brought to the servers that lack it.",
+			reason:  "An existing unmarked subnet is marked and copied to the servers that lack it.",
 			desired: newDesired(), want: decide.Pending, steps: []string{"kea1", "kea2"}, views: []decide.View{on("kea1", has(id, nil)), on("kea2", nil)},
 		},
 		"Overlaps": {
-			reason:  "Kea would serve the clients of both by the one with the lower id.",
+			reason:  "A subnet that overlaps another subnet on any server is not created.",
 			desired: newDesired(), want: decide.Overlaps, message: "server kea2 has 10.64.0.0/16 (subnet-id 7)",
 			views: []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.64.0.0/16"))},
 		},
 		"OverlapsUnavailable": {
-			reason:  "What a server had when it was last read counts as well.",
+			reason:  "The overlap check includes the last known subnets of an unreachable server.",
 			desired: newDesired(), want: decide.Overlaps, message: "server kea2",
 			views: []decide.View{on("kea1", nil), unavailable(on("kea2", nil, other(7, "10.64.3.128/25")))},
 		},
 		"IDsDiffer": {
-			reason:  "Leases have the id: those of one server mean nothing to the other.",
+			reason:  "The subnet must have the same ID on every server, because leases refer to the ID.",
 			desired: newDesired(), want: decide.IDsDiffer, message: "ID 5 on server kea1 and ID 7 on server kea2",
 			views: []decide.View{on("kea1", has(5, nil)), on("kea2", has(7, nil))},
 		},
@@ -174,40 +174,40 @@ func TestDecide(t *testing.T) {
 			views: []decide.View{on("kea1", has(5, nil))},
 		},
 		"IDInUse": {
-			reason:  "An id is that of one subnet.",
+			reason:  "An ID that another subnet uses is rejected.",
 			desired: newDesired(func(desired *decide.Desired) { desired.ID = 7 }), want: decide.IDInUse, message: "server kea2 has 10.9.0.0/16 under subnet-id 7",
 			views: []decide.View{on("kea1", nil), on("kea2", nil, other(7, "10.9.0.0/16"))},
 		},
 		"Left": {
-			reason:  "Devices of a former subnet would get their old addresses in the new one.",
+			reason:  "A new subnet does not get an ID that still has reservations of a former subnet.",
 			desired: newDesired(), want: decide.IDInUse, message: "still has 2 reservations under subnet-id 171967360",
 			views: []decide.View{func() decide.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
 		},
 		"Restored": {
-			reason:  "What is left under the resource's own id waits for its subnet.",
+			reason:  "Reservations left under the resource's own subnet ID do not block restoring the subnet.",
 			desired: newDesired(func(desired *decide.Desired) { desired.Last = kea.Subnet{ID: id, Prefix: prefix} }), want: decide.Pending, steps: []string{"kea1"},
 			views: []decide.View{func() decide.View { v := on("kea1", nil); v.Left = "2 reservations"; return v }()},
 		},
 		"Owned": {
-			reason:  "The first has it, and the second names the owner.",
+			reason:  "A subnet that another KeaSubnet owns is not changed, and the message names the owner.",
 			desired: newDesired(), want: decide.OwnedByAnother, message: "KeaSubnet db/web", views: []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"Inherited": {
-			reason:  "What a resource of the same namespace has left in Kea is the next one's.",
+			reason:  "A subnet left by a deleted resource in the same namespace is inherited.",
 			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(r string) bool { return r == "web/old" } }), want: decide.Pending, steps: []string{"kea1"},
 			views: []decide.View{on("kea1", has(id, &ownership.Owner{Cluster: "c1", Resource: "web/old"}))},
 		},
 		"LeftByOthers": {
-			reason:  "What one of another namespace has left is taken over with the annotation alone.",
+			reason:  "A subnet left by a deleted resource in another namespace is not taken over without the adopt annotation.",
 			desired: newDesired(func(desired *decide.Desired) { desired.IsGone = func(string) bool { return true } }), want: decide.OwnedByAnother,
 			views: []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"TakenOver": {
-			reason:  "With the annotation it is taken over.",
+			reason:  "The adopt annotation takes over a subnet that another resource owns.",
 			desired: newDesired(func(desired *decide.Desired) { desired.Adopt = true }), want: decide.Pending, steps: []string{"kea1"}, views: []decide.View{on("kea1", has(id, &theirs))},
 		},
 		"NotAllowed": {
-			reason:  "The message does not depend on what Kea has.",
+			reason:  "The NotAllowed message does not depend on the subnets in Kea.",
 			desired: newDesired(func(desired *decide.Desired) { desired.Grant.Limited = true }), want: decide.NotAllowed, message: "namespace web may not manage 10.64.3.0/24",
 			views: []decide.View{on("kea1", has(id, &theirs))},
 		},
@@ -217,7 +217,7 @@ func TestDecide(t *testing.T) {
 			views: []decide.View{on("kea1", nil), {Server: "kea2", HookMissing: true}},
 		},
 		"NetworkNotFound": {
-			reason:  "A shared network is looked for before the first write.",
+			reason:  "The shared network must exist on every server before the first write.",
 			desired: newDesired(func(desired *decide.Desired) { desired.SharedNetwork = &network }), want: decide.NetworkNotFound, message: "server kea2 has no shared network floor-1",
 			views: []decide.View{func() decide.View {
 				v := on("kea1", nil)
@@ -238,7 +238,7 @@ func TestDecide(t *testing.T) {
 			}())},
 		},
 		"Wider": {
-			reason: "A wider prefix changes the subnet that is there.",
+			reason: "A wider prefix updates the existing subnet.",
 			desired: newDesired(func(desired *decide.Desired) {
 				desired.Last, desired.Prefix = kea.Subnet{ID: id, Prefix: prefix}, netip.MustParsePrefix("10.64.2.0/23")
 			}),
@@ -277,11 +277,11 @@ func TestDecideSharedNetwork(t *testing.T) {
 		want         decide.State
 		joins        []string
 	}{
-		"Adopted":   {"It is the one in which the other server has it.", "", []decide.View{in("floor-1"), with}, decide.Pending, []string{"floor-1"}},
-		"Missing":   {"That is looked for before the first write.", "", []decide.View{in("floor-1"), without}, decide.NetworkNotFound, nil},
-		"Restoring": {"The one that subnets are in while they are restored does not count.", "", []decide.View{in(kea.TemporaryNetwork), without}, decide.Pending, []string{""}},
-		"Lost":      {"A subnet that no server has goes back to its last one.", "floor-1", []decide.View{with}, decide.Pending, []string{"floor-1"}},
-		"BothLost":  {"If that is gone, too, the devices are served without it.", "floor-1", []decide.View{without}, decide.Pending, []string{""}},
+		"Adopted":   {"The subnet joins the shared network that contains it on the other server.", "", []decide.View{in("floor-1"), with}, decide.Pending, []string{"floor-1"}},
+		"Missing":   {"Nothing is written if a server lacks the shared network that contains the subnet on the other server.", "", []decide.View{in("floor-1"), without}, decide.NetworkNotFound, nil},
+		"Restoring": {"The temporary shared network used during a restore is not copied to other servers.", "", []decide.View{in(kea.TemporaryNetwork), without}, decide.Pending, []string{""}},
+		"Lost":      {"A lost subnet is restored into its last shared network.", "floor-1", []decide.View{with}, decide.Pending, []string{"floor-1"}},
+		"BothLost":  {"A lost subnet is restored without a shared network if its last shared network no longer exists.", "floor-1", []decide.View{without}, decide.Pending, []string{""}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -331,31 +331,31 @@ func TestPools(t *testing.T) {
 		want    []kea.PoolConfig
 	}{
 		"AsAsked": {
-			reason:  "One server has the pools as they are asked for.",
+			reason:  "A single server gets the pools unchanged.",
 			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: alone, want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200")},
 		},
 		"Divided": {
-			reason:  "Two servers that share the load would give some addresses of one pool to two devices.",
+			reason:  "A pool is split between load-balancing servers, so that they do not lease the same address.",
 			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200"))), views: balanced(nil, nil), want: halves.Pools,
 		},
 		"Adopted": {
-			reason:  "So they would with a pool that is not managed, and that the provider brings to the second one.",
+			reason:  "An unmanaged pool is split when the subnet is copied to the second load-balancing server.",
 			desired: newDesired(), views: balanced(whole, nil), want: halves.Pools,
 		},
 		"AdoptedInPart": {
-			reason:  "The first one still has the whole pool after a failed write, or has it again from its file.",
+			reason:  "An unmanaged pool that is already split on one server is also split on the other server.",
 			desired: newDesired(), views: balanced(whole, halves), want: halves.Pools,
 		},
 		"AdoptedOnBoth": {
-			reason:  "A pool that both have, and that is not managed, stays: half of its devices would get other addresses.",
+			reason:  "An unmanaged pool that both servers have is not split, because devices would change addresses.",
 			desired: newDesired(), views: balanced(whole, whole), want: whole.Pools,
 		},
 		"DividedByUser": {
-			reason:  "A pool with classes is the user's to divide.",
+			reason:  "A pool with client classes is not split.",
 			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.200", "HA_b"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.200", "HA_b")},
 		},
 		"OneAddress": {
-			reason:  "One address cannot be divided.",
+			reason:  "A pool with a single address is assigned to the primary server.",
 			desired: newDesired(pools(pool("10.64.3.100", "10.64.3.100"))), views: balanced(nil, nil), want: []kea.PoolConfig{pool("10.64.3.100", "10.64.3.100", "HA_a")},
 		},
 	}
@@ -392,31 +392,31 @@ func TestFields(t *testing.T) {
 		want *kea.SubnetConfig
 	}{
 		"Same": {
-			reason: "What Kea has copied from the global level is no difference.",
+			reason: "Values that Kea copied from the global level cause no update.",
 			before: newDesired(), now: newDesired(), kept: func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime, s.MaxValidLifetime = hour, hour, hour },
 		},
 		"Removed": {
-			reason: "A field that is no longer in the spec gets Kea's default. What nobody has managed stays.",
+			reason: "A field removed from the spec is reset to Kea's default, and unmanaged fields are kept.",
 			before: manage(kea.SubnetConfig{BootFileName: "a", ClientClasses: []string{"x"}}, "boot-file-name", "client-classes"), now: newDesired(),
 			kept: func(s *kea.SubnetConfig) { s.ServerHostname = "b" }, want: &kea.SubnetConfig{ServerHostname: "b"},
 		},
 		"LifetimeRemoved": {
-			reason: "Its bounds, which Kea has copied from it, go with it: the default may be beyond them.",
+			reason: "Removing the valid lifetime also removes the minimum and maximum that Kea copied from it.",
 			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: newDesired(),
 			kept: func(s *kea.SubnetConfig) { s.MinValidLifetime, s.MaxValidLifetime = hour, hour }, want: &kea.SubnetConfig{},
 		},
 		"LifetimeChanged": {
-			reason: "So it is with a longer one.",
+			reason: "Increasing the valid lifetime removes the minimum and maximum that Kea copied from the old value.",
 			before: manage(kea.SubnetConfig{ValidLifetime: hour}, "valid-lifetime"), now: manage(kea.SubnetConfig{ValidLifetime: day}, "valid-lifetime"),
 			kept: func(s *kea.SubnetConfig) { s.MinValidLifetime, s.MaxValidLifetime = hour, hour }, want: &kea.SubnetConfig{ValidLifetime: day},
 		},
 		"ContentNotReturned": {
-			reason: "The mark tells that Kea has the content of an option that it does not return.",
+			reason: "An option whose data Kea does not return is not rewritten if the marker shows that the data is current.",
 			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}), now: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}),
 			kept: func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" },
 		},
 		"ContentChanged": {
-			reason: "So it does when that is to be another one.",
+			reason: "An option whose data Kea does not return is rewritten when the data in the spec changes.",
 			before: manage(kea.SubnetConfig{OptionData: []kea.OptionData{phones}}), now: manage(kea.SubnetConfig{OptionData: []kea.OptionData{others}}),
 			kept: func(s *kea.SubnetConfig) { s.OptionData[0].Data = "" }, want: &kea.SubnetConfig{OptionData: []kea.OptionData{others}},
 		},

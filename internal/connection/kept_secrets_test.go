@@ -47,31 +47,31 @@ func TestKeptSecrets(t *testing.T) {
 		err string
 	}{
 		"Deleted": {
-			reason: "All Secrets are deleted, as by kubectl delete -f.", want: []string{first, second}, err: missing("login"),
+			reason: "If all Secrets are deleted, the servers keep their credentials and new reservations are rejected.", want: []string{first, second}, err: missing("login"),
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { clear(s) },
 		},
 		"CommonDeleted": {
-			reason: "The other server's are as good as before.", want: []string{first, second},
+			reason: "If only the common Secret is deleted, its credentials are kept and new reservations are allowed.", want: []string{first, second},
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { delete(s, "login") },
 		},
 		"OwnDeleted": {
-			reason: "So are the common ones.", want: []string{first, second},
+			reason: "If only a server's own Secret is deleted, its credentials are kept and new reservations are allowed.", want: []string{first, second},
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { delete(s, "login2") },
 		},
 		"CADeleted": {
-			reason: "Both servers need it.", want: []string{first, second}, err: missing("ca"),
+			reason: "If the CA Secret of both servers is deleted, new reservations are rejected.", want: []string{first, second}, err: missing("ca"),
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { delete(s, "ca") },
 		},
 		"CertificateSpoiled": {
-			reason: "So they do the client certificate.", want: []string{first, second}, err: "cannot use the client certificate in Secret ns/client",
+			reason: "If the client certificate of both servers becomes invalid, new reservations are rejected.", want: []string{first, second}, err: "cannot use the client certificate in Secret ns/client",
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { s["client"].Data["tls.key"] = []byte("x") },
 		},
 		"KeyEmptied": {
-			reason: "An edit has taken the user's name.", want: []string{first, second},
+			reason: "The last valid credentials are kept if the username key is emptied.", want: []string{first, second},
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { s["login"].Data["username"] = nil },
 		},
 		"Forbidden": {
-			reason: "The provider may read none any more.", want: []string{first, second}, err: "cannot get Secret ns/login: forbidden",
+			reason: "If reading the Secrets is forbidden, the servers keep their credentials and new reservations are rejected.", want: []string{first, second}, err: "cannot get Secret ns/login: forbidden",
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				for name := range s {
 					s[name] = Secret{Err: errors.New("forbidden")}
@@ -79,27 +79,27 @@ func TestKeptSecrets(t *testing.T) {
 			},
 		},
 		"ReferenceSpoiled": {
-			reason: "Other credentials are asked for: the former ones may not be wanted any more.", want: []string{missing("logni"), second},
+			reason: "The former credentials are dropped when the reference names another Secret.", want: []string{missing("logni"), second},
 			change: func(spec *v1alpha1.ProviderConfigSpec, _ map[string]Secret) {
 				spec.Credentials.SecretRef.Name = "logni"
 			},
 		},
 		"OtherRotated": {
-			reason: "A Secret that can be used is used.", want: []string{"provider:new", second},
+			reason: "A rotated password is applied even if another server's Secret is deleted.", want: []string{"provider:new", second},
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				delete(s, "login2")
 				s["login"].Data["password"] = []byte("new")
 			},
 		},
 		"CADeletedThenRotated": {
-			reason: "The password goes its own way.", want: []string{"provider:new", second}, err: missing("ca"),
+			reason: "A rotated password is applied even if the CA Secret is deleted.", want: []string{"provider:new", second}, err: missing("ca"),
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				delete(s, "ca")
 				s["login"].Data["password"] = []byte("new")
 			},
 		},
 		"CredentialsNone": {
-			reason: "No credentials are asked for any more, though the CA was deleted with them.", want: []string{":", second}, err: missing("ca"),
+			reason: "Credentials source None is applied even if the CA Secret is deleted.", want: []string{":", second}, err: missing("ca"),
 			change: func(spec *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				delete(s, "login")
 				delete(s, "ca")
@@ -107,22 +107,22 @@ func TestKeptSecrets(t *testing.T) {
 			},
 		},
 		"CANamed": {
-			reason: "A server is not to be used without a look at its certificate once a CA is named.", insecure: true, want: []string{missing("ca"), missing("ca")}, err: missing("ca"),
+			reason: "Certificate verification is no longer skipped once the spec names a CA, even if its Secret is missing.", insecure: true, want: []string{missing("ca"), missing("ca")}, err: missing("ca"),
 			change: func(spec *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				delete(s, "ca")
 				spec.TLS = specOf("ns").TLS
 			},
 		},
 		"OtherOwner": {
-			reason: "A namespace is made again for another team.", uid: "other", want: []string{missing("login"), missing("login2")}, err: missing("login"),
+			reason: "A recreated provider configuration does not inherit the credentials of its predecessor.", uid: "other", want: []string{missing("login"), missing("login2")}, err: missing("login"),
 			change: func(_ *v1alpha1.ProviderConfigSpec, s map[string]Secret) { clear(s) },
 		},
 		"DeletionUndone": {
-			reason: "It is made again, and its Secrets are there.", uid: "other", want: []string{first, second},
+			reason: "A recreated provider configuration works if its Secrets exist.", uid: "other", want: []string{first, second},
 			change: func(*v1alpha1.ProviderConfigSpec, map[string]Secret) {},
 		},
 		"SpecEdited": {
-			reason: "The rest of the spec takes effect.", want: []string{first + " in 7s", second + " in 7s"}, err: missing("login"),
+			reason: "A spec change is applied even while the Secrets are missing.", want: []string{first + " in 7s", second + " in 7s"}, err: missing("login"),
 			change: func(spec *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				clear(s)
 				spec.Timeout.Duration = 7 * time.Second
@@ -136,14 +136,14 @@ func TestKeptSecrets(t *testing.T) {
 			},
 		},
 		"Moved": {
-			reason: "Credentials are not sent to another URL than they were for.", want: []string{missing("login"), second}, err: missing("login"),
+			reason: "Kept credentials are not sent to a changed URL.", want: []string{missing("login"), second}, err: missing("login"),
 			change: func(spec *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				clear(s)
 				spec.Servers[0].URL = "https://elsewhere.example"
 			},
 		},
 		"Added": {
-			reason: "A new server has none.", want: []string{first, second, missing("login")}, err: missing("login"),
+			reason: "A server that is added while the Secrets are missing gets no kept credentials.", want: []string{first, second, missing("login")}, err: missing("login"),
 			change: func(spec *v1alpha1.ProviderConfigSpec, s map[string]Secret) {
 				clear(s)
 				spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea3", URL: "https://kea3.example"})

@@ -28,14 +28,14 @@ func TestUnusedProxy(t *testing.T) {
 		used   bool
 		want   string
 	}{
-		"None":       {reason: "There is nothing to say.", url: "http://kea.example.com:8000"},
-		"HTTP":       {reason: "The variable is named, and not the password in it.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", want: "HTTP_PROXY" + advice},
-		"LowerCase":  {reason: "It is named as it is set.", env: map[string]string{"https_proxy": proxy}, url: "https://kea.example.com:8000", want: "https_proxy" + advice},
-		"OtherOne":   {reason: "It is not for this scheme.", env: map[string]string{"HTTPS_PROXY": proxy}, url: "http://kea.example.com:8000"},
-		"NoProxy":    {reason: "It is not for this server.", env: map[string]string{"HTTP_PROXY": proxy, "NO_PROXY": ".example.com"}, url: "http://kea.example.com:8000"},
-		"Loopback":   {reason: "No proxy is for the same machine.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://127.0.0.1:8000"},
-		"Used":       {reason: "The flag is set.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", used: true},
-		"Unreadable": {reason: "The client refuses the URL.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea:x"},
+		"None":       {reason: "No advice is given if the environment sets no proxy.", url: "http://kea.example.com:8000"},
+		"HTTP":       {reason: "The advice names the variable and omits the proxy's password.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", want: "HTTP_PROXY" + advice},
+		"LowerCase":  {reason: "The advice names a lowercase variable in lowercase.", env: map[string]string{"https_proxy": proxy}, url: "https://kea.example.com:8000", want: "https_proxy" + advice},
+		"OtherOne":   {reason: "No advice is given if the proxy is for another URL scheme.", env: map[string]string{"HTTPS_PROXY": proxy}, url: "http://kea.example.com:8000"},
+		"NoProxy":    {reason: "No advice is given if NO_PROXY excludes the server.", env: map[string]string{"HTTP_PROXY": proxy, "NO_PROXY": ".example.com"}, url: "http://kea.example.com:8000"},
+		"Loopback":   {reason: "No advice is given for a loopback address, which is never proxied.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://127.0.0.1:8000"},
+		"Used":       {reason: "No advice is given if the flag is set.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea.example.com:8000", used: true},
+		"Unreadable": {reason: "No advice is given for an invalid URL.", env: map[string]string{"HTTP_PROXY": proxy}, url: "http://kea:x"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -63,7 +63,7 @@ func TestAllowedHosts(t *testing.T) {
 		refused bool
 	}{
 		"Default": {
-			reason: "By default every host is allowed that others than the provider's pod could reach, too.", patterns: []string{"*"},
+			reason: "The default pattern allows all addresses except loopback, unspecified, link-local and cloud metadata addresses.", patterns: []string{"*"},
 			host: "kea.example.com",
 			addresses: map[string]bool{
 				"10.0.0.1": true, "2001:db8::1": true, "100.64.0.1": true, "fd00::1": true,
@@ -73,21 +73,21 @@ func TestAllowedHosts(t *testing.T) {
 				"::ffff:169.254.169.254": false, "::ffff:127.0.0.1": false, "64:ff9b::a9fe:a9fe": false, "64:ff9b::a00:1": true,
 			},
 		},
-		"MetadataByURL": {reason: "An address in the URL is refused at once.", patterns: []string{"*"}, host: "169.254.169.254", addresses: map[string]bool{"169.254.169.254": false}, refused: true},
+		"MetadataByURL": {reason: "A metadata address in the URL is refused before connecting.", patterns: []string{"*"}, host: "169.254.169.254", addresses: map[string]bool{"169.254.169.254": false}, refused: true},
 		"MetadataAsIPv6": {
-			reason: "So is another spelling.", patterns: []string{"*"}, host: "::ffff:a9fe:a9fe", addresses: map[string]bool{"::ffff:a9fe:a9fe": false}, refused: true,
+			reason: "An IPv4-mapped metadata address in the URL is refused before connecting.", patterns: []string{"*"}, host: "::ffff:a9fe:a9fe", addresses: map[string]bool{"::ffff:a9fe:a9fe": false}, refused: true,
 		},
-		"ListedAddress": {reason: "A loopback address that is listed is allowed, and no other.", patterns: []string{"*", "127.0.0.1"}, host: "localhost", addresses: map[string]bool{"127.0.0.1": true, "127.0.0.2": false, "::1": false, "10.0.0.1": true}},
-		"Name":          {reason: "A name is allowed as it is written, in any case.", patterns: []string{"Kea.example.com"}, host: "kea.Example.com.", addresses: map[string]bool{"10.0.0.1": true, "169.254.169.254": false}},
-		"OtherName":     {reason: "Another name is not.", patterns: []string{"kea.example.com"}, host: "evil.kea.example.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true},
-		"Wildcard":      {reason: "A wildcard stands for all names below.", patterns: []string{"*.kea.example.com"}, host: "a.b.kea.example.com", addresses: map[string]bool{"10.0.0.1": true}},
+		"ListedAddress": {reason: "A loopback address is allowed only if it is listed.", patterns: []string{"*", "127.0.0.1"}, host: "localhost", addresses: map[string]bool{"127.0.0.1": true, "127.0.0.2": false, "::1": false, "10.0.0.1": true}},
+		"Name":          {reason: "A listed host name matches regardless of case and a trailing dot.", patterns: []string{"Kea.example.com"}, host: "kea.Example.com.", addresses: map[string]bool{"10.0.0.1": true, "169.254.169.254": false}},
+		"OtherName":     {reason: "A subdomain of a listed host name is refused.", patterns: []string{"kea.example.com"}, host: "evil.kea.example.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true},
+		"Wildcard":      {reason: "A wildcard matches subdomains at any depth.", patterns: []string{"*.kea.example.com"}, host: "a.b.kea.example.com", addresses: map[string]bool{"10.0.0.1": true}},
 		"WildcardItself": {
-			reason: "And not for the name itself, nor for one that only ends like it.", patterns: []string{"*.example.com"}, host: "badexample.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true,
+			reason: "A wildcard does not match a name that only ends with the same characters.", patterns: []string{"*.example.com"}, host: "badexample.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true,
 		},
-		"Prefix":            {reason: "A prefix allows addresses.", patterns: []string{"10.0.0.0/8"}, host: "10.1.2.3", addresses: map[string]bool{"10.1.2.3": true}},
-		"OtherAddress":      {reason: "And no others.", patterns: []string{"10.0.0.0/8"}, host: "192.0.2.1", addresses: map[string]bool{"192.0.2.1": false}, refused: true},
-		"PrefixOfName":      {reason: "Where prefixes are listed, the addresses of a name decide.", patterns: []string{"10.0.0.0/8"}, host: "kea", addresses: map[string]bool{"10.0.0.1": true, "192.0.2.1": false}},
-		"NumberIsNoAddress": {reason: "What only the resolver takes for an address is decided by the address.", patterns: []string{"*"}, host: "2852039166", addresses: map[string]bool{"169.254.169.254": false}},
+		"Prefix":            {reason: "An address inside a listed prefix is allowed.", patterns: []string{"10.0.0.0/8"}, host: "10.1.2.3", addresses: map[string]bool{"10.1.2.3": true}},
+		"OtherAddress":      {reason: "An address outside the listed prefixes is refused.", patterns: []string{"10.0.0.0/8"}, host: "192.0.2.1", addresses: map[string]bool{"192.0.2.1": false}, refused: true},
+		"PrefixOfName":      {reason: "If prefixes are listed, a host name is checked by its resolved addresses.", patterns: []string{"10.0.0.0/8"}, host: "kea", addresses: map[string]bool{"10.0.0.1": true, "192.0.2.1": false}},
+		"NumberIsNoAddress": {reason: "A host written as a decimal number is checked by its resolved address.", patterns: []string{"*"}, host: "2852039166", addresses: map[string]bool{"169.254.169.254": false}},
 		"None":              {reason: "Without a pattern nothing is allowed.", host: "kea.example.com", addresses: map[string]bool{"10.0.0.1": false}, refused: true},
 	}
 	for name, tc := range cases {
@@ -150,13 +150,13 @@ func TestSendsPasswordInClear(t *testing.T) {
 		want   bool
 	}{
 		"Plain":    {reason: "A password over plain http can be read.", url: "http://kea.example.com:8000", common: login, want: true},
-		"Own":      {reason: "So can that of a server.", url: "http://10.0.0.1:8000", own: &login, want: true},
-		"NotSent":  {reason: "A server that is sent none is none.", url: "http://10.0.0.1:8000", common: login, own: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}},
-		"FromEnv":  {reason: "The environment's password can be read too.", url: "http://10.0.0.1:8000", common: v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}, want: true},
-		"TLS":      {reason: "With TLS it cannot.", url: "https://kea.example.com:8000", common: login},
-		"None":     {reason: "There is none.", url: "http://kea.example.com:8000"},
-		"Loopback": {reason: "It does not leave the machine.", url: "http://127.0.0.1:8000", common: login},
-		"Local":    {reason: "It does not leave the machine.", url: "http://localhost:8000", common: login},
+		"Own":      {reason: "A server's own password is sent in clear text over http.", url: "http://10.0.0.1:8000", own: &login, want: true},
+		"NotSent":  {reason: "A server with credentials source None is sent no password.", url: "http://10.0.0.1:8000", common: login, own: &v1alpha1.Credentials{Source: xpv2.CredentialsSourceNone}},
+		"FromEnv":  {reason: "A password from the environment is sent in clear text over http.", url: "http://10.0.0.1:8000", common: v1alpha1.Credentials{Source: xpv2.CredentialsSourceEnvironment}, want: true},
+		"TLS":      {reason: "A password is not sent in clear text over https.", url: "https://kea.example.com:8000", common: login},
+		"None":     {reason: "No password is sent if no credentials are configured.", url: "http://kea.example.com:8000"},
+		"Loopback": {reason: "A password sent to a loopback address does not leave the machine.", url: "http://127.0.0.1:8000", common: login},
+		"Local":    {reason: "A password sent to localhost does not leave the machine.", url: "http://localhost:8000", common: login},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -19,10 +19,10 @@ func TestRefOf(t *testing.T) {
 		want   Ref
 	}{
 		"Cluster":    {reason: "A ClusterProviderConfig has no namespace.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "a"}, want: Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"Namespaced": {reason: "A ProviderConfig is in the namespace of what refers to it.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "a"}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
-		"None":       {reason: "The API's default, for an object that the API server has not seen.", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
-		"NoKind":     {reason: "Each part has its default.", in: &xpv2.ProviderConfigReference{Name: "a"}, want: Ref{Kind: "ClusterProviderConfig", Name: "a"}},
-		"NoName":     {reason: "Each part has its default.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "default"}},
+		"Namespaced": {reason: "A ProviderConfig is looked up in the namespace of the referring resource.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind, Name: "a"}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "a"}},
+		"None":       {reason: "A missing reference defaults to the ClusterProviderConfig named default.", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
+		"NoKind":     {reason: "A missing kind defaults to ClusterProviderConfig.", in: &xpv2.ProviderConfigReference{Name: "a"}, want: Ref{Kind: "ClusterProviderConfig", Name: "a"}},
+		"NoName":     {reason: "A missing name defaults to the name default.", in: &xpv2.ProviderConfigReference{Kind: v1alpha1.ProviderConfigKind}, want: Ref{Kind: "ProviderConfig", Namespace: "ns", Name: "default"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -48,14 +48,14 @@ func TestParseRef(t *testing.T) {
 		want   Ref
 		err    string
 	}{
-		"Cluster":    {reason: "One of all namespaces.", in: "ClusterProviderConfig/default", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
-		"Namespaced": {reason: "The namespace is that of what will use it.", in: "ProviderConfig/kea", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
-		"Blanks":     {reason: "An annotation may have been edited by hand.", in: " ProviderConfig/kea\n", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
-		"Empty":      {reason: "Nothing is not the default.", err: remedy},
-		"NoKind":     {reason: "A name alone does not say the kind.", in: "default", err: remedy},
-		"OtherKind":  {reason: "Another kind does not configure the provider.", in: "Secret/default", err: remedy},
-		"NoName":     {reason: "A kind alone does not say which.", in: "ProviderConfig/", err: remedy},
-		"NotAName":   {reason: "No object has such a name.", in: "ProviderConfig/ns/kea", err: remedy},
+		"Cluster":    {reason: "A ClusterProviderConfig reference is parsed.", in: "ClusterProviderConfig/default", want: Ref{Kind: "ClusterProviderConfig", Name: "default"}},
+		"Namespaced": {reason: "A ProviderConfig reference is parsed without a namespace.", in: "ProviderConfig/kea", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
+		"Blanks":     {reason: "Surrounding whitespace is ignored.", in: " ProviderConfig/kea\n", want: Ref{Kind: "ProviderConfig", Name: "kea"}},
+		"Empty":      {reason: "An empty value is rejected and does not mean the default.", err: remedy},
+		"NoKind":     {reason: "A name without a kind is rejected.", in: "default", err: remedy},
+		"OtherKind":  {reason: "A kind that is not a provider configuration is rejected.", in: "Secret/default", err: remedy},
+		"NoName":     {reason: "A kind without a name is rejected.", in: "ProviderConfig/", err: remedy},
+		"NotAName":   {reason: "A name that contains a slash is rejected.", in: "ProviderConfig/ns/kea", err: remedy},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

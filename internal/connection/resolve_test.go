@@ -89,14 +89,14 @@ func TestSecretNames(t *testing.T) {
 		namespace string
 		want      []string
 	}{
-		"None":     {reason: "Nothing is read.", spec: &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1"}}}},
+		"None":     {reason: "A spec without Secret references reads no Secrets.", spec: &v1alpha1.ProviderConfigSpec{Servers: []v1alpha1.Server{{Name: "kea1"}}}},
 		"Cluster":  {reason: "A ClusterProviderConfig reads any namespace.", spec: specOf("a"), want: []string{"a/login", "a/ca", "a/client"}},
 		"Own":      {reason: "A ProviderConfig reads its own namespace, named or not.", spec: specOf(""), namespace: "b", want: []string{"b/login", "b/ca", "b/client"}},
-		"OwnNamed": {reason: "Its own may be named.", spec: specOf("b"), namespace: "b", want: []string{"b/login", "b/ca", "b/client"}},
+		"OwnNamed": {reason: "A ProviderConfig may name its own namespace in a Secret reference.", spec: specOf("b"), namespace: "b", want: []string{"b/login", "b/ca", "b/client"}},
 		"Foreign":  {reason: "A ProviderConfig reads no other namespace.", spec: specOf("a"), namespace: "b"},
-		"Common":   {reason: "What several servers use is read once.", spec: with(v1alpha1.Server{Name: "kea1"}, v1alpha1.Server{Name: "kea3"}), want: []string{"a/login", "a/ca", "a/client"}},
-		"Both":     {reason: "Each server's own are read, too.", spec: with(v1alpha1.Server{Name: "kea1"}, own), want: []string{"a/login", "a/ca", "a/client", "a/login2"}},
-		"Override": {reason: "What no server uses is not read.", spec: with(own), want: []string{"a/login2"}},
+		"Common":   {reason: "A Secret that several servers use is read once.", spec: with(v1alpha1.Server{Name: "kea1"}, v1alpha1.Server{Name: "kea3"}), want: []string{"a/login", "a/ca", "a/client"}},
+		"Both":     {reason: "A server's own Secrets are read in addition to the common Secrets.", spec: with(v1alpha1.Server{Name: "kea1"}, own), want: []string{"a/login", "a/ca", "a/client", "a/login2"}},
+		"Override": {reason: "A common Secret that no server uses is not read.", spec: with(own), want: []string{"a/login2"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -133,30 +133,30 @@ func TestResolve(t *testing.T) {
 		change func(spec *v1alpha1.ProviderConfigSpec, data func(name string) map[string][]byte, s Secrets)
 		err    string
 	}{
-		"All": {reason: "Everything is there."},
+		"All": {reason: "A spec whose Secrets are all valid resolves without an error."},
 		"SecretMissing": {
-			reason: "The Secret is named with its namespace.",
+			reason: "The error for a missing Secret includes its namespace and name.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, _ func(string) map[string][]byte, s Secrets) {
 				delete(s, types.NamespacedName{Namespace: "ns", Name: "login"})
 			},
 			err: "cannot get Secret ns/login: not found: create the Secret, or correct the reference",
 		},
 		"BothKeysMissing": {
-			reason: "Of two keys the same is named each time.",
+			reason: "If both keys are missing, the error always names username.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				clear(data("login"))
 			},
 			err: "key username in Secret ns/login is missing or empty: set the key",
 		},
 		"PasswordMissing": {
-			reason: "A key that is not there is a mistake.",
+			reason: "A missing password key is an error.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				delete(data("login"), "password")
 			},
 			err: "key password in Secret ns/login is missing: add the key, with an empty value if the user has no password",
 		},
 		"OtherKeys": {
-			reason: "The keys that are there show the mistake.",
+			reason: "The error for a missing key lists the keys that the Secret contains.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				clear(data("login"))
 				data("login")["user"], data("login")["pass"] = []byte("provider"), []byte("s3cret")
@@ -164,14 +164,14 @@ func TestResolve(t *testing.T) {
 			err: "key username in Secret ns/login is missing or empty: set the key; the Secret contains pass and user",
 		},
 		"UsernameEmpty": {
-			reason: "Kea has no user without a name.",
+			reason: "An empty username is an error.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("login")["username"] = nil
 			},
 			err: "key username in Secret ns/login is missing or empty: set the key",
 		},
 		"UsernameNewline": {
-			reason: "Nor is an end of line a name.",
+			reason: "A username that is only a newline is an error.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("login")["username"] = []byte("\r\n")
 			},
@@ -185,7 +185,7 @@ func TestResolve(t *testing.T) {
 			err: "key bundle in Secret ns/ca is missing or empty: set the key",
 		},
 		"ClientKeyEmpty": {
-			reason: "So would an empty key.",
+			reason: "An empty client key is an error.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("client")["tls.key"] = nil
 			},
@@ -199,14 +199,14 @@ func TestResolve(t *testing.T) {
 			err: "cannot read the CA certificates in key bundle of Secret ns/ca: the data is not in PEM format",
 		},
 		"KeyNoPEM": {
-			reason: "So must a client's key.",
+			reason: "A client key must be in PEM format.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, data func(string) map[string][]byte, _ Secrets) {
 				data("client")["tls.key"] = []byte("s3cret")
 			},
 			err: "cannot use the client certificate in Secret ns/client: tls.key: the data is not in PEM format",
 		},
 		"Forbidden": {
-			reason: "The API server says why.",
+			reason: "The error for an unreadable Secret includes the API server's error.",
 			change: func(_ *v1alpha1.ProviderConfigSpec, _ func(string) map[string][]byte, s Secrets) {
 				s[types.NamespacedName{Namespace: "ns", Name: "login"}] = Secret{Err: errors.New("no permission")}
 			},
@@ -263,12 +263,12 @@ func TestFingerprint(t *testing.T) {
 		change func(*v1alpha1.ProviderConfigSpec, Secrets)
 		same   bool
 	}{
-		"Nothing":   {reason: "The same is the same.", change: func(*v1alpha1.ProviderConfigSpec, Secrets) {}, same: true},
-		"Password":  {reason: "A password is rotated.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login].Data["password"] = []byte("new") }},
-		"Missing":   {reason: "A Secret of a server is deleted.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { delete(s, login) }},
-		"Forbidden": {reason: "A Secret of a server may not be read any more.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login] = Secret{Err: errors.New("no")} }},
-		"URL":       {reason: "A server moves.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Servers[0].URL = "http://kea" }},
-		"Timeout":   {reason: "Anything in the spec counts.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Timeout.Duration++ }},
+		"Nothing":   {reason: "The same spec and Secrets have the same fingerprint.", change: func(*v1alpha1.ProviderConfigSpec, Secrets) {}, same: true},
+		"Password":  {reason: "A rotated password changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login].Data["password"] = []byte("new") }},
+		"Missing":   {reason: "A deleted Secret changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { delete(s, login) }},
+		"Forbidden": {reason: "A Secret that can no longer be read changes the fingerprint.", change: func(_ *v1alpha1.ProviderConfigSpec, s Secrets) { s[login] = Secret{Err: errors.New("no")} }},
+		"URL":       {reason: "A changed server URL changes the fingerprint.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Servers[0].URL = "http://kea" }},
+		"Timeout":   {reason: "A changed timeout changes the fingerprint.", change: func(p *v1alpha1.ProviderConfigSpec, _ Secrets) { p.Timeout.Duration++ }},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -23,17 +23,17 @@ func TestLogins(t *testing.T) {
 		username, password string
 		want               []kea.Login
 	}{
-		"Usual":           {"As it is.", "kea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}}},
-		"Newline":         {"Made of files that end in a newline.", "kea\n", "s3cret\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
-		"CRLF":            {"Made of files from Windows.", "kea\r\n", "s3cret\r\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
-		"EmptyPassword":   {"Kea accepts it.", "kea", "", []kea.Login{{Username: "kea"}}},
-		"NewlinePassword": {"An empty file with an end of line.", "kea", "\n", []kea.Login{{Username: "kea"}}},
-		"UTF-16":          {"PowerShell's > writes it, little-endian.", "\xfe\xff\x00k", utf16, []kea.Login{{Username: "k", Password: "s3cret"}, {Username: "\u00fe\u00ff\x00k", Password: kea.ReadFromFile("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")}}},
-		"NoMark":          {"PowerShell's Unicode.GetBytes writes UTF-16 without one.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{{Username: "kea", Password: "s3"}, {Username: "k\x00e\x00a\x00", Password: "s\x003\x00"}}},
-		"TwoNewlines":     {"One is the file's; the other may be the password's, or Kea has taken the first word.", "kea", "s3cret\n\n", []kea.Login{{Username: "kea", Password: "s3cret\n"}, {Username: "kea", Password: "s3cret"}}},
-		"Blanks":          {"A password may have them.", "kea", " my s3cret ", []kea.Login{{Username: "kea", Password: " my s3cret "}, {Username: "kea", Password: "my"}}},
-		"Notepad":         {"A byte-order mark is not meant, but Kea may have read it.", "\ufeffkea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}, {Username: "ï»¿kea", Password: "s3cret"}}},
-		"Umlaut":          {"Kea takes each byte of its configuration for a letter.", "kea", "grün", []kea.Login{{Username: "kea", Password: "grün"}, {Username: "kea", Password: "gr\u00c3\u00bcn"}}},
+		"Usual":           {"Plain ASCII credentials are used unchanged.", "kea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}}},
+		"Newline":         {"A trailing newline is removed.", "kea\n", "s3cret\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
+		"CRLF":            {"A trailing CRLF is removed.", "kea\r\n", "s3cret\r\n", []kea.Login{{Username: "kea", Password: "s3cret"}}},
+		"EmptyPassword":   {"An empty password is allowed.", "kea", "", []kea.Login{{Username: "kea"}}},
+		"NewlinePassword": {"A password that is only a newline is empty.", "kea", "\n", []kea.Login{{Username: "kea"}}},
+		"UTF-16":          {"UTF-16 with a byte-order mark is decoded, and the raw bytes are tried next.", "\xfe\xff\x00k", utf16, []kea.Login{{Username: "k", Password: "s3cret"}, {Username: "\u00fe\u00ff\x00k", Password: kea.ReadFromFile("\xff\xfes\x003\x00c\x00r\x00e\x00t\x00")}}},
+		"NoMark":          {"UTF-16 without a byte-order mark is decoded, and the raw bytes are tried next.", "k\x00e\x00a\x00", "s\x003\x00", []kea.Login{{Username: "kea", Password: "s3"}, {Username: "k\x00e\x00a\x00", Password: "s\x003\x00"}}},
+		"TwoNewlines":     {"A password with two trailing newlines is tried with one newline and then with none.", "kea", "s3cret\n\n", []kea.Login{{Username: "kea", Password: "s3cret\n"}, {Username: "kea", Password: "s3cret"}}},
+		"Blanks":          {"A password with spaces is tried unchanged and then as its first word.", "kea", " my s3cret ", []kea.Login{{Username: "kea", Password: " my s3cret "}, {Username: "kea", Password: "my"}}},
+		"Notepad":         {"A username with a byte-order mark is tried without the mark and then as Kea reads it.", "\ufeffkea", "s3cret", []kea.Login{{Username: "kea", Password: "s3cret"}, {Username: "ï»¿kea", Password: "s3cret"}}},
+		"Umlaut":          {"A non-ASCII password is also tried with each byte as one character, as Kea reads it.", "kea", "grün", []kea.Login{{Username: "kea", Password: "grün"}, {Username: "kea", Password: "gr\u00c3\u00bcn"}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -444,11 +444,11 @@ func TestSetsSharing(t *testing.T) {
 		want   []string
 	}{
 		"Same":     {reason: "The same host, port and path is the same server.", of: named("a"), want: []string{"a", "same", "slash"}},
-		"Default":  {reason: "A port that is left out is the scheme's.", of: named("plain"), want: []string{"plain", "written"}},
+		"Default":  {reason: "An omitted port equals the scheme's default port.", of: named("plain"), want: []string{"plain", "written"}},
 		"OtherOne": {reason: "Another host is another server.", of: named("other"), want: []string{"other"}},
-		"Path":     {reason: "So is another path of a proxy.", of: named("path"), want: []string{"path"}},
-		"Failed":   {reason: "A configuration without a set reaches none.", of: named("failed"), want: []string{"failed"}},
-		"Unknown":  {reason: "So does one that is not there.", of: named("unknown"), want: []string{"unknown"}},
+		"Path":     {reason: "Another URL path is another server.", of: named("path"), want: []string{"path"}},
+		"Failed":   {reason: "A configuration that failed to load shares no server.", of: named("failed"), want: []string{"failed"}},
+		"Unknown":  {reason: "An unknown configuration shares no server.", of: named("unknown"), want: []string{"unknown"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -27,13 +27,13 @@ func TestNewClient(t *testing.T) {
 	}{
 		"HTTP":        {"A control socket without TLS.", "http://127.0.0.1:8000", true},
 		"HTTPS":       {"A control socket with TLS.", "https://kea.example:8000/", true},
-		"IPv6":        {"Brackets as everywhere.", "http://[::1]:8000", true},
-		"NoScheme":    {"Go would read the host as a scheme.", "kea.example:8000", false},
-		"Unix":        {"No HTTP.", "unix:///run/kea.sock", false},
-		"NoHost":      {"Nothing to connect to.", "http://:8000", false},
-		"Empty":       {"Nothing to connect to.", "", false},
-		"BadPort":     {"The parser refuses it.", "http://user:s3cret@kea:port", false},
-		"Credentials": {"They would show in errors.", "http://user:s3cret@kea.example", false},
+		"IPv6":        {"A URL with a bracketed IPv6 address is accepted.", "http://[::1]:8000", true},
+		"NoScheme":    {"A URL without a scheme is rejected.", "kea.example:8000", false},
+		"Unix":        {"A unix:// URL is rejected.", "unix:///run/kea.sock", false},
+		"NoHost":      {"A URL without a host is rejected.", "http://:8000", false},
+		"Empty":       {"An empty URL is rejected.", "", false},
+		"BadPort":     {"A URL with a non-numeric port is rejected without revealing the password.", "http://user:s3cret@kea:port", false},
+		"Credentials": {"A URL with credentials is rejected, because they would appear in errors.", "http://user:s3cret@kea.example", false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -97,10 +97,10 @@ func TestBasicAuthentication(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason, username, password, want string
 	}{
-		"Both":          {"As configured.", "admin", "s3cret", "Basic YWRtaW46czNjcmV0"},
+		"Both":          {"The username and the password are sent as configured.", "admin", "s3cret", "Basic YWRtaW46czNjcmV0"},
 		"EmptyPassword": {"Kea has users without a password.", "admin", "", "Basic YWRtaW46"},
-		"EmptyUsername": {"Kea's own affair.", "", "s3cret", "Basic OnMzY3JldA=="},
-		"Neither":       {"Not asked for.", "", "", ""},
+		"EmptyUsername": {"A password without a username is still sent.", "", "s3cret", "Basic OnMzY3JldA=="},
+		"Neither":       {"No Authorization header is sent without credentials.", "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got string

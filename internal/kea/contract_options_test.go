@@ -38,17 +38,17 @@ func contractOptions(t *testing.T, st stand) {
 		want   []kea.OptionData // nil: refused
 	}{
 		"SeveralOfOneCode": {
-			"A code can stand several times.",
+			"Kea keeps several entries with the same option code.",
 			[]kea.OptionData{{Code: 125, Data: "2234"}, {Code: 125, Data: "3561"}},
 			[]kea.OptionData{option("vivso-suboptions", 125, true, "2234"), option("vivso-suboptions", 125, true, "3561")},
 		},
 		"Twice": {
-			"An entry can, too, and is kept twice.",
+			"Kea keeps duplicate option entries.",
 			[]kea.OptionData{{Name: "routers", Data: "10.123.0.1"}, {Name: "routers", Data: "10.123.0.1"}, {Name: "routers", Data: "10.123.0.1", AlwaysSend: new(true)}},
 			[]kea.OptionData{option("routers", 3, true, "10.123.0.1"), option("routers", 3, true, "10.123.0.1"), always},
 		},
 		"Hexadecimal": {
-			"One form comes back, whichever was sent.",
+			"Kea returns binary data as uppercase hexadecimal, whichever notation was sent.",
 			[]kea.OptionData{{Code: 230, Data: "0xcafe"}, {Code: 231, Data: "ca:fe"}, {Code: 232, Data: "ca fe"}, {Code: 233, Data: "'foo'"}},
 			[]kea.OptionData{option("", 230, false, "CAFE"), option("", 231, false, "CAFE"), option("", 232, false, "CAFE"), option("", 233, false, "666F6F")},
 		},
@@ -86,7 +86,7 @@ func contractOptions(t *testing.T, st stand) {
 			[]kea.OptionData{noData, never},
 		},
 		"ClientClasses": {
-			"PostgreSQL does not keep them.",
+			"Kea keeps an option's client classes in memory but not in a database.",
 			[]kea.OptionData{{Code: 230, Data: "0102", ClientClasses: []string{"gold"}}}, []kea.OptionData{gold},
 		},
 	}

@@ -32,11 +32,11 @@ func contractRead(t *testing.T, st stand) {
 		hw       kea.Identifier
 		want     string
 	}{
-		"There":         {"The host of this subnet, not that of the other.", subnetA, hw1, "ok"},
+		"There":         {"The host is returned from the requested subnet only.", subnetA, hw1, "ok"},
 		"UpperCase":     {"Case does not matter.", subnetA, kea.HWAddress("00:00:00:00:0A:01"), "ok"},
-		"NotThere":      {"Result 3.", subnetA, hw2, "not found"},
-		"UnknownSubnet": {"Result 3 too: Kea does not check the subnet.", unknownSubnet, hw1, "not found"},
-		"NoHWAddress":   {"Refused before it is sent.", subnetA, kea.Identifier{}, "other"},
+		"NotThere":      {"A missing host is reported as not found.", subnetA, hw2, "not found"},
+		"UnknownSubnet": {"A host in an unknown subnet is reported as not found.", unknownSubnet, hw1, "not found"},
+		"NoHWAddress":   {"The client rejects an empty identifier before sending the command.", subnetA, kea.Identifier{}, "other"},
 	}
 	for name, tc := range gets {
 		t.Run("Reservation/"+name, func(t *testing.T) {
@@ -55,11 +55,11 @@ func contractRead(t *testing.T, st stand) {
 		want     []kea.Reservation
 		class    string
 	}{
-		"There":         {"One host.", subnetA, "10.123.0.51", []kea.Reservation{a}, "ok"},
-		"NotThere":      {"No host is no error.", subnetA, "10.123.0.59", nil, "ok"},
-		"OtherSubnet":   {"Only hosts of the subnet.", subnetB, "10.123.0.51", nil, "ok"},
-		"UnknownSubnet": {"This command does check the subnet.", unknownSubnet, "10.123.0.51", nil, "rejected"},
-		"NoIPv4":        {"Refused before it is sent.", subnetA, "2001:db8::1", nil, "other"},
+		"There":         {"The host with the address is returned.", subnetA, "10.123.0.51", []kea.Reservation{a}, "ok"},
+		"NotThere":      {"An address without a host returns an empty list and no error.", subnetA, "10.123.0.59", nil, "ok"},
+		"OtherSubnet":   {"A host with the address in another subnet is not returned.", subnetB, "10.123.0.51", nil, "ok"},
+		"UnknownSubnet": {"Kea rejects a lookup by address in an unknown subnet.", unknownSubnet, "10.123.0.51", nil, "rejected"},
+		"NoIPv4":        {"The client rejects an IPv6 address before sending the command.", subnetA, "2001:db8::1", nil, "other"},
 	}
 	for name, tc := range addresses {
 		t.Run("ReservationsByAddress/"+name, func(t *testing.T) {

@@ -276,18 +276,18 @@ func TestInstance(t *testing.T) {
 		want   string
 		class  string
 	}{
-		"Counted":      {"The last sample is that of the start.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[1, "b"], [0, "a"]]}}]`), "a", "ok"},
-		"Removed":      {"An operator may remove statistics.", answering(`[{"result": 0, "arguments": {}}]`), "", "ok"},
-		"Emptied":      {"There is no sample.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": []}}]`), "", "ok"},
+		"Counted":      {"The instance ID is the time of the oldest sample, which Kea lists last.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[1, "b"], [0, "a"]]}}]`), "a", "ok"},
+		"Removed":      {"The instance ID is empty if the statistic was removed.", answering(`[{"result": 0, "arguments": {}}]`), "", "ok"},
+		"Emptied":      {"The instance ID is empty if the statistic has no samples.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": []}}]`), "", "ok"},
 		"Unsupported":  {"The server does not know the command.", answering(`[{"result": 2, "text": "not supported"}]`), "", "ok"},
 		"NotFound":     {"The server has no such statistic.", answering(`[{"result": 3, "text": "none"}]`), "", "ok"},
 		"Rejected":     {"The server refuses the command.", fault(keatest.Reject), "", "ok"},
 		"Forbidden":    {"The account may not run the command.", fault(keatest.Forbidden), "", "ok"},
 		"Unauthorized": {"The credentials are wrong for every command.", fault(keatest.Unauthorized), "", "unauthorized"},
-		"Unreachable":  {"Nothing is known.", fault(keatest.Refuse), "", "unreachable"},
-		"CutJSON":      {"It is no answer of Kea.", fault(keatest.CutJSON), "", "malformed"},
-		"Shape":        {"It is no answer of Kea.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[0]]}}]`), "", "malformed"},
-		"NoTime":       {"It is no answer of Kea.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[0, 1]]}}]`), "", "malformed"},
+		"Unreachable":  {"An unreachable server is an error.", fault(keatest.Refuse), "", "unreachable"},
+		"CutJSON":      {"A truncated response is malformed.", fault(keatest.CutJSON), "", "malformed"},
+		"Shape":        {"A sample without a timestamp is malformed.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[0]]}}]`), "", "malformed"},
+		"NoTime":       {"A sample whose timestamp is not a string is malformed.", answering(`[{"result": 0, "arguments": {"pkt4-nak-received": [[0, 1]]}}]`), "", "malformed"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

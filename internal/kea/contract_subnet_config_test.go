@@ -87,10 +87,10 @@ func contractSubnetConfig(t *testing.T, st stand) {
 		reason string
 		config kea.SubnetConfig
 	}{
-		"Full":     {"All that is known.", fullSubnet()},
+		"Full":     {"A subnet with every known field round-trips.", fullSubnet()},
 		"Minimal":  {"The lifetimes are copied from the global level.", subnetConfig(20, "10.20.0.0/24")},
-		"Lifetime": {"It is its own minimum and maximum.", lifetime},
-		"Hidden":   {"An address of zeros hides that of the global level, and a prefix is kept as it was written.", hidden},
+		"Lifetime": {"The minimum and maximum lifetimes default to the subnet's valid lifetime.", lifetime},
+		"Hidden":   {"Kea keeps next-server 0.0.0.0 and the host bits of a prefix.", hidden},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantClass(t, tc.reason, s.AddSubnet(t.Context(), tc.config), "ok")
@@ -123,20 +123,20 @@ func contractAddSubnet(t *testing.T, st stand) {
 		want   string
 	}{
 		"NoID":          {"Kea does not choose ids.", subnetConfig(0, "10.20.0.0/24"), "rejected"},
-		"HighestID":     {"It means something else to Kea.", subnetConfig(4294967295, "10.20.0.0/24"), "rejected"},
-		"HighID":        {"Any other is an id.", subnetConfig(4294967294, "10.29.0.0/24"), "ok"},
-		"IDInUse":       {"Of another prefix.", subnetConfig(subnetA, "10.20.0.0/24"), "rejected"},
-		"PrefixInUse":   {"With another id.", subnetConfig(20, "10.123.0.0/24"), "rejected"},
-		"Overlap":       {"Kea does not check it, so the caller must.", subnetConfig(19, "10.123.0.0/16"), "ok"},
-		"PoolOutside":   {"Of the prefix.", pools(pool("10.21.0.1", "10.21.0.9")), "rejected"},
-		"PoolPartly":    {"Outside.", pools(pool("10.20.0.1", "10.20.1.9")), "rejected"},
-		"PoolsOverlap":  {"By one address.", pools(pool("10.20.0.9", "10.20.0.19"), pool("10.20.0.1", "10.20.0.9")), "rejected"},
+		"HighestID":     {"Kea rejects the reserved subnet ID 4294967295.", subnetConfig(4294967295, "10.20.0.0/24"), "rejected"},
+		"HighID":        {"Kea accepts subnet ID 4294967294.", subnetConfig(4294967294, "10.29.0.0/24"), "ok"},
+		"IDInUse":       {"Kea rejects a subnet ID that is in use.", subnetConfig(subnetA, "10.20.0.0/24"), "rejected"},
+		"PrefixInUse":   {"Kea rejects a prefix that is in use.", subnetConfig(20, "10.123.0.0/24"), "rejected"},
+		"Overlap":       {"Kea accepts overlapping prefixes, so the caller must check for overlaps.", subnetConfig(19, "10.123.0.0/16"), "ok"},
+		"PoolOutside":   {"Kea rejects a pool outside the prefix.", pools(pool("10.21.0.1", "10.21.0.9")), "rejected"},
+		"PoolPartly":    {"Kea rejects a pool that is partly outside the prefix.", pools(pool("10.20.0.1", "10.20.1.9")), "rejected"},
+		"PoolsOverlap":  {"Kea rejects pools that share an address.", pools(pool("10.20.0.9", "10.20.0.19"), pool("10.20.0.1", "10.20.0.9")), "rejected"},
 		"PoolReversed":  {"The last address is before the first.", pools(pool("10.20.0.9", "10.20.0.1")), "rejected"},
-		"Lifetimes":     {"The minimum is the higher one.", with(func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime = new(uint32(10)), new(uint32(20)) }), "rejected"},
-		"NextServer":    {"It is no address.", with(func(s *kea.SubnetConfig) { s.NextServer = "tftp" }), "rejected"},
-		"UnknownOption": {"It has no definition.", with(func(s *kea.SubnetConfig) { s.OptionData = []kea.OptionData{{Name: "nonesuch", Data: "1"}} }), "rejected"},
-		"UnknownMember": {"Extra goes out as it is.", with(func(s *kea.SubnetConfig) { s.Extra = extra("foo", "1") }), "rejected"},
-		"Reservations":  {"They have commands of their own.", with(func(s *kea.SubnetConfig) { s.Extra = extra("reservations", "[]") }), "rejected"},
+		"Lifetimes":     {"Kea rejects a minimum lifetime above the valid lifetime.", with(func(s *kea.SubnetConfig) { s.ValidLifetime, s.MinValidLifetime = new(uint32(10)), new(uint32(20)) }), "rejected"},
+		"NextServer":    {"Kea rejects a next-server that is not an IP address.", with(func(s *kea.SubnetConfig) { s.NextServer = "tftp" }), "rejected"},
+		"UnknownOption": {"Kea rejects an option name without a definition.", with(func(s *kea.SubnetConfig) { s.OptionData = []kea.OptionData{{Name: "nonesuch", Data: "1"}} }), "rejected"},
+		"UnknownMember": {"Kea rejects an unknown member, which the client sends unchanged.", with(func(s *kea.SubnetConfig) { s.Extra = extra("foo", "1") }), "rejected"},
+		"Reservations":  {"Kea rejects a subnet that contains a reservations member.", with(func(s *kea.SubnetConfig) { s.Extra = extra("reservations", "[]") }), "rejected"},
 	}
 	s := st.start(t, setup{})
 	for name, tc := range cases {
@@ -196,7 +196,7 @@ func contractUpdateSubnet(t *testing.T, st stand) {
 	full := fullSubnet()
 	full.ID, full.Prefix, full.Pools = subnetB, netip.MustParsePrefix("10.124.0.0/24"), nil
 	wider := subnetConfig(subnetB, "10.124.0.0/16")
-	for reason, config := range map[string]kea.SubnetConfig{"All that is known.": full, "The same network, wider.": wider} {
+	for reason, config := range map[string]kea.SubnetConfig{"An update sets every known field.": full, "The same network, wider.": wider} {
 		wantClass(t, reason, s.UpdateSubnet(t.Context(), config), "ok")
 		s.wantSubnet(t, reason, added(config))
 	}
@@ -255,10 +255,10 @@ func contractSharedNetwork(t *testing.T, st stand) {
 	}{
 		{"No such shared network.", func() error { return s.AddToSharedNetwork(t.Context(), "nonesuch", subnetA) }, "not found"},
 		{"No such subnet.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", unknownSubnet) }, "not found"},
-		{"In none so far.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
-		{"It is a member already.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "rejected"},
-		{"A member.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
-		{"It is no member any more.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "not found"},
+		{"A subnet outside any shared network can be added to a shared network.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
+		{"Adding a subnet to its shared network again is rejected.", func() error { return s.AddToSharedNetwork(t.Context(), "shared", subnetA) }, "rejected"},
+		{"A subnet can be removed from its shared network.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "ok"},
+		{"Removing a subnet that is not in the shared network returns not found.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "shared", subnetA) }, "not found"},
 		{"No such shared network.", func() error { return s.RemoveFromSharedNetwork(t.Context(), "nonesuch", subnetA) }, "not found"},
 	} {
 		wantClass(t, step.reason, step.run(), step.want)
@@ -297,12 +297,12 @@ func contractAddSubnets(t *testing.T, st stand) {
 		class  string
 		want   []uint32
 	}{
-		"New":         {"All of them.", []kea.SubnetConfig{a, b, c}, "ok", []uint32{21, 30, 32}},
-		"None":        {"It does no harm.", nil, "ok", nil},
-		"PrefixInUse": {"Those with a lower id are there.", []kea.SubnetConfig{d, a, subnetConfig(31, "10.123.0.0/24"), c}, "rejected", []uint32{30}},
-		"IDInUse":     {"The same.", []kea.SubnetConfig{a, subnetConfig(subnetA, "10.31.0.0/24")}, "rejected", nil},
-		"Unreadable":  {"It is found before anything is done.", []kea.SubnetConfig{a, unreadable}, "rejected", nil},
-		"OneIDForTwo": {"So is this.", []kea.SubnetConfig{a, subnetConfig(30, "10.31.0.0/24")}, "rejected", nil},
+		"New":         {"All subnets of a valid batch are added.", []kea.SubnetConfig{a, b, c}, "ok", []uint32{21, 30, 32}},
+		"None":        {"An empty batch succeeds.", nil, "ok", nil},
+		"PrefixInUse": {"If a prefix is in use, only the subnets with lower IDs are added.", []kea.SubnetConfig{d, a, subnetConfig(31, "10.123.0.0/24"), c}, "rejected", []uint32{30}},
+		"IDInUse":     {"If the lowest ID is in use, no subnet is added.", []kea.SubnetConfig{a, subnetConfig(subnetA, "10.31.0.0/24")}, "rejected", nil},
+		"Unreadable":  {"If a subnet has an unknown member, no subnet is added.", []kea.SubnetConfig{a, unreadable}, "rejected", nil},
+		"OneIDForTwo": {"If two subnets have the same ID, no subnet is added.", []kea.SubnetConfig{a, subnetConfig(30, "10.31.0.0/24")}, "rejected", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantClass(t, tc.reason, s.AddSubnets(t.Context(), tc.add), tc.class)

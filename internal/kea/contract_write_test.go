@@ -16,25 +16,25 @@ func contractAdd(t *testing.T, st stand) {
 		r      kea.Reservation
 		want   string
 	}{
-		"InPool":            {"A pool does not keep its addresses from hosts.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.150"), "ok"},
+		"InPool":            {"Kea accepts a reserved address inside a pool.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.150"), "ok"},
 		"OutOfPool":         {"An address out of all pools is fine.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.9"), "ok"},
 		"NoAddress":         {"A host need not have an address.", host(kea.HWAddress("00:00:00:00:00:03"), ""), "ok"},
-		"NetworkAddress":    {"Kea does not check it, so the caller must.", host(kea.HWAddress("00:00:00:00:00:04"), "10.123.0.0"), "ok"},
-		"Broadcast":         {"Kea does not check it, so the caller must.", host(kea.HWAddress("00:00:00:00:00:05"), "10.123.0.255"), "ok"},
-		"OutsideTheSubnet":  {"Checked before anything is written.", host(kea.HWAddress("00:00:00:00:00:06"), "10.124.0.9"), "rejected"},
-		"UnknownSubnet":     {"Checked before anything is written.", hostIn(unknownSubnet, kea.HWAddress("00:00:00:00:00:07"), ""), "rejected"},
-		"BadHWAddress":      {"No hex digits.", host(kea.HWAddress("00:00:zz"), ""), "rejected"},
-		"ShortHWAddress":    {"Accepted silently, and never matched by a client.", host(kea.HWAddress("00:00:08"), ""), "ok"},
-		"ColonlessAddress":  {"Accepted silently.", host(kea.HWAddress("000000000009"), ""), "ok"},
-		"Dashes":            {"So ParseHWAddress makes colons of them.", host(kea.HWAddress("00-00-00-00-00-0a"), ""), "rejected"},
-		"UpperCase":         {"Accepted, and answered in lower case.", host(kea.HWAddress("00:00:00:00:00:0B"), ""), "ok"},
-		"OddHostname":       {"Accepted silently.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0c"), Hostname: "_odd name!"}, "ok"},
-		"ClientID":          {"Other identifiers than ours.", kea.Reservation{SubnetID: subnetA, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01:aa:bb"}}, "ok"},
-		"TwoIdentifiers":    {"They exclude each other.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0d"), Extra: extra("duid", `"01:02"`)}, "rejected"},
-		"UnknownMember":     {"Extra goes out as it is, and Kea refuses what it does not know.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0e"), Extra: extra("foo", "1")}, "rejected"},
+		"NetworkAddress":    {"Kea accepts the network address, so the caller must reject it.", host(kea.HWAddress("00:00:00:00:00:04"), "10.123.0.0"), "ok"},
+		"Broadcast":         {"Kea accepts the broadcast address, so the caller must reject it.", host(kea.HWAddress("00:00:00:00:00:05"), "10.123.0.255"), "ok"},
+		"OutsideTheSubnet":  {"Kea rejects an address outside the subnet.", host(kea.HWAddress("00:00:00:00:00:06"), "10.124.0.9"), "rejected"},
+		"UnknownSubnet":     {"Kea rejects a host in an unknown subnet.", hostIn(unknownSubnet, kea.HWAddress("00:00:00:00:00:07"), ""), "rejected"},
+		"BadHWAddress":      {"Kea rejects a hardware address that is not hexadecimal.", host(kea.HWAddress("00:00:zz"), ""), "rejected"},
+		"ShortHWAddress":    {"Kea accepts a 3-byte hardware address, which no client matches.", host(kea.HWAddress("00:00:08"), ""), "ok"},
+		"ColonlessAddress":  {"Kea accepts a hardware address without colons.", host(kea.HWAddress("000000000009"), ""), "ok"},
+		"Dashes":            {"Kea rejects a hardware address with dashes, so ParseHWAddress converts them to colons.", host(kea.HWAddress("00-00-00-00-00-0a"), ""), "rejected"},
+		"UpperCase":         {"Kea accepts an uppercase hardware address.", host(kea.HWAddress("00:00:00:00:00:0B"), ""), "ok"},
+		"OddHostname":       {"Kea accepts a hostname with invalid characters.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0c"), Hostname: "_odd name!"}, "ok"},
+		"ClientID":          {"Kea accepts a client ID as the identifier.", kea.Reservation{SubnetID: subnetA, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01:aa:bb"}}, "ok"},
+		"TwoIdentifiers":    {"Kea rejects a host with two identifiers.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0d"), Extra: extra("duid", `"01:02"`)}, "rejected"},
+		"UnknownMember":     {"Kea rejects an unknown member, which the client sends unchanged.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0e"), Extra: extra("foo", "1")}, "rejected"},
 		"UnknownOption":     {"An option name without a definition.", kea.Reservation{SubnetID: subnetA, Identifier: kea.HWAddress("00:00:00:00:00:0f"), OptionData: []kea.OptionData{{Name: "nonesuch", Data: "1"}}}, "rejected"},
-		"WithoutSubnetID":   {"Kea would make a global host of it: refused before it is sent.", hostIn(0, kea.HWAddress("00:00:00:00:00:10"), ""), "other"},
-		"WithoutIdentifier": {"Refused before it is sent.", kea.Reservation{SubnetID: subnetA}, "other"},
+		"WithoutSubnetID":   {"The client rejects a host without a subnet ID, which Kea would store as a global host.", hostIn(0, kea.HWAddress("00:00:00:00:00:10"), ""), "other"},
+		"WithoutIdentifier": {"The client rejects a host without an identifier before sending the command.", kea.Reservation{SubnetID: subnetA}, "other"},
 	}
 	s := st.start(t, setup{})
 	for name, tc := range cases {
@@ -55,12 +55,12 @@ func contractAddConflict(t *testing.T, st stand) {
 		r      kea.Reservation
 		want   string
 	}{
-		"Identical":          {"A repeated add is a conflict, so that a lost answer needs a look.", there, "rejected"},
+		"Identical":          {"Kea rejects a repeated add, so the caller must read the host after a lost response.", there, "rejected"},
 		"SameHWAddress":      {"One host for each identifier and subnet.", host(kea.HWAddress("00:00:00:00:0a:01"), "10.123.0.51"), "rejected"},
 		"SameAddress":        {"One host for each address.", host(kea.HWAddress("00:00:00:00:00:02"), "10.123.0.50"), "rejected"},
 		"OtherSubnet":        {"The same identifier in another subnet is another host.", hostIn(subnetB, kea.HWAddress("00:00:00:00:0a:01"), "10.124.0.50"), "ok"},
-		"FreeAddress":        {"No conflict.", host(kea.HWAddress("00:00:00:00:00:03"), "10.123.0.53"), "ok"},
-		"BothWithoutAddress": {"No address is not an address.", host(kea.HWAddress("00:00:00:00:00:04"), ""), "ok"},
+		"FreeAddress":        {"A host with a new identifier and a free address is accepted.", host(kea.HWAddress("00:00:00:00:00:03"), "10.123.0.53"), "ok"},
+		"BothWithoutAddress": {"Two hosts without an address do not conflict.", host(kea.HWAddress("00:00:00:00:00:04"), ""), "ok"},
 	}
 	s := st.start(t, setup{})
 	s.mustAdd(t, s.target, there, host(kea.HWAddress("00:00:00:00:00:09"), ""))
@@ -96,13 +96,13 @@ func contractUpdate(t *testing.T, st stand) {
 		want   string
 		left   kea.Reservation
 	}{
-		"Replaces":         {"What is left out is erased.", host(old.Identifier, "10.123.0.51"), "ok", host(old.Identifier, "10.123.0.51")},
-		"KeepsItsAddress":  {"Its own address is no conflict.", host(old.Identifier, "10.123.0.50"), "ok", host(old.Identifier, "10.123.0.50")},
-		"TakesNoAddress":   {"An address goes too when it is left out.", host(old.Identifier, ""), "ok", host(old.Identifier, "")},
-		"NotThere":         {"Kea's code is that of any other refusal: its text says it.", host(kea.HWAddress("00:00:00:00:00:09"), "10.123.0.59"), "not found", old},
-		"OutsideTheSubnet": {"Checked before the old one is deleted.", host(old.Identifier, "10.124.0.50"), "rejected", old},
-		"UnknownSubnet":    {"Checked before the old one is deleted.", hostIn(unknownSubnet, old.Identifier, ""), "rejected", old},
-		"WithoutSubnetID":  {"Refused before it is sent.", hostIn(0, old.Identifier, ""), "other", old},
+		"Replaces":         {"An update erases the fields that it omits.", host(old.Identifier, "10.123.0.51"), "ok", host(old.Identifier, "10.123.0.51")},
+		"KeepsItsAddress":  {"A host's own address is not a conflict.", host(old.Identifier, "10.123.0.50"), "ok", host(old.Identifier, "10.123.0.50")},
+		"TakesNoAddress":   {"An update without an address erases the address.", host(old.Identifier, ""), "ok", host(old.Identifier, "")},
+		"NotThere":         {"An update of a missing host is recognized as not found from Kea's error text.", host(kea.HWAddress("00:00:00:00:00:09"), "10.123.0.59"), "not found", old},
+		"OutsideTheSubnet": {"Kea rejects an address outside the subnet and keeps the old host.", host(old.Identifier, "10.124.0.50"), "rejected", old},
+		"UnknownSubnet":    {"Kea rejects an unknown subnet and keeps the old host.", hostIn(unknownSubnet, old.Identifier, ""), "rejected", old},
+		"WithoutSubnetID":  {"The client rejects an update without a subnet ID before sending the command.", hostIn(0, old.Identifier, ""), "other", old},
 	}
 	s := st.start(t, setup{})
 	for name, tc := range cases {

@@ -53,25 +53,25 @@ func TestHostile(t *testing.T) {
 		run    string
 		want   string
 	}{
-		"EmptyHosts":    {"A host is 3 bytes, and 300 decoded.", repeat(arguments+`"hosts": [{}`, ",{}"), "ReservationPages", "more than 1 hosts"},
-		"EmptyLeases":   {"As above.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasePages", "more than 1 leases"},
-		"EmptyHolders":  {"Of one address.", repeat(arguments+`"hosts": [{}`, ",{}"), "ReservationsByAddress", "more than 64 hosts"},
-		"LeasesOfOne":   {"Of one device.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasesByHWAddress", "more than 1000 leases"},
-		"Options":       {"In one host.", repeat(arguments+`"hosts": [{"option-data": [{}`, ",{}"), "ReservationPages", "larger than 1 MiB"},
-		"Text":          {"Of an error.", repeat(`[{"result": 1, "text": "`, "x"), "Reservation", "larger than 256 KiB"},
-		"Member":        {"That is not needed.", repeat(arguments+`"x": "`, "x"), "Subnets", "larger than 32 MiB"},
-		"Members":       {"That are not needed.", repeat(arguments+`"x": 1`, `,"x": 1`), "ReservationPages", "larger than 1 MiB"},
-		"Subnets":       {"More than there can be.", repeat(arguments+`"subnets": [{"id": 1, "subnet": "10.0.0.0/8"}`, `,{"id":1,"subnet":"10.0.0.0/8"}`), "Subnets", "more than 100000 subnets"},
-		"ConfigSubnets": {"That nothing is right about.", repeat(arguments+`"Dhcp4": {"subnet4": [{}`, ",{}"), "Configuration", "more than 100000 subnets"},
-		"ConfigPools":   {"Of one subnet.", repeat(arguments+`"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/8", "pools": [{"pool":"10.0.0.0/9"}`, `,{"pool":"10.0.0.0/9"}`), "Configuration", "more than 200000 pools"},
-		"ConfigClasses": {"Of one shared network.", repeat(arguments+`"Dhcp4": {"shared-networks": [{"client-classes": [""`, `,""`), "Configuration", "more than 1000000 references"},
-		"ConfigHosts":   {"They are not kept.", repeat(arguments+`"Dhcp4": {"reservations": [{}`, `,{"hostname": "`+strings.Repeat("x", 4000)+`"}`), "Configuration", "larger than 64 MiB"},
-		"Blanks":        {"After the answer.", repeat(`[{"result": 0, "arguments": []}]`, " "), "Probe", "larger than 256 KiB"},
-		"Deep":          {"Nested without an end.", repeat(arguments+`"x": [`, "["), "Subnets", "not valid Kea JSON"},
-		"Endless": {"The listing goes on: it gets ahead, and comes to no end.", func(n int) io.Reader {
+		"EmptyHosts":    {"The number of hosts in a page is limited, because a 3-byte host takes 300 bytes when decoded.", repeat(arguments+`"hosts": [{}`, ",{}"), "ReservationPages", "more than 1 hosts"},
+		"EmptyLeases":   {"The number of leases in a page is limited.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasePages", "more than 1 leases"},
+		"EmptyHolders":  {"The number of hosts for one address is limited.", repeat(arguments+`"hosts": [{}`, ",{}"), "ReservationsByAddress", "more than 64 hosts"},
+		"LeasesOfOne":   {"The number of leases for one device is limited.", repeat(arguments+`"leases": [{}`, ",{}"), "LeasesByHWAddress", "more than 1000 leases"},
+		"Options":       {"An endless option list in one host exceeds the size limit.", repeat(arguments+`"hosts": [{"option-data": [{}`, ",{}"), "ReservationPages", "larger than 1 MiB"},
+		"Text":          {"An endless error text exceeds the size limit.", repeat(`[{"result": 1, "text": "`, "x"), "Reservation", "larger than 256 KiB"},
+		"Member":        {"An endless unused member exceeds the size limit.", repeat(arguments+`"x": "`, "x"), "Subnets", "larger than 32 MiB"},
+		"Members":       {"An endless series of unused members exceeds the size limit.", repeat(arguments+`"x": 1`, `,"x": 1`), "ReservationPages", "larger than 1 MiB"},
+		"Subnets":       {"The number of listed subnets is limited.", repeat(arguments+`"subnets": [{"id": 1, "subnet": "10.0.0.0/8"}`, `,{"id":1,"subnet":"10.0.0.0/8"}`), "Subnets", "more than 100000 subnets"},
+		"ConfigSubnets": {"The number of subnets in a configuration is limited, even if the subnets are invalid.", repeat(arguments+`"Dhcp4": {"subnet4": [{}`, ",{}"), "Configuration", "more than 100000 subnets"},
+		"ConfigPools":   {"The number of pools in a configuration is limited.", repeat(arguments+`"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/8", "pools": [{"pool":"10.0.0.0/9"}`, `,{"pool":"10.0.0.0/9"}`), "Configuration", "more than 200000 pools"},
+		"ConfigClasses": {"The number of client class references in a configuration is limited.", repeat(arguments+`"Dhcp4": {"shared-networks": [{"client-classes": [""`, `,""`), "Configuration", "more than 1000000 references"},
+		"ConfigHosts":   {"Reservations in a configuration count toward the size limit, although they are discarded.", repeat(arguments+`"Dhcp4": {"reservations": [{}`, `,{"hostname": "`+strings.Repeat("x", 4000)+`"}`), "Configuration", "larger than 64 MiB"},
+		"Blanks":        {"Whitespace after the response counts toward the size limit.", repeat(`[{"result": 0, "arguments": []}]`, " "), "Probe", "larger than 256 KiB"},
+		"Deep":          {"Endlessly nested JSON is malformed.", repeat(arguments+`"x": [`, "["), "Subnets", "not valid Kea JSON"},
+		"Endless": {"The number of pages in a listing is limited.", func(n int) io.Reader {
 			return strings.NewReader(fmt.Sprintf(`[{"result": 0, "arguments": {"hosts": [{}], "next": {"from": %d, "source-index": 0}}}]`, n))
 		}, "AllPages", "more than 30000 pages"},
-		"LeasesBehind": {"A page that has leases of the last one again.", func(n int) io.Reader {
+		"LeasesBehind": {"A lease page that does not advance past the previous page is malformed.", func(n int) io.Reader {
 			return strings.NewReader(fmt.Sprintf(`[{"result": 0, "arguments": {"leases": [{"ip-address": "10.0.0.%d"}]}}]`, max(1, 3-n)))
 		}, "AllLeases", ""},
 	} {
@@ -168,14 +168,14 @@ func TestPrintable(t *testing.T) {
 		limit      int
 		want       string
 	}{
-		"Plain":     {"It stays.", "no such host: ü", 20, "no such host: ü"},
-		"Control":   {"One line.", "a\nb\x00c\u2028d", 20, "a b c d"},
-		"NotUTF8":   {"Any bytes.", "a\xffb", 20, "a\uFFFDb"},
-		"JustFits":  {"No ellipsis.", "abcdef", 6, "abcdef"},
-		"TooLong":   {"With one.", "abcdefg", 6, "abc…"},
-		"AtARune":   {"No half of a character.", "abüdefg", 6, "ab…"},
-		"Grows":     {"What replaces bytes is longer than they are.", "\xffa\xffa\xff", 5, "…"},
-		"OnlyBytes": {"That begin no character.", strings.Repeat("\x80", 100), 10, "\uFFFD…"},
+		"Plain":     {"Printable text is unchanged.", "no such host: ü", 20, "no such host: ü"},
+		"Control":   {"Control characters and line separators are replaced with spaces.", "a\nb\x00c\u2028d", 20, "a b c d"},
+		"NotUTF8":   {"Invalid UTF-8 is replaced with U+FFFD.", "a\xffb", 20, "a\uFFFDb"},
+		"JustFits":  {"Text that exactly fits the limit gets no ellipsis.", "abcdef", 6, "abcdef"},
+		"TooLong":   {"Text above the limit is truncated with an ellipsis.", "abcdefg", 6, "abc…"},
+		"AtARune":   {"Truncation does not split a character.", "abüdefg", 6, "ab…"},
+		"Grows":     {"The limit applies after invalid bytes are replaced with the longer U+FFFD.", "\xffa\xffa\xff", 5, "…"},
+		"OnlyBytes": {"A long run of continuation bytes becomes one U+FFFD and an ellipsis.", strings.Repeat("\x80", 100), 10, "\uFFFD…"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := kea.Printable(tc.in, tc.limit); got != tc.want {

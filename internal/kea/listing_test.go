@@ -92,21 +92,21 @@ func TestListing(t *testing.T) {
 		refused  string
 		commands int
 	}{
-		"Empty":          {"The end is where a page of all rows that there can be is empty.", nil, 0, "", 2},
-		"Hosts":          {"Three pages, and the end.", []string{"25 hosts"}, 25, "", 5},
-		"Refused":        {"One row is found in the middle of a page.", []string{"16 hosts", "1 refused", "15 hosts"}, 31, "17", 13},
-		"First":          {"In front of all others.", []string{"1 refused", "15 hosts"}, 15, "1", 12},
-		"Last":           {"Behind all others.", []string{"15 hosts", "1 refused"}, 15, "16", 13},
-		"Alone":          {"Nothing can be read.", []string{"1 refused"}, 0, "1", 12},
-		"Several":        {"Next to each other, and not.", []string{"3 hosts", "2 refused", "1 hosts", "1 refused", "20 hosts"}, 24, "4-5 7", 21},
-		"Hole":           {"Hosts have been removed in front of it.", []string{"3 hosts", "200 removed", "1 refused", "2 hosts"}, 5, "4-204", 45},
-		"DHCPv6":         {"More rows than a page has.", []string{"5 hosts", "50 DHCPv6", "25 hosts"}, 30, "", 5},
-		"OnlyDHCPv6":     {"No host at all.", []string{"50 DHCPv6"}, 0, "", 2},
-		"DHCPv6Last":     {"Behind the last host.", []string{"5 hosts", "50 DHCPv6"}, 5, "", 3},
-		"BehindDHCPv6":   {"A refused row behind some of kea-dhcp6.", []string{"5 hosts", "3 DHCPv6", "1 refused", "50 DHCPv6", "1 refused", "5 hosts"}, 10, "9 60", 51},
-		"BetweenRefused": {"Hosts between two refused rows, behind some of kea-dhcp6.", []string{"3 DHCPv6", "1 refused", "2 hosts", "1 refused"}, 2, "4 7", 19},
-		"Memory":         {"Ids begin anew in the database.", []string{"25 in-memory", "10 DHCPv6", "25 hosts"}, 50, "", 7},
-		"MemoryRefused":  {"Memory ends where the first row is refused.", []string{"25 in-memory", "1 refused", "5 hosts"}, 30, "1", 14},
+		"Empty":          {"An empty database is listed with two commands.", nil, 0, "", 2},
+		"Hosts":          {"A listing of three pages returns all hosts.", []string{"25 hosts"}, 25, "", 5},
+		"Refused":        {"An unreadable row in the middle of a page is skipped and reported.", []string{"16 hosts", "1 refused", "15 hosts"}, 31, "17", 13},
+		"First":          {"An unreadable first row is skipped and reported.", []string{"1 refused", "15 hosts"}, 15, "1", 12},
+		"Last":           {"An unreadable last row is skipped and reported.", []string{"15 hosts", "1 refused"}, 15, "16", 13},
+		"Alone":          {"A database with only an unreadable row returns no hosts and reports the row.", []string{"1 refused"}, 0, "1", 12},
+		"Several":        {"Adjacent unreadable rows are reported as a range, and separate rows individually.", []string{"3 hosts", "2 refused", "1 hosts", "1 refused", "20 hosts"}, 24, "4-5 7", 21},
+		"Hole":           {"An unreadable row after deleted rows is reported as a range that includes the gap.", []string{"3 hosts", "200 removed", "1 refused", "2 hosts"}, 5, "4-204", 45},
+		"DHCPv6":         {"The listing continues past more DHCPv6 rows than fit in a page.", []string{"5 hosts", "50 DHCPv6", "25 hosts"}, 30, "", 5},
+		"OnlyDHCPv6":     {"A database with only DHCPv6 rows returns no hosts.", []string{"50 DHCPv6"}, 0, "", 2},
+		"DHCPv6Last":     {"DHCPv6 rows after the last host are skipped.", []string{"5 hosts", "50 DHCPv6"}, 5, "", 3},
+		"BehindDHCPv6":   {"An unreadable row after DHCPv6 rows is skipped and reported.", []string{"5 hosts", "3 DHCPv6", "1 refused", "50 DHCPv6", "1 refused", "5 hosts"}, 10, "9 60", 51},
+		"BetweenRefused": {"Hosts between two unreadable rows that follow DHCPv6 rows are returned.", []string{"3 DHCPv6", "1 refused", "2 hosts", "1 refused"}, 2, "4 7", 19},
+		"Memory":         {"Hosts in memory and in the database are all returned, although row IDs restart in the database.", []string{"25 in-memory", "10 DHCPv6", "25 hosts"}, 50, "", 7},
+		"MemoryRefused":  {"Hosts in memory are all returned even if the first database row is unreadable.", []string{"25 in-memory", "1 refused", "5 hosts"}, 30, "1", 14},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -35,33 +35,33 @@ func TestAnswers(t *testing.T) {
 		text   string
 	}{
 		"Success":           {"An array with one answer.", 200, goodAnswer, "ok", ""},
-		"BareObject":        {"As Kea's HTTP layer writes it.", 200, strings.Trim(goodAnswer, "[]"), "ok", ""},
-		"Error":             {"Result 1.", 200, `[{"result": 1, "text": "no way"}]`, "rejected", "no way"},
-		"Conflict":          {"Result 4.", 200, `[{"result": 4, "text": "there already"}]`, "rejected", "there already"},
-		"Fatal":             {"Result 5, since 3.1.7.", 200, `[{"result": 5, "text": "dying"}]`, "rejected", "dying"},
-		"Unsupported":       {"Result 2.", 200, `[{"result": 2, "text": "?"}]`, "unsupported", "does not support"},
-		"Empty":             {"Result 3.", 200, `[{"result": 3, "text": "none"}]`, "not found", ""},
-		"DatabaseLost":      {"Not \"not found\".", 200, `[{"result": 1, "text": "fatal database error or connectivity lost"}]`, "rejected", "connectivity"},
+		"BareObject":        {"A response object without an enclosing array is accepted.", 200, strings.Trim(goodAnswer, "[]"), "ok", ""},
+		"Error":             {"Result 1 is a rejection.", 200, `[{"result": 1, "text": "no way"}]`, "rejected", "no way"},
+		"Conflict":          {"Result 4 (conflict) is a rejection.", 200, `[{"result": 4, "text": "there already"}]`, "rejected", "there already"},
+		"Fatal":             {"Result 5 (fatal error, since Kea 3.1.7) is a rejection.", 200, `[{"result": 5, "text": "dying"}]`, "rejected", "dying"},
+		"Unsupported":       {"Result 2 means that the command is unsupported.", 200, `[{"result": 2, "text": "?"}]`, "unsupported", "does not support"},
+		"Empty":             {"Result 3 means not found.", 200, `[{"result": 3, "text": "none"}]`, "not found", ""},
+		"DatabaseLost":      {"A lost database connection is a rejection, not a missing object.", 200, `[{"result": 1, "text": "fatal database error or connectivity lost"}]`, "rejected", "connectivity"},
 		"ControlAgent":      {"A Control Agent without its kea-dhcp4.", 200, `[{"result": 1, "text": "unable to forward command to the dhcp4 service: No such file or directory. The server is likely to be offline"}]`, "unreachable", "Control Agent"},
 		"RedirectNowhere":   {"A redirect without a Location header.", 302, "", "unreachable", "HTTP 302"},
 		"Unauthorized":      {"Wrong credentials.", 401, `{"result": 401, "text": "Unauthorized"}`, "unauthorized", "check username and password"},
-		"Forbidden":         {"The listener of high availability.", 403, `{"result": 403, "text": "Forbidden"}`, "unauthorized", "control socket"},
-		"BadRequest":        {"Kea's own.", 400, `{"result": 400, "text": "Bad Request"}`, "rejected", "Bad Request"},
+		"Forbidden":         {"HTTP 403 suggests using the control socket instead of the high-availability listener.", 403, `{"result": 403, "text": "Forbidden"}`, "unauthorized", "control socket"},
+		"BadRequest":        {"HTTP 400 from Kea is a rejection.", 400, `{"result": 400, "text": "Bad Request"}`, "rejected", "Bad Request"},
 		"ForeignBadRequest": {"A web server whose port wants TLS.", 400, "Client sent an HTTP request to an HTTPS server.\n", "unreachable", "https://"},
-		"Timeout":           {"Kea's own.", 408, `{"result": 408, "text": "Request Timeout"}`, "unreachable", "408"},
-		"ServerError":       {"Something between, or Kea in trouble.", 500, `{"result": 500}`, "unreachable", "500"},
-		"Unavailable":       {"A proxy in front of Kea.", 503, "<html>", "unreachable", "the proxy in front of Kea got no response from Kea"},
+		"Timeout":           {"HTTP 408 from Kea is treated as unreachable.", 408, `{"result": 408, "text": "Request Timeout"}`, "unreachable", "408"},
+		"ServerError":       {"HTTP 500 is treated as unreachable.", 500, `{"result": 500}`, "unreachable", "500"},
+		"Unavailable":       {"HTTP 503 is attributed to a proxy in front of Kea.", 503, "<html>", "unreachable", "the proxy in front of Kea got no response from Kea"},
 		"NotFound":          {"Another server's 404 is not Kea's \"not found\".", 404, "not found", "unreachable", "404"},
-		"NoJSON":            {"Another server.", 200, "<html>", "malformed", "not valid Kea JSON or is truncated"},
-		"CutJSON":           {"Cut in the middle.", 200, goodAnswer[:20], "malformed", "not valid Kea JSON or is truncated"},
+		"NoJSON":            {"An HTML body is malformed.", 200, "<html>", "malformed", "not valid Kea JSON or is truncated"},
+		"CutJSON":           {"A truncated body is malformed.", 200, goodAnswer[:20], "malformed", "not valid Kea JSON or is truncated"},
 		"Nothing":           {"An empty body.", 200, "", "malformed", "not valid Kea JSON or is truncated"},
-		"EmptyArray":        {"No answer in it.", 200, "[]", "malformed", "not valid Kea JSON or is truncated"},
-		"TwoAnswers":        {"One service was asked.", 200, `[{"result": 0}, {"result": 0}]`, "malformed", ""},
+		"EmptyArray":        {"An empty array is malformed.", 200, "[]", "malformed", "not valid Kea JSON or is truncated"},
+		"TwoAnswers":        {"Two responses to a command for one service are malformed.", 200, `[{"result": 0}, {"result": 0}]`, "malformed", ""},
 		"NoResult":          {"A result that is missing is not 0.", 200, `[{"text": "hello"}]`, "malformed", ""},
-		"ResultIsText":      {"Of another type.", 200, `[{"result": "0"}]`, "malformed", ""},
-		"TrailingData":      {"Something after the answer.", 200, goodAnswer + "x", "malformed", ""},
-		"Null":              {"JSON, but nothing.", 200, "null", "malformed", ""},
-		"ArgumentsAreText":  {"Of another type.", 200, `[{"result": 0, "arguments": "text"}]`, "malformed", "unexpected format"},
+		"ResultIsText":      {"A result that is a string is malformed.", 200, `[{"result": "0"}]`, "malformed", ""},
+		"TrailingData":      {"Data after the response is malformed.", 200, goodAnswer + "x", "malformed", ""},
+		"Null":              {"A JSON null body is malformed.", 200, "null", "malformed", ""},
+		"ArgumentsAreText":  {"Arguments that are a string are malformed.", 200, `[{"result": 0, "arguments": "text"}]`, "malformed", "unexpected format"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -333,7 +333,7 @@ func TestStaleConnection(t *testing.T) {
 		"Write": {"A write is never repeated: it may have worked.", func(c *kea.Client) error {
 			return c.AddReservation(t.Context(), kea.TargetMemory, host(hw1, ""))
 		}, "unreachable", 2},
-		"Delete": {"A delete would be \"not found\" the second time.", func(c *kea.Client) error {
+		"Delete": {"A delete is not repeated, because the second attempt would return not found.", func(c *kea.Client) error {
 			return c.DeleteReservation(t.Context(), kea.TargetMemory, subnetA, hw1)
 		}, "unreachable", 2},
 	}

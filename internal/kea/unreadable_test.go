@@ -113,15 +113,15 @@ func TestReadOnlyAccount(t *testing.T) {
 // Configuration formats that Kea never returns.
 func TestConfigurationShapes(t *testing.T) {
 	for name, tc := range map[string]struct{ reason, configuration, want string }{
-		"Empty":        {"Defaults hold.", `{"Dhcp4": {}}`, "ok"},
-		"Old":          {"hosts-database, before it was a list.", `{"Dhcp4": {"hosts-database": {"type": "mysql", "readonly": true, "password": "s3cret"}}}`, "ok"},
-		"NoDhcp4":      {"Another daemon's.", `{"Dhcp6": {}}`, "malformed"},
+		"Empty":        {"An empty Dhcp4 configuration is accepted.", `{"Dhcp4": {}}`, "ok"},
+		"Old":          {"The older single hosts-database object is accepted.", `{"Dhcp4": {"hosts-database": {"type": "mysql", "readonly": true, "password": "s3cret"}}}`, "ok"},
+		"NoDhcp4":      {"A configuration without Dhcp4 is malformed.", `{"Dhcp6": {}}`, "malformed"},
 		"NoPrefix":     {"A subnet without a prefix.", `{"Dhcp4": {"subnet4": [{"id": 1}]}}`, "malformed"},
 		"NoID":         {"A subnet without an id.", `{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}`, "malformed"},
-		"SubnetIsText": {"Of another type.", `{"Dhcp4": {"subnet4": "x"}}`, "malformed"},
-		"ModeIsText":   {"Of another type.", `{"Dhcp4": {"reservations-global": "yes"}}`, "malformed"},
-		"TwiceTheID":   {"Only one can be meant.", `{"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/24"}, {"id": 1, "subnet": "10.1.0.0/24"}]}}`, "malformed"},
-		"BadPool":      {"A pool that is none.", `{"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/24", "pools": [{"pool": "x"}]}]}}`, "malformed"},
+		"SubnetIsText": {"A subnet4 that is a string is malformed.", `{"Dhcp4": {"subnet4": "x"}}`, "malformed"},
+		"ModeIsText":   {"A reservations-global that is a string is malformed.", `{"Dhcp4": {"reservations-global": "yes"}}`, "malformed"},
+		"TwiceTheID":   {"Two subnets with the same ID are malformed.", `{"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/24"}, {"id": 1, "subnet": "10.1.0.0/24"}]}}`, "malformed"},
+		"BadPool":      {"A pool that is not an address range is malformed.", `{"Dhcp4": {"subnet4": [{"id": 1, "subnet": "10.0.0.0/24", "pools": [{"pool": "x"}]}]}}`, "malformed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClient(t, answering(`[{"result": 0, "arguments": `+tc.configuration+`}]`))

@@ -16,24 +16,24 @@ import (
 func TestParseHWAddress(t *testing.T) {
 	const good = "00:02:12:34:ab:cd"
 	cases := map[string]struct{ reason, in, want string }{
-		"Canonical":  {"Stays.", good, good},
-		"UpperCase":  {"Lower case it is.", "00:02:12:34:AB:CD", good},
-		"Dashes":     {"As Windows writes it.", "00-02-12-34-AB-CD", good},
-		"Cisco":      {"As switches write it.", "0002.1234.ABCD", good},
-		"Colonless":  {"As firmware writes it.", "00021234ABCD", good},
-		"Huawei":     {"As other switches write it.", "0002-1234-abcd", good},
-		"HP":         {"As yet other switches write it.", "000212-34abcd", good},
-		"Empty":      {"Nothing.", "", ""},
-		"FiveBytes":  {"Too short.", "00:02:12:34:ab", ""},
-		"SevenBytes": {"Too long.", "00:02:12:34:ab:cd:ef", ""},
-		"CiscoShort": {"Too short.", "0002.1234", ""},
-		"NoHex":      {"Not a digit.", "00:02:12:34:ab:cg", ""},
-		"OneDigit":   {"Each part has two.", "0:2:12:34:ab:cd", ""},
-		"Mixed":      {"One kind of separator.", "00:02-12:34-ab:cd", ""},
-		"WebDashes":  {"They only look so.", "00‑02‑12‑34‑ab‑cd", ""},
-		"Blanks":     {"Copied with what is around it.", " " + good + "\n", good},
+		"Canonical":  {"A canonical address is unchanged.", good, good},
+		"UpperCase":  {"Uppercase digits are converted to lowercase.", "00:02:12:34:AB:CD", good},
+		"Dashes":     {"The Windows notation with dashes is accepted.", "00-02-12-34-AB-CD", good},
+		"Cisco":      {"The Cisco notation with dots is accepted.", "0002.1234.ABCD", good},
+		"Colonless":  {"An address without separators is accepted.", "00021234ABCD", good},
+		"Huawei":     {"The Huawei notation with three groups is accepted.", "0002-1234-abcd", good},
+		"HP":         {"The HP notation with two groups is accepted.", "000212-34abcd", good},
+		"Empty":      {"An empty string is rejected.", "", ""},
+		"FiveBytes":  {"A 5-byte address is rejected.", "00:02:12:34:ab", ""},
+		"SevenBytes": {"A 7-byte address is rejected.", "00:02:12:34:ab:cd:ef", ""},
+		"CiscoShort": {"A Cisco address with two groups is rejected.", "0002.1234", ""},
+		"NoHex":      {"A non-hexadecimal character is rejected.", "00:02:12:34:ab:cg", ""},
+		"OneDigit":   {"A byte with only one digit is rejected.", "0:2:12:34:ab:cd", ""},
+		"Mixed":      {"Mixed separators are rejected.", "00:02-12:34-ab:cd", ""},
+		"WebDashes":  {"Non-breaking hyphens are rejected as separators.", "00‑02‑12‑34‑ab‑cd", ""},
+		"Blanks":     {"Surrounding whitespace is ignored.", " " + good + "\n", good},
 		"NotEqual":   {"A digit is missing, and which one cannot be known.", "00:02:12:34:ab:c", ""},
-		"Multicast":  {"Not ours to judge.", "01:00:5e:00:00:01", "01:00:5e:00:00:01"},
+		"Multicast":  {"The parser accepts a multicast address.", "01:00:5e:00:00:01", "01:00:5e:00:00:01"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -53,13 +53,13 @@ func TestLeaseActive(t *testing.T) {
 		at     time.Duration
 		want   bool
 	}{
-		"Running":        {"Before its end.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour - time.Second, true},
-		"JustOver":       {"At its end it is over.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour, false},
-		"Infinite":       {"It never ends.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime}, 200 * 365 * 24 * time.Hour, true},
-		"AlmostInfinite": {"One second less is a time.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime - time.Second}, time.Hour, true},
-		"Declined":       {"Nobody has it.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateDeclined}, 0, false},
-		"Reclaimed":      {"Kept for a while.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateExpiredReclaimed}, 0, false},
-		"Released":       {"Given back.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime, State: kea.LeaseStateReleased}, 0, false},
+		"Running":        {"A lease is active before its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour - time.Second, true},
+		"JustOver":       {"A lease is not active at its expiry time.", kea.Lease{CLTT: start, ValidLifetime: time.Hour}, time.Hour, false},
+		"Infinite":       {"An infinite lease never expires.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime}, 200 * 365 * 24 * time.Hour, true},
+		"AlmostInfinite": {"A lease with the longest finite lifetime is active.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime - time.Second}, time.Hour, true},
+		"Declined":       {"A declined lease is not active.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateDeclined}, 0, false},
+		"Reclaimed":      {"A reclaimed lease is not active.", kea.Lease{CLTT: start, ValidLifetime: time.Hour, State: kea.LeaseStateExpiredReclaimed}, 0, false},
+		"Released":       {"A released lease is not active.", kea.Lease{CLTT: start, ValidLifetime: kea.InfiniteLifetime, State: kea.LeaseStateReleased}, 0, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -25,7 +25,7 @@ func TestHistory(t *testing.T) {
 			inSpec: []string{"hostname"}, wantRetained: []string{"pools"},
 		},
 		"Rebuilt": {
-			reason: "The predecessor can be in a former cluster.", history: History{New: true}, marked: Owner{Cluster: "c0", Resource: "web/a"},
+			reason: "A new resource retains the fields of a predecessor with the same name in a former cluster.", history: History{New: true}, marked: Owner{Cluster: "c0", Resource: "web/a"},
 			wantRetained: inMarker,
 		},
 		"MarkerReturns": {
@@ -37,7 +37,7 @@ func TestHistory(t *testing.T) {
 			inSpec: []string{"pools"}, wantManaged: []string{"hostname"},
 		},
 		"OtherName": {reason: "The fields of another resource are never reset, and need no record.", history: History{New: true}, marked: Owner{Cluster: "c1", Resource: "web/b"}},
-		"TakenOver": {reason: "The same applies to a resource that has held an object before.", marked: Owner{Cluster: "c1", Resource: "web/b"}},
+		"TakenOver": {reason: "An existing resource neither manages nor retains the fields in another resource's marker.", marked: Owner{Cluster: "c1", Resource: "web/b"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -26,7 +26,7 @@ func TestHostileServer(t *testing.T) {
 		want   string
 		pages  int
 	}{
-		"Circle": {"The same thousand hosts in each page.", func(command string, n int) string {
+		"Circle": {"A server that repeats the same hosts in every page is marked Down.", func(command string, n int) string {
 			if command != "reservation-get-page" {
 				return ""
 			}
@@ -36,13 +36,13 @@ func TestHostileServer(t *testing.T) {
 			}
 			return fmt.Sprintf(page, strings.Join(hosts, ","), n)
 		}, "the server lists the same host reservations repeatedly", 13},
-		"TooMuch": {"Hosts with much in them.", func(command string, n int) string {
+		"TooMuch": {"A server whose hosts exceed the memory limit is marked Down.", func(command string, n int) string {
 			if command != "reservation-get-page" {
 				return ""
 			}
 			return fmt.Sprintf(page, fmt.Sprintf(`{"hw-address": "02:00:00:00:00:%02x", "subnet-id": 1, "hostname": "%s"}`, n, strings.Repeat("x", 60000)), n)
 		}, "take more than 1 MiB of memory, which is the limit for each server: use a ClusterProviderConfig", 18},
-		"Leases": {"Of every state.", func(command string, n int) string {
+		"Leases": {"A server whose leases exceed the memory limit is marked Down.", func(command string, n int) string {
 			if command != "lease4-get-page" {
 				return ""
 			}
@@ -91,12 +91,12 @@ func TestChangingTexts(t *testing.T) {
 		// announced is how often the server status may be announced in a minute.
 		announced int64
 	}{
-		"Heartbeat":   {"It refuses to say how it is.", "status-get", func(n int) string { return refusal("status-get", n) }, 1},
-		"Listing":     {"It refuses to list hosts.", "reservation-get-page", func(n int) string { return refusal("reservation-get-page", n) }, 1},
-		"Leases":      {"It refuses to list leases.", "lease4-get-page", func(n int) string { return refusal("lease4-get-page", n) }, 1},
-		"Malformed":   {"It sends a page with another name in it.", "reservation-get-page", func(n int) string { return fmt.Sprintf(page, `5`, -n) }, 1},
-		"Relation":    {"Its state of high availability is another one each time.", "status-get", haState, 22},
-		"SeveralKind": {"Each error is of another kind.", "status-get", severalKinds, 22},
+		"Heartbeat":   {"Varying error texts from status-get are announced at most once.", "status-get", func(n int) string { return refusal("status-get", n) }, 1},
+		"Listing":     {"Varying error texts from reservation-get-page are announced at most once.", "reservation-get-page", func(n int) string { return refusal("reservation-get-page", n) }, 1},
+		"Leases":      {"Varying error texts from lease4-get-page are announced at most once.", "lease4-get-page", func(n int) string { return refusal("lease4-get-page", n) }, 1},
+		"Malformed":   {"Varying malformed pages are announced at most once.", "reservation-get-page", func(n int) string { return fmt.Sprintf(page, `5`, -n) }, 1},
+		"Relation":    {"A constantly changing high-availability state causes a limited number of announcements.", "status-get", haState, 22},
+		"SeveralKind": {"Errors of alternating types cause a limited number of announcements.", "status-get", severalKinds, 22},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -33,14 +33,14 @@ func TestLeaseChecks(t *testing.T) {
 		interval time.Duration
 		want     time.Duration
 	}{
-		"Waits":         {"A device that has begun to wait gets its lease soon.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 30 * time.Second, time.Second},
-		"New":           {"A device that is new may have its lease already.", leaseChecks{ended: now, changed: subnets(1), active: now}, true, 30 * time.Second, minGap},
-		"NewAndMany":    {"Also then Kea has most of its time for DHCP.", leaseChecks{ended: now, active: now, took: time.Second}, true, 30 * time.Second, 2 * time.Second},
-		"Interval":      {"Who asks for fewer snapshots asks for fewer checks.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 5 * time.Minute, 10 * time.Second},
-		"ShortInterval": {"As a tick, a check is never sooner than 200 ms.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 3 * time.Second, minGap},
-		"ManySubnets":   {"Twenty commands a second are enough.", leaseChecks{ended: now, changed: subnets(40), active: now}, false, 30 * time.Second, 2 * time.Second},
-		"Idle":          {"A device that has waited for minutes may wait for days.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-2 * time.Minute)}, false, 30 * time.Second, 2 * time.Second},
-		"IdleForLong":   {"It is checked as often as there are heartbeats.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-time.Hour)}, false, 30 * time.Second, 5 * time.Second},
+		"Waits":         {"Leases are checked once a second for a device that has just begun to wait.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 30 * time.Second, time.Second},
+		"New":           {"A new device is checked after the minimum gap, because it may already have a lease.", leaseChecks{ended: now, changed: subnets(1), active: now}, true, 30 * time.Second, minGap},
+		"NewAndMany":    {"For a new device, the gap is at least twice the duration of the last check.", leaseChecks{ended: now, active: now, took: time.Second}, true, 30 * time.Second, 2 * time.Second},
+		"Interval":      {"A longer snapshot interval lengthens the gap.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 5 * time.Minute, 10 * time.Second},
+		"ShortInterval": {"The gap is never shorter than 200 ms.", leaseChecks{ended: now, changed: subnets(1), active: now}, false, 3 * time.Second, minGap},
+		"ManySubnets":   {"The gap grows with the number of subnets, to at most 20 commands a second.", leaseChecks{ended: now, changed: subnets(40), active: now}, false, 30 * time.Second, 2 * time.Second},
+		"Idle":          {"The gap grows with the idle time.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-2 * time.Minute)}, false, 30 * time.Second, 2 * time.Second},
+		"IdleForLong":   {"The gap never exceeds the heartbeat interval.", leaseChecks{ended: now, changed: subnets(1), active: now.Add(-time.Hour)}, false, 30 * time.Second, 5 * time.Second},
 		"Expensive":     {"Reading the leases of a large fleet takes a quarter of the time at most.", leaseChecks{ended: now, changed: subnets(1), active: now, took: 600 * time.Millisecond}, false, 30 * time.Second, 2400 * time.Millisecond},
 	}
 	for name, tc := range cases {
@@ -79,9 +79,9 @@ func TestLookAtOnce(t *testing.T) {
 		others        int // that wait for a lease from the beginning
 		after, within time.Duration
 	}{
-		"During": {"It is looked up when the page that is read has come.", 0, 31 * time.Second, takes + maxPause},
-		"Others": {"Those that have waited for long do not count.", 5, 31 * time.Second, takes + maxPause},
-		"After":  {"What the snapshot has taken is no reason to wait.", 0, 42 * time.Second, 200 * time.Millisecond},
+		"During": {"During a snapshot, a lease is looked up as soon as the current page has arrived.", 0, 31 * time.Second, takes + maxPause},
+		"Others": {"Devices that are already waiting do not delay the lookup for a new device.", 5, 31 * time.Second, takes + maxPause},
+		"After":  {"A slow snapshot does not delay a lookup after the snapshot.", 0, 42 * time.Second, 200 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

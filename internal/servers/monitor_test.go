@@ -32,9 +32,9 @@ func TestInitial(t *testing.T) {
 		steps  []func(*fixture)
 		want   []seen
 	}{
-		"Up":   {"It serves from the beginning.", up, []func(*fixture){down, up}, []seen{{Up, true}, {Down, false}, {Up, false}}},
-		"Down": {"It does not serve at the beginning.", down, []func(*fixture){unreadable, up}, []seen{{Down, true}, {Down, true}, {Up, false}}},
-		"Added": {"Another one with its name was there before.", up, []func(*fixture){func(fx *fixture) {
+		"Up":   {"The status of a server that starts Up is Initial until the server goes Down.", up, []func(*fixture){down, up}, []seen{{Up, true}, {Down, false}, {Up, false}}},
+		"Down": {"The status of a server that starts Down is Initial until the server comes Up.", down, []func(*fixture){unreadable, up}, []seen{{Down, true}, {Down, true}, {Up, false}}},
+		"Added": {"The status of a server that replaces another server is not Initial.", up, []func(*fixture){func(fx *fixture) {
 			fx.config.Servers[0].Kea.URL = "http://other:8000"
 			if _, err := fx.set.Reconfigure(fx.config); err != nil {
 				fx.t.Fatal(err)

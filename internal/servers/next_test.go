@@ -23,53 +23,53 @@ func TestNext(t *testing.T) {
 		want   action
 		wait   time.Duration
 	}{
-		"Start":     {reason: "It begins with a heartbeat.", change: func(s *state) { *s = state{interval: interval, snapshotEvery: interval} }, want: heartbeat},
+		"Start":     {reason: "The loop begins with a heartbeat.", change: func(s *state) { *s = state{interval: interval, snapshotEvery: interval} }, want: heartbeat},
 		"Idle":      {reason: "There are six heartbeats in an interval.", change: func(*state) {}, want: wait, wait: 4 * time.Second},
-		"Tick":      {reason: "Then the next one is due.", change: func(s *state) { s.tick.ended = ago(5 * time.Second) }, want: heartbeat},
-		"Requested": {reason: "One that is asked for comes at once.", change: func(s *state) { s.tick.requested = true }, want: heartbeat},
+		"Tick":      {reason: "A heartbeat is due 5s after the last tick ended.", change: func(s *state) { s.tick.ended = ago(5 * time.Second) }, want: heartbeat},
+		"Requested": {reason: "A requested heartbeat is sent immediately.", change: func(s *state) { s.tick.requested = true }, want: heartbeat},
 		"RequestedSoon": {
-			reason: "But not more often than five times a second.",
+			reason: "Requested heartbeats are at least 200 ms apart.",
 			change: func(s *state) { s.tick.requested, s.tick.ended = true, ago(50*time.Millisecond) }, want: wait, wait: 150 * time.Millisecond,
 		},
 		"RequestedLong": {
-			reason: "Nor so often that Kea has no time for DHCP.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Second }, want: wait, wait: time.Second,
+			reason: "A requested heartbeat waits for twice the duration of the last tick.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Second }, want: wait, wait: time.Second,
 		},
 		"RequestedLonger": {
-			reason: "It does not come later than it would.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Minute }, want: wait, wait: 4 * time.Second,
+			reason: "A requested heartbeat is never later than the regular heartbeat.", change: func(s *state) { s.tick.requested, s.tick.took = true, time.Minute }, want: wait, wait: 4 * time.Second,
 		},
-		"Overdue":       {reason: "A heartbeat finds out why leases were not answered.", change: func(s *state) { s.tick.overdue = true }, want: heartbeat},
+		"Overdue":       {reason: "An unanswered lease check triggers an immediate heartbeat.", change: func(s *state) { s.tick.overdue = true }, want: heartbeat},
 		"Leases":        {reason: "Leases are checked between two ticks.", change: func(s *state) { s.leases = now }, want: checkLeases},
-		"LeasesSoon":    {reason: "As soon as that is due.", change: func(s *state) { s.leases = now.Add(time.Second) }, want: wait, wait: time.Second},
-		"LeasesLater":   {reason: "A tick that is due before comes first.", change: func(s *state) { s.leases = now.Add(time.Minute) }, want: wait, wait: 4 * time.Second},
+		"LeasesSoon":    {reason: "The loop waits only until the next lease check is due.", change: func(s *state) { s.leases = now.Add(time.Second) }, want: wait, wait: time.Second},
+		"LeasesLater":   {reason: "The loop waits only until the next heartbeat if the lease check is due later.", change: func(s *state) { s.leases = now.Add(time.Minute) }, want: wait, wait: 4 * time.Second},
 		"UnsavedBefore": {reason: "Nothing is saved before the server has answered a heartbeat.", change: func(s *state) { s.unsaved = ago(time.Second) }, want: wait, wait: 4 * time.Second},
 
 		"First":       {reason: "A server that answers for the first time is read.", change: func(s *state) { s.tick.phase, s.usable, s.lastSnapshot = tickAnswered, false, time.Time{} }, want: probeAndReadSnapshot},
-		"Changed":     {reason: "So is one that was restarted.", change: func(s *state) { s.tick.phase, s.tick.changed = tickAnswered, true }, want: probeAndReadSnapshot},
-		"Unreachable": {reason: "And one that was not reached.", change: func(s *state) { s.tick.phase, s.usable = tickAnswered, false }, want: probeAndReadSnapshot},
+		"Changed":     {reason: "A restarted server is probed and read.", change: func(s *state) { s.tick.phase, s.tick.changed = tickAnswered, true }, want: probeAndReadSnapshot},
+		"Unreachable": {reason: "A server that answers after being unreachable is probed and read.", change: func(s *state) { s.tick.phase, s.usable = tickAnswered, false }, want: probeAndReadSnapshot},
 		"Refused": {
-			reason: "One that answered with an error is left alone for an interval.",
+			reason: "A server that answered with an error is not read again for one interval.",
 			change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
 		},
-		"RefusedBefore": {reason: "Then it is tried again.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(interval) }, want: probeAndReadSnapshot},
+		"RefusedBefore": {reason: "A server that answered with an error is read again after one interval.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt = tickAnswered, false, ago(interval) }, want: probeAndReadSnapshot},
 		"RefusedAndRestarted": {
-			reason: "Or once it was restarted.",
+			reason: "A server that answered with an error is read again immediately after a restart.",
 			change: func(s *state) {
 				s.tick.phase, s.tick.changed, s.usable, s.refusedAt = tickAnswered, true, false, ago(10*time.Second)
 			}, want: probeAndReadSnapshot,
 		},
-		"Snapshot": {reason: "A snapshot is due.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickAnswered, ago(interval) }, want: readSnapshot},
-		"SnapshotBig": {reason: "Not where it takes much of Kea's time.", change: func(s *state) {
+		"Snapshot": {reason: "A snapshot is read once the interval has elapsed.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickAnswered, ago(interval) }, want: readSnapshot},
+		"SnapshotBig": {reason: "A snapshot is not read before the extended interval of a large server has elapsed.", change: func(s *state) {
 			s.tick.phase, s.lastSnapshot, s.snapshotEvery = tickAnswered, ago(interval), time.Minute
 		}, want: wait, wait: 4 * time.Second},
-		"SnapshotWas": {reason: "There is one in a tick, however long it takes.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
-		"Waiting":     {reason: "Devices waited for the server while it was Suspect.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: enqueue},
+		"SnapshotWas": {reason: "At most one snapshot is read per tick.", change: func(s *state) { s.tick.phase, s.lastSnapshot = tickRead, ago(time.Hour) }, want: wait, wait: 4 * time.Second},
+		"Waiting":     {reason: "Devices that waited while the server was Suspect are enqueued once it answers.", change: func(s *state) { s.tick.phase, s.waiting = tickAnswered, true }, want: enqueue},
 		"WaitingAgain": {
-			reason: "They are enqueued once per interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
+			reason: "Waiting devices are enqueued at most once per interval.", change: func(s *state) { s.tick.phase, s.waiting, s.enqueued = tickAnswered, true, ago(10*time.Second) }, want: wait, wait: 4 * time.Second,
 		},
 		"Unsaved":      {reason: "Changes are saved.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now }, want: save},
-		"UnsavedRead":  {reason: "Also after the server has been read.", change: func(s *state) { s.tick.phase, s.unsaved = tickRead, now }, want: save},
-		"UnsavedLater": {reason: "Not while there are more.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now.Add(time.Second) }, want: wait, wait: 4 * time.Second},
-		"UnsavedDown":  {reason: "Nor where the server cannot be used.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt, s.unsaved = tickAnswered, false, now, now }, want: wait, wait: 4 * time.Second},
+		"UnsavedRead":  {reason: "Changes are also saved in a tick that has read a snapshot.", change: func(s *state) { s.tick.phase, s.unsaved = tickRead, now }, want: save},
+		"UnsavedLater": {reason: "Changes are not saved before the save is due.", change: func(s *state) { s.tick.phase, s.unsaved = tickAnswered, now.Add(time.Second) }, want: wait, wait: 4 * time.Second},
+		"UnsavedDown":  {reason: "Changes are not saved while the server is unusable.", change: func(s *state) { s.tick.phase, s.usable, s.refusedAt, s.unsaved = tickAnswered, false, now, now }, want: wait, wait: 4 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := idle

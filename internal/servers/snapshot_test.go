@@ -26,10 +26,10 @@ func TestSnapshotEvery(t *testing.T) {
 		every      time.Duration
 	}{
 		"Quick":  {"Pages that cost little are read at the interval.", 1100, 0, 10 * time.Millisecond, 0, 30 * time.Second},
-		"Far":    {"So are those of a Kea that is far away.", 1100, time.Second, 10 * time.Millisecond, 0, 30 * time.Second},
-		"Narrow": {"So are those that take long to come: Kea serves DHCP meanwhile.", 1100, 0, 10 * time.Millisecond, 2 * time.Second, 30 * time.Second},
+		"Far":    {"Network latency does not extend the snapshot interval.", 1100, time.Second, 10 * time.Millisecond, 0, 30 * time.Second},
+		"Narrow": {"A slow transfer of the response body does not extend the snapshot interval.", 1100, 0, 10 * time.Millisecond, 2 * time.Second, 30 * time.Second},
 		"Costly": {"Pages take a sixtieth of the time at most.", 1100, 20 * time.Millisecond, time.Second, 0, 120 * time.Second},
-		"Most":   {"The interval is ten times as long at most.", 1100, 0, 8 * time.Second, 0, 300 * time.Second},
+		"Most":   {"The snapshot interval is extended to at most ten times the configured interval.", 1100, 0, 8 * time.Second, 0, 300 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -100,12 +100,12 @@ func TestUntilTried(t *testing.T) {
 		after   time.Duration
 		left    bool
 	}{
-		"Large":      {"Pages keep arriving.", 2, nil, 8 * time.Second, true},
-		"Read":       {"The snapshot is complete.", 1, nil, 30 * time.Second, false},
-		"SlowStart":  {"No other server could serve the resource.", 1, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, true},
-		"Hanging":    {"The only server does not answer.", 1, &keatest.Fault{Kind: keatest.Hang}, 31 * time.Second, false},
-		"OneOfTwo":   {"The other server has been read.", 2, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
-		"HangsLater": {"The server stops answering.", 2, &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
+		"Large":      {"Resources wait for the first snapshot while pages keep arriving.", 2, nil, 8 * time.Second, true},
+		"Read":       {"Resources do not wait once the first snapshot is complete.", 1, nil, 30 * time.Second, false},
+		"SlowStart":  {"Resources still wait after 6s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, true},
+		"Hanging":    {"Resources no longer wait after 31s if the only server has not answered.", 1, &keatest.Fault{Kind: keatest.Hang}, 31 * time.Second, false},
+		"OneOfTwo":   {"Resources do not wait for a hanging server once another server has been read.", 2, &keatest.Fault{Kind: keatest.Hang}, 6 * time.Second, false},
+		"HangsLater": {"Resources stop waiting for a server that hangs during its first snapshot.", 2, &keatest.Fault{Command: "lease4-get-page", Kind: keatest.Hang}, 25 * time.Second, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -42,13 +42,13 @@ func TestAssignmentOf(t *testing.T) {
 			want:   expand.Assignment{Ours: true, Wrong: "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"},
 		},
 		"ProviderUnsetStrictStatic": {
-			reason: "What is another component's is not refused",
+			reason: "A strict policy does not refuse a NetworkConfiguration in a static network, which another component serves",
 			args: args{policy: strict, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0, Allocation("static", "")),
 			}},
 		},
 		"ProviderUnsetStrictNoNetwork": {
-			reason: "Whose it is depends on the network",
+			reason: "A strict policy waits for the NetworkNamespace, which determines the responsible provider",
 			args:   args{policy: strict, nc: Machine("vm", nil)},
 			want:   expand.Assignment{Ours: true, Waiting: "waiting for a NetworkNamespace in namespace ns"},
 		},
@@ -59,7 +59,7 @@ func TestAssignmentOf(t *testing.T) {
 				"set its spec.ipAllocation.type to dhcp"},
 		},
 		"AllocationUnknownStrict": {
-			reason: "An old CRD has no allocation",
+			reason: "A strict policy does not require spec.ipAllocation if the CRD is too old to have the field",
 			args:   args{policy: expand.Policy{Strict: true, Config: ClusterConfig("default")}, nc: Machine("vm", nil, Provider("kea")), networks: one},
 			want:   placed(At("10.0.0.0/24")),
 		},
@@ -76,7 +76,7 @@ func TestAssignmentOf(t *testing.T) {
 			want: expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace net to be provisioned: its status.provisioningPhase is Pending"},
 		},
 		"ProvisioningError": {
-			reason: "An error of the network may pass: it is none of the machine's",
+			reason: "A provisioning error of the NetworkNamespace may be temporary, so the NetworkConfiguration waits",
 			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
 				Network("net", "", 0, Provisioning("Error")),
 			}},
@@ -114,27 +114,27 @@ func TestAssignmentOf(t *testing.T) {
 				"If Kea serves this network, set that field or this NetworkConfiguration's spec.provider to kea"},
 		},
 		"OtherDHCPForKea": {
-			reason: "The NetworkConfiguration decides which DHCP server it is",
+			reason: "The NetworkConfiguration's provider overrides the DHCP server that the NetworkNamespace names",
 			args: args{policy: byDefault, nc: Machine("vm", nil, Provider("kea")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0, Allocation("dhcp", "nam")),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"UntypedForKea": {
-			reason: "A network without a type has DHCP",
+			reason: "An empty allocation type means DHCP",
 			args: args{policy: byDefault, nc: Machine("vm", nil, Provider("kea")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0, Allocation("", "nam")),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"Manual": {
-			reason: "Who writes a prefix by hand hands out the addresses, unless he says DHCP",
+			reason: "A manually provisioned network is not served by Kea unless its allocation type is DHCP",
 			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual")),
 			}},
 		},
 		"ManualWithDHCP": {
-			reason: "He says DHCP",
+			reason: "A manually provisioned network with allocation type DHCP is served by Kea",
 			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0, ProvisionedBy("manual"), Allocation("dhcp", "")),
 			}},
@@ -155,29 +155,29 @@ func TestAssignmentOf(t *testing.T) {
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NoNetwork": {
-			reason: "The NetworkNamespace may come later",
+			reason: "A NetworkConfiguration waits if its namespace has no NetworkNamespace yet",
 			args:   args{policy: byDefault, nc: Machine("vm", nil)},
 			want:   expand.Assignment{Ours: true, Waiting: "waiting for a NetworkNamespace in namespace ns"},
 		},
 		"NamedMissing": {
-			reason: "A name is not replaced by whatever else is there",
+			reason: "A named NetworkNamespace that does not exist is not replaced by another NetworkNamespace",
 			args:   args{policy: byDefault, nc: Machine("vm", nil, InNetwork("other")), networks: one},
 			want:   expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace other, which does not exist: create it or correct spec.networkNamespaceName"},
 		},
 		"Named": {
-			reason: "The name decides among several",
+			reason: "spec.networkNamespaceName selects one of several NetworkNamespaces",
 			args: args{policy: byDefault, nc: Machine("vm", nil, InNetwork("net")), networks: []vitistack.NetworkNamespace{
 				Network("older", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"NamedAsTyped": {
-			reason: "Nothing else can be meant",
+			reason: "Case and surrounding whitespace in spec.networkNamespaceName are ignored",
 			args:   args{policy: byDefault, nc: Machine("vm", nil, InNetwork(" Net\n")), networks: one},
 			want:   placed(At("10.0.0.0/24")),
 		},
 		"Several": {
-			reason: "Without a name the oldest is taken, and that is reported",
+			reason: "Without spec.networkNamespaceName, the oldest NetworkNamespace is used and the choice is reported",
 			args: args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 5), Network("net", "10.0.0.0/24", 0),
 			}},
@@ -187,14 +187,14 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"VLAN": {
-			reason: "kubevirt-operator calls the interface after the network that the machine is attached to",
+			reason: "An interface named vlan<ID> by kubevirt-operator selects the NetworkNamespace with that VLAN",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 0, VLAN(2100)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"SeveralVLANs": {
-			reason: "Of several that are meant the oldest is taken, and that is reported",
+			reason: "If several NetworkNamespaces have the interface's VLAN, the oldest is used and the choice is reported",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200")), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 0), Network("b", "10.8.0.0/24", 7, VLAN(2200)), Network("net", "10.0.0.0/24", 5, VLAN(2200)),
 			}},
@@ -204,21 +204,21 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"UnknownVLAN": {
-			reason: "An interface may be called so for another reason",
+			reason: "An interface name that matches no NetworkNamespace's VLAN is ignored",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan0")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANNamed": {
-			reason: "A network that is named is meant",
+			reason: "spec.networkNamespaceName takes precedence over the VLAN in the interface name",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), InNetwork("net")), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.0/24", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
 			}},
 			want: placed(At("10.0.0.0/24")),
 		},
 		"VLANAndAddress": {
-			reason: "A machine that has its address in another network stays there",
+			reason: "The network that contains the machine's address takes precedence over the VLAN in the interface name",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, InterfaceNames("vlan2200"), WithStatus(Reported(Addressed("10.0.0.5"), Confirmed))), networks: []vitistack.NetworkNamespace{
 				Network("net", "10.0.0.9/23", 0), Network("b", "10.8.0.0/24", 0, VLAN(2200)),
 			}},
@@ -228,7 +228,7 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"OldestAndAddress": {
-			reason: "Nor does it leave when its network is made again, and is the youngest then",
+			reason: "The network that contains the machine's address takes precedence over an older network",
 			args: args{policy: byDefault, nc: Machine("vm", []string{MAC1}, WithStatus(Reported(Addressed("10.0.0.5")))), networks: []vitistack.NetworkNamespace{
 				Network("a", "10.9.0.0/24", 0), Network("net", "10.0.0.0/24", 5),
 			}},
@@ -238,7 +238,7 @@ func TestAssignmentOf(t *testing.T) {
 			},
 		},
 		"NoPrefix": {
-			reason: "The prefix may come later",
+			reason: "A NetworkConfiguration waits until its NetworkNamespace has a prefix",
 			args:   args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{Network("net", " ", 0)}},
 			want:   expand.Assignment{Ours: true, Waiting: "waiting for NetworkNamespace net to get its status.ipv4Prefix"},
 		},
@@ -248,7 +248,7 @@ func TestAssignmentOf(t *testing.T) {
 			want:   placed(&expand.Target{Network: "net", Prefix: "10.0.0.9/24", Subnet: "10.0.0.0/24", Config: ClusterConfig("default")}),
 		},
 		"PrefixNotIPv4": {
-			reason: "A prefix that is none does not pass by itself",
+			reason: "A status.ipv4Prefix that is not an IPv4 prefix is reported as an error",
 			args:   args{policy: byDefault, nc: Machine("vm", nil), networks: []vitistack.NetworkNamespace{Network("net", "fd00::/64", 0)}},
 			want: expand.Assignment{Ours: true, Wrong: `status.ipv4Prefix of NetworkNamespace net is "fd00::/64": ` +
 				"it must be an IPv4 prefix, for example 10.123.0.0/24"},

@@ -53,61 +53,61 @@ func TestOtherUser(t *testing.T) {
 		yield  bool
 	}{
 		"NoRival": {reason: "An address that no other NetworkConfiguration names is free"},
-		"Older":   {reason: "Of two that have nothing, the older one has it", rivals: []expand.Rival{wants(older, here)}, want: olderText},
-		"Younger": {reason: "The younger one waits", rivals: withYounger},
-		"Oldest":  {reason: "The oldest is named, who is before all others", rivals: []expand.Rival{wants(older, here), wants(oldest, here)}, want: oldestText},
+		"Older":   {reason: "If neither NetworkConfiguration has a KeaReservation, the older one gets the MAC address", rivals: []expand.Rival{wants(older, here)}, want: olderText},
+		"Younger": {reason: "A younger NetworkConfiguration without a KeaReservation does not block the MAC address", rivals: withYounger},
+		"Oldest":  {reason: "The message names the oldest of several NetworkConfigurations with the MAC address", rivals: []expand.Rival{wants(older, here), wants(oldest, here)}, want: oldestText},
 		"SameSecond": {
-			reason: "The name decides between two of the same age",
+			reason: "The name breaks the tie between NetworkConfigurations created in the same second",
 			rivals: []expand.Rival{wants(Machine("first", []string{MAC1}, Created("ns", 10)), here), wants(Machine("second", []string{MAC1}, Created("ns", 10)), here)},
 			want:   MAC1 + " belongs to NetworkConfiguration ns/first, which is older: give each machine a unique MAC address",
 		},
-		"OtherSubnet": {reason: "Another subnet has room for it", rivals: []expand.Rival{wants(older, At("10.1.0.0/24"))}},
-		"OtherKea":    {reason: "Another Kea has room for it", rivals: []expand.Rival{wants(older, otherKea)}},
-		"OtherScope":  {reason: "A ProviderConfig of the same name in another namespace is another one", at: scoped, rivals: []expand.Rival{wants(older, otherScope)}},
-		"SameScope":   {reason: "A ProviderConfig is the same one in a namespace", at: scoped, rivals: []expand.Rival{wants(oldest, scoped)}, want: oldestText},
-		"NotOurs":     {reason: "One that is not ours makes no reservation", rivals: []expand.Rival{{Machine: older}}},
-		"Homeless":    {reason: "One whose place is not known makes no reservation yet", rivals: []expand.Rival{{Machine: older, Assignment: expand.Assignment{Ours: true, Waiting: "waiting"}}}},
-		"Deleted":     {reason: "One that is being deleted makes no reservation any more", rivals: []expand.Rival{wants(Machine("older", []string{MAC1}, Created("other", 5), Deleted), here)}},
-		"GivenUp":     {reason: "One that no longer names it does not want it", rivals: []expand.Rival{wants(Machine("older", []string{MAC2}, Created("other", 5)), here)}},
+		"OtherSubnet": {reason: "The same MAC address in another subnet is not a conflict", rivals: []expand.Rival{wants(older, At("10.1.0.0/24"))}},
+		"OtherKea":    {reason: "The same MAC address in another Kea is not a conflict", rivals: []expand.Rival{wants(older, otherKea)}},
+		"OtherScope":  {reason: "ProviderConfigs with the same name in different namespaces do not conflict", at: scoped, rivals: []expand.Rival{wants(older, otherScope)}},
+		"SameScope":   {reason: "NetworkConfigurations that use the same ProviderConfig conflict over a MAC address", at: scoped, rivals: []expand.Rival{wants(oldest, scoped)}, want: oldestText},
+		"NotOurs":     {reason: "A NetworkConfiguration of another provider does not claim the MAC address", rivals: []expand.Rival{{Machine: older}}},
+		"Homeless":    {reason: "A NetworkConfiguration whose network is unknown does not claim the MAC address yet", rivals: []expand.Rival{{Machine: older, Assignment: expand.Assignment{Ours: true, Waiting: "waiting"}}}},
+		"Deleted":     {reason: "A NetworkConfiguration that is being deleted does not claim the MAC address", rivals: []expand.Rival{wants(Machine("older", []string{MAC1}, Created("other", 5), Deleted), here)}},
+		"GivenUp":     {reason: "A NetworkConfiguration that no longer lists the MAC address does not claim it", rivals: []expand.Rival{wants(Machine("older", []string{MAC2}, Created("other", 5)), here)}},
 
 		"HeldHere": {
-			reason: "Who holds it keeps it, whatever an older one wants", keeper: holds, rivals: []expand.Rival{wants(older, here)},
+			reason: "A NetworkConfiguration keeps its reserved MAC address even if an older one lists the address", keeper: holds, rivals: []expand.Rival{wants(older, here)},
 		},
 		"HeldOnBothSides": {
-			reason: "A status can be old, or written by a tenant: no reservation is removed for it", keeper: holds,
+			reason: "If both KeaReservations report a reservation, neither is removed, because a status can be stale or forged", keeper: holds,
 			rivals: withYounger, others: of(younger, here, Holding),
 		},
 		"HeldByYounger": {
-			reason: "The older one waits for a younger one that holds it", rivals: withYounger, others: of(younger, here, Holding), want: reservedText,
+			reason: "An older NetworkConfiguration is blocked by a younger one that has the MAC address reserved", rivals: withYounger, others: of(younger, here, Holding), want: reservedText,
 		},
 		"HeldByYoungerWhileWaiting": {
-			reason: "A reservation that waits goes in favour of one that is in Kea",
+			reason: "A waiting KeaReservation yields to a KeaReservation whose reservation is in Kea",
 			keeper: waits, rivals: withYounger, others: of(younger, here, Holding), want: reservedText, yield: true,
 		},
 		"HeldByOneThatDoesNotWantIt": {
-			reason: "A rival that is being deleted, or is not the provider's, replaces nothing",
+			reason: "A waiting KeaReservation does not yield to the KeaReservation of a machine that no longer claims the MAC address",
 			keeper: waits, others: of(younger, here, Holding), want: stillText,
 		},
 		"HeldElsewhere": {
-			reason: "Nor does one that wants it in another place",
+			reason: "A waiting KeaReservation does not yield to the KeaReservation of a machine that is moving to another subnet",
 			keeper: waits, rivals: []expand.Rival{wants(younger, At("10.1.0.0/24"))}, others: of(younger, here, Holding), want: stillText,
 		},
 		"RefusedByKea": {
-			reason: "Kea has it for the other one", keeper: Reservation(me, here, MAC1, refused),
+			reason: "A KeaReservation with reason OwnedByAnother yields to the KeaReservation that owns the reservation", keeper: Reservation(me, here, MAC1, refused),
 			rivals: withYounger, others: of(younger, here, Holding), want: reservedText, yield: true,
 		},
 		"MadeByYounger": {
-			reason: "A reservation that was made and waits is not overtaken either", rivals: withYounger, others: of(younger, here), want: madeText,
+			reason: "An older NetworkConfiguration is blocked by the waiting KeaReservation of a younger one", rivals: withYounger, others: of(younger, here), want: madeText,
 		},
 		"MadeByBoth": {
-			reason: "Of two that wait, the first that Kea has a lease for gets it", keeper: waits, rivals: []expand.Rival{wants(older, here)}, others: of(older, here),
+			reason: "If both KeaReservations are waiting for a lease, neither is blocked", keeper: waits, rivals: []expand.Rival{wants(older, here)}, others: of(older, here),
 		},
 		"MadeBeforeOlderCame": {
-			reason: "An older one takes nothing that has been made", keeper: waits, rivals: []expand.Rival{wants(older, here)},
+			reason: "An existing KeaReservation is not blocked by an older NetworkConfiguration that has no KeaReservation", keeper: waits, rivals: []expand.Rival{wants(older, here)},
 		},
-		"ChildOfOther": {reason: "A reservation that is still there is in the way, even a younger one's", others: of(younger, here, Terminating), want: stillText},
+		"ChildOfOther": {reason: "Another machine's terminating KeaReservation blocks the MAC address until it is deleted", others: of(younger, here, Terminating), want: stillText},
 		"ChildElse":    {reason: "A reservation in another subnet is not in the way", others: of(younger, At("10.1.0.0/24"), Holding)},
-		"OtherDevice":  {reason: "One for another device is not in the way", others: []expand.OtherChild{{Reservation(younger, here, MAC2, Holding), younger}}},
+		"OtherDevice":  {reason: "A KeaReservation for another MAC address is not a conflict", others: []expand.OtherChild{{Reservation(younger, here, MAC2, Holding), younger}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -22,14 +22,14 @@ func TestMACsOf(t *testing.T) {
 		macs   []string
 		want   []kea.Identifier
 	}{
-		"None": {reason: "No interfaces, no addresses"},
+		"None": {reason: "A machine without interfaces has no MAC addresses"},
 		"Notations": {
 			reason: "All notations of an address are the same address",
 			macs:   []string{"02-00-00-00-00-0A", " 02:00:00:00:00:0a ", "0200.0000.000A", "02000000000a", MAC1},
 			want:   []kea.Identifier{kea.HWAddress("02:00:00:00:00:0a"), kea.HWAddress(MAC1)},
 		},
 		"Invalid": {
-			reason: "What is not six bytes is no address",
+			reason: "A value that is not six hexadecimal bytes is skipped",
 			macs:   []string{"", "02:00:00:00:00", "02:00:00:00:00:01:02", "02000000000", "zz:00:00:00:00:01", MAC2},
 			want:   []kea.Identifier{kea.HWAddress(MAC2)},
 		},
@@ -121,13 +121,13 @@ func TestMACIn(t *testing.T) {
 		want   kea.Identifier
 	}{
 		"First":     {"The name of a device's reservation ends with its address.", expand.ReservationName("vm", kea.HWAddress(MAC1)), kea.HWAddress(MAC1)},
-		"Shortened": {"So does one that is shortened.", expand.ReservationName(strings.Repeat("a", 253), kea.HWAddress(MAC1)), kea.HWAddress(MAC1)},
-		"Dashes":    {"Dashes before it do not matter.", expand.ReservationName("a-b-00ff", kea.HWAddress(MAC1)), kea.HWAddress(MAC1)},
-		"Short":     {"Five bytes are no address.", "vm-0200000000", kea.Identifier{}},
-		"Long":      {"Eight bytes are none either.", "vm-0200000000010203", kea.Identifier{}},
-		"Word":      {"Nor is another word.", "vm-reservation", kea.Identifier{}},
+		"Shortened": {"A shortened name still ends with the MAC address.", expand.ReservationName(strings.Repeat("a", 253), kea.HWAddress(MAC1)), kea.HWAddress(MAC1)},
+		"Dashes":    {"Dashes before the MAC address do not matter.", expand.ReservationName("a-b-00ff", kea.HWAddress(MAC1)), kea.HWAddress(MAC1)},
+		"Short":     {"A suffix of five bytes is not a MAC address.", "vm-0200000000", kea.Identifier{}},
+		"Long":      {"A suffix of eight bytes is not a MAC address.", "vm-0200000000010203", kea.Identifier{}},
+		"Word":      {"A suffix that is not hexadecimal is not a MAC address.", "vm-reservation", kea.Identifier{}},
 		"NoDash":    {"A name that a user chose may be the digits alone; reservationName decides whether it is wanted.", "020000000001", kea.HWAddress(MAC1)},
-		"Empty":     {"There is nothing in no name.", "", kea.Identifier{}},
+		"Empty":     {"An empty name contains no MAC address.", "", kea.Identifier{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got, ok := expand.MACIn(tc.name); got != tc.want || ok != (!tc.want.IsZero()) {

@@ -70,17 +70,17 @@ func TestDecide(t *testing.T) {
 			want:   want{ours: true, apply: []string{first.Name, second.Name}},
 		},
 		"Done": {
-			reason: "What is as wanted is left alone",
+			reason: "Up-to-date KeaReservations are not applied again",
 			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(first, second), Owned: []expand.Child{first, second}},
 			want:   want{ours: true},
 		},
 		"Outdated": {
-			reason: "Only what differs is applied",
+			reason: "Only an outdated KeaReservation is applied",
 			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(outdated, second), Owned: []expand.Child{outdated, second}},
 			want:   want{ours: true, apply: []string{first.Name}},
 		},
 		"OutdatedMoved": {
-			reason: "One that was moved keeps its name", s: alone(next(Unlabelled)),
+			reason: "An outdated KeaReservation that was created for a move keeps its name", s: alone(next(Unlabelled)),
 			want: want{ours: true, apply: []string{next().Name}},
 		},
 		"Leftover": {
@@ -89,7 +89,7 @@ func TestDecide(t *testing.T) {
 			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
 		},
 		"LostByCRD": {
-			reason: "A device that is gone without an edit was removed by no user",
+			reason: "The removal of a device that disappears without a spec edit is indirect",
 			s: expand.Situation{
 				Machine: Machine("vm", nil, WithStatus(Reported(Addressed("10.0.0.5"))), func(nc *vitistack.NetworkConfiguration) {
 					nc.Status.Conditions = []metav1.Condition{{Type: "Ready"}}
@@ -107,43 +107,43 @@ func TestDecide(t *testing.T) {
 			want: want{ours: true, apply: []string{first.Name}},
 		},
 		"Move": {
-			reason: "For another network a second one is made", s: alone(old),
+			reason: "A move to another network creates a second KeaReservation and keeps the first", s: alone(old),
 			want: want{ours: true, apply: []string{expand.NewName(&expand.Situation{Machine: one, Owned: []expand.Child{old}}, kea.HWAddress(MAC1))}},
 		},
-		"MoveAwaits":   {reason: "A machine that is off keeps its address until it has another one", s: alone(old, next(Waiting)), want: want{ours: true}},
-		"MoveReserved": {reason: "Then the first one goes", s: alone(old, next(Holding)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
+		"MoveAwaits":   {reason: "The old KeaReservation is kept while the new KeaReservation waits for a lease", s: alone(old, next(Waiting)), want: want{ours: true}},
+		"MoveReserved": {reason: "The old KeaReservation is removed once the new KeaReservation has an address", s: alone(old, next(Holding)), want: want{ours: true, remove: []gone{{old.Name, true}}}},
 		"MoveInUse": {
-			reason: "An address that is not reserved may be in use", want: want{ours: true},
+			reason: "An old KeaReservation with a lease but no reservation is kept during a move, because the address may be in use", want: want{ours: true},
 			s: alone(Reservation(one, there, MAC1, Unready(v1alpha1.ReasonAddressConflict, ""), Leased("10.1.0.5")), next(Waiting)),
 		},
-		"MoveNothing": {reason: "One without an address has none to lose", s: alone(Reservation(one, there, MAC1, Waiting), next(Waiting)), want: want{ours: true, remove: []gone{{old.Name, false}}}},
+		"MoveNothing": {reason: "An old KeaReservation without an address is removed immediately during a move", s: alone(Reservation(one, there, MAC1, Waiting), next(Waiting)), want: want{ours: true, remove: []gone{{old.Name, false}}}},
 		"MoveBack": {
-			reason: "The one of before is still there", s: alone(next(), Reservation(one, here, MAC1, Holding), Reservation(one, there, MAC1, Moved)),
+			reason: "A move back keeps the original KeaReservation and removes the other KeaReservations", s: alone(next(), Reservation(one, here, MAC1, Holding), Reservation(one, there, MAC1, Moved)),
 			want: want{ours: true, remove: []gone{{next().Name, false}, {Reservation(one, there, MAC1, Moved).Name, false}}},
 		},
 		"MoveByEdit": {
-			reason: "A user who names another network means it", want: want{ours: true, remove: []gone{{old.Name, false}}},
+			reason: "The removal after a user names another network is not indirect", want: want{ours: true, remove: []gone{{old.Name, false}}},
 			s: expand.Situation{Machine: Machine("vm", []string{MAC1}, InNetwork("net")), Networks: networks, Owned: []expand.Child{Reservation(one, there, MAC1, Holding, Unlabelled), next(Holding)}},
 		},
 		"Alias": {
-			reason: "Where both places are one, the new one gets what the old one leaves", s: alone(aliased, next(refused)), owner: "ns/" + aliased.Name,
+			reason: "If two provider configurations connect to the same Kea, the old KeaReservation is removed so that the new one gets the reservation", s: alone(aliased, next(refused)), owner: "ns/" + aliased.Name,
 			want: want{ours: true, remove: []gone{{aliased.Name, true}}},
 		},
-		"AliasUnknown": {reason: "That is found out later if Kea's servers are not known yet", s: alone(aliased, next(refused)), want: want{ours: true, unsure: true}},
+		"AliasUnknown": {reason: "The plan removes nothing and is marked as unsure while the reservation's owner is unknown", s: alone(aliased, next(refused)), want: want{ours: true, unsure: true}},
 		"OwnedByThird": {
-			reason: "A reservation that is someone else's is no reason to give up ours", s: alone(aliased, next(refused)), owner: "ns/another",
+			reason: "The old KeaReservation is kept if a third resource owns the reservation in the new network", s: alone(aliased, next(refused)), owner: "ns/another",
 			want: want{ours: true},
 		},
 		"OwnedByOldElsewhere": {
-			reason: "Nor is what is left of ours in a network where it was long ago", s: alone(old, next(refused)), owner: "ns/" + old.Name,
+			reason: "The old KeaReservation is kept if its marker is on a leftover reservation in another subnet", s: alone(old, next(refused)), owner: "ns/" + old.Name,
 			want: want{ours: true},
 		},
 		"Namesake": {
-			reason: "Kubernetes collects what belongs to a NetworkConfiguration of before", s: expand.Situation{Machine: one, Networks: networks, Named: Named(Reservation(Machine("vm", nil, func(nc *vitistack.NetworkConfiguration) { nc.UID = "before" }), here, MAC1))},
+			reason: "A KeaReservation of a deleted NetworkConfiguration with the same name is left to the garbage collector and replaced", s: expand.Situation{Machine: one, Networks: networks, Named: Named(Reservation(Machine("vm", nil, func(nc *vitistack.NetworkConfiguration) { nc.UID = "before" }), here, MAC1))},
 			want: want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
 		"Leaving": {
-			reason: "What is being deleted is neither deleted again nor applied",
+			reason: "A terminating KeaReservation is not deleted again, and is replaced under a new name",
 			s:      expand.Situation{Machine: both, Networks: networks, Named: Named(leaving, second), Owned: []expand.Child{leaving, second}},
 			want:   want{ours: true, apply: []string{"vm-020000000001-c4bb6719"}},
 		},
@@ -155,24 +155,24 @@ func TestDecide(t *testing.T) {
 			}}},
 		},
 		"ForgedInOtherNamespace": {
-			reason: "An owner is in the same namespace",
+			reason: "An owner reference from another namespace is ignored",
 			s:      expand.Situation{Machine: one, Networks: networks, Orphans: []expand.Child{forged}},
 			want:   want{ours: true, apply: []string{first.Name}},
 		},
 		"Orphan": {
-			reason: "What was made for it is taken over",
+			reason: "An orphaned KeaReservation that was created for the machine is adopted",
 			s:      expand.Situation{Machine: one, Networks: networks, Orphans: []expand.Child{next(Orphaned)}},
 			want:   want{ours: true, apply: []string{next().Name}},
 		},
 		"OrphanElsewhere": {
-			reason: "An orphan in another place is not ours to delete",
+			reason: "An orphaned KeaReservation in another subnet is neither adopted nor deleted",
 			s:      expand.Situation{Machine: one, Networks: networks, Named: Named(Reservation(one, there, MAC1, Orphaned)), Orphans: []expand.Child{Reservation(one, there, MAC1, Orphaned)}},
 			want: want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): {
 				Message: "KeaReservation vm-020000000001 is not controlled by this NetworkConfiguration: delete it or recreate it under another name, because the provider needs this name",
 			}}},
 		},
 		"OlderWants": {
-			reason: "An older NetworkConfiguration that names a running machine's address takes nothing",
+			reason: "A machine keeps its KeaReservation when an older NetworkConfiguration lists the same MAC address",
 			s: expand.Situation{
 				Machine: younger, Networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, Named: Named(youngerHolds[0].Child),
 				Owned:  []expand.Child{youngerHolds[0].Child},
@@ -181,7 +181,7 @@ func TestDecide(t *testing.T) {
 			want: want{ours: true},
 		},
 		"Duplicate": {
-			reason: "A reservation that waits goes in favour of one that Kea has; the others do not",
+			reason: "A waiting KeaReservation yields to another machine's reservation, and other devices are unaffected",
 			s:      expand.Situation{Machine: both, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(first), Owned: []expand.Child{first}},
 			want: want{
 				ours: true, apply: []string{second.Name}, remove: []gone{{first.Name, false}},
@@ -189,7 +189,7 @@ func TestDecide(t *testing.T) {
 			},
 		},
 		"DuplicateInNewPlace": {
-			reason: "A move to a place where another one has the address changes nothing",
+			reason: "A move is blocked if another machine has reserved the MAC address in the new network",
 			s:      expand.Situation{Machine: one, Networks: networks, Rivals: youngerWants, Others: youngerHolds, Named: Named(old), Owned: []expand.Child{old}},
 			want:   want{ours: true, blocked: map[kea.Identifier]expand.Blocker{kea.HWAddress(MAC1): duplicate}},
 		},
@@ -199,7 +199,7 @@ func TestDecide(t *testing.T) {
 			want:   want{ours: true, remove: []gone{{leftover.Name, false}}},
 		},
 		"NotOurs": {
-			reason: "What a user gives to another provider keeps no reservation",
+			reason: "The KeaReservations are removed when a user assigns the machine to another provider",
 			s: expand.Situation{
 				Machine: Machine("vm", []string{MAC1}, Provider("other")), Networks: networks,
 				Named: Named(first), Owned: []expand.Child{first, leaving},
@@ -207,7 +207,7 @@ func TestDecide(t *testing.T) {
 			want: want{remove: []gone{{first.Name, false}}},
 		},
 		"NotOursByNetwork": {
-			reason: "Nor does what another object gives away, but that was read: what Kea has counts",
+			reason: "When the network becomes static, all KeaReservations are removed, and only removals of reserved addresses are indirect",
 			s:      expand.Situation{Machine: one, Networks: static, Owned: []expand.Child{Reservation(one, here, MAC1, Holding), Reservation(one, here, MAC2)}},
 			want:   want{remove: []gone{{first.Name, true}, {second.Name, false}}},
 		},
@@ -242,11 +242,11 @@ func TestArrivesWhileRead(t *testing.T) {
 		observed *v1alpha1.KeaReservation
 		apply    int
 	}{
-		"Created":      {"It came before its name was looked up.", Named(observed), observed, 0},
-		"CreatedLater": {"It came after its name was looked up.", nil, observed, 0},
-		"Adopted":      {"It was adopted after its name was looked up.", Named(adopted), observed, 0},
-		"Moved":        {"It has another name.", nil, Reservation(vm, here, MAC1, Moved), 0},
-		"Elsewhere":    {"It is in another place, which it leaves once there is an address here.", Named(Reservation(vm, there, MAC1, Holding)), Reservation(vm, there, MAC1, Holding), 1},
+		"Created":      {"A KeaReservation that is cached before the name lookup is not created again.", Named(observed), observed, 0},
+		"CreatedLater": {"A KeaReservation that is cached after the name lookup is not created again.", nil, observed, 0},
+		"Adopted":      {"A KeaReservation that is adopted after the name lookup is not treated as foreign.", Named(adopted), observed, 0},
+		"Moved":        {"A KeaReservation with a non-default name is not created again.", nil, Reservation(vm, here, MAC1, Moved), 0},
+		"Elsewhere":    {"A KeaReservation in another subnet is kept, and a new KeaReservation is created in the target subnet.", Named(Reservation(vm, there, MAC1, Holding)), Reservation(vm, there, MAC1, Holding), 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

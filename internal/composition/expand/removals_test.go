@@ -25,13 +25,13 @@ func TestRecreates(t *testing.T) {
 		rivals   []expand.Rival
 		want     bool
 	}{
-		"Deleted":   {"A user has deleted it.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, nil, true},
-		"Wider":     {"Its network is another one by now, and has the address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)}, nil, nil, true},
-		"Unknown":   {"Its network is restored from a backup, and has no status yet.", []vitistack.NetworkNamespace{Network("net", "", 0)}, nil, nil, true},
-		"Moved":     {"It belongs to a network that the machine has left.", []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)}, nil, nil, false},
-		"GivenAway": {"The machine is another component's.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0, Allocation("static", ""))}, nil, nil, false},
-		"Duplicate": {"There is another one.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, []*v1alpha1.KeaReservation{Reservation(vm, here, MAC1, Moved)}, nil, false},
-		"Contested": {"Another machine gets the address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: here}}}, false},
+		"Deleted":   {"A KeaReservation that a user deleted is recreated.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, nil, true},
+		"Wider":     {"A KeaReservation is recreated if its network has become wider.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)}, nil, nil, true},
+		"Unknown":   {"A KeaReservation is recreated if its NetworkNamespace has no prefix yet, as after a restore.", []vitistack.NetworkNamespace{Network("net", "", 0)}, nil, nil, true},
+		"Moved":     {"A KeaReservation is not recreated in a network that the machine has left.", []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)}, nil, nil, false},
+		"GivenAway": {"A KeaReservation is not recreated if another component serves the machine.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0, Allocation("static", ""))}, nil, nil, false},
+		"Duplicate": {"A KeaReservation is not recreated if the device has another KeaReservation.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, []*v1alpha1.KeaReservation{Reservation(vm, here, MAC1, Moved)}, nil, false},
+		"Contested": {"A KeaReservation is not recreated if an older machine claims the MAC address.", []vitistack.NetworkNamespace{Network("net", "10.0.0.0/24", 0)}, nil, []expand.Rival{{Machine: other, Assignment: expand.Assignment{Ours: true, Target: here}}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &expand.Situation{Machine: vm, Networks: tc.networks, Owned: expand.Children(append(tc.owned, gone)), Rivals: tc.rivals}

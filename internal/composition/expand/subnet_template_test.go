@@ -33,9 +33,9 @@ func TestValuesOf(t *testing.T) {
 		want     v1alpha1.KeaSubnetParameters
 		err      string
 	}{
-		"Default": {reason: "As kea-operator does.", of: "10.64.3.0/24", want: byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")},
-		"Large":   {reason: "The end of the network counts.", of: "10.64.0.0/16", want: byDefault("10.64.0.0/16", "10.64.0.4", "10.64.255.254", "10.64.0.1")},
-		"Small":   {reason: "The smallest that has a pool.", of: "10.64.3.8/29", want: byDefault("10.64.3.8/29", "10.64.3.12", "10.64.3.14", "10.64.3.9")},
+		"Default": {reason: "The default template produces the same subnet as kea-operator.", of: "10.64.3.0/24", want: byDefault("10.64.3.0/24", "10.64.3.4", "10.64.3.254", "10.64.3.1")},
+		"Large":   {reason: "The default pool extends to the last usable address of a large network.", of: "10.64.0.0/16", want: byDefault("10.64.0.0/16", "10.64.0.4", "10.64.255.254", "10.64.0.1")},
+		"Small":   {reason: "A /29 is the smallest network that fits the default pool.", of: "10.64.3.8/29", want: byDefault("10.64.3.8/29", "10.64.3.12", "10.64.3.14", "10.64.3.9")},
 		"KeaOperatorClasses": {
 			reason: "kea-operator's default list is reordered even if it is spelled out.", of: "10.64.3.0/24",
 			template: v1alpha1.SubnetTemplate{EvaluateAdditionalClasses: []string{"biosclients", "ueficlients", "ipxeclients"}},
@@ -54,19 +54,19 @@ func TestValuesOf(t *testing.T) {
 			},
 		},
 		"None": {
-			reason: "No classes and no router are not the default.", of: "10.64.3.0/24",
+			reason: "An empty class list and router offset 0 disable the defaults.", of: "10.64.3.0/24",
 			template: v1alpha1.SubnetTemplate{Router: new(int32(0)), EvaluateAdditionalClasses: []string{}},
 			want: v1alpha1.KeaSubnetParameters{
 				Subnet: "10.64.3.0/24", ValidLifetime: &metav1.Duration{Duration: 4000 * time.Second},
 				Pools: []v1alpha1.SubnetPool{{First: "10.64.3.4", Last: "10.64.3.254"}}, EvaluateAdditionalClasses: []string{},
 			},
 		},
-		"TooSmall": {reason: "As with kea-operator.", of: "10.64.3.8/30", err: "10.64.3.8/30 is too small for spec.subnetTemplate.pool {first: 4, last: -2}: " +
+		"TooSmall": {reason: "A /30 is too small for the default pool, as with kea-operator.", of: "10.64.3.8/30", err: "10.64.3.8/30 is too small for spec.subnetTemplate.pool {first: 4, last: -2}: " +
 			"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
-		"Reversed": {reason: "Kea refuses it, too.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 200, Last: 100}},
+		"Reversed": {reason: "A pool whose first offset is after its last offset is rejected.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Pool: &v1alpha1.PoolTemplate{First: 200, Last: 100}},
 			err: "10.64.3.0/24 is too small for spec.subnetTemplate.pool {first: 200, last: 100}: " +
 				"change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
-		"RouterOutside": {reason: "No device would reach it.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Router: new(int32(256))},
+		"RouterOutside": {reason: "A router offset outside the subnet is rejected.", of: "10.64.3.0/24", template: v1alpha1.SubnetTemplate{Router: new(int32(256))},
 			err: "10.64.3.0/24 has no address at offset 256 for spec.subnetTemplate.router: change the template in the ClusterProviderConfig, or create a KeaSubnet for this network"},
 	}
 	for name, tc := range cases {
@@ -99,7 +99,7 @@ func TestWiden(t *testing.T) {
 		observed v1alpha1.KeaSubnetParameters
 		want     v1alpha1.KeaSubnetParameters
 	}{
-		"Pool": {reason: "New devices need the new addresses.", observed: byDefault("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
+		"Pool": {reason: "The template's pool grows with the subnet.", observed: byDefault("10.64.2.0/24", "10.64.2.4", "10.64.2.254", "10.64.2.1"),
 			want: byDefault("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")},
 		"ClassesOnPool": {
 			reason:   "The pool of a KeaSubnet from an earlier release grows and keeps its classes.",
@@ -107,8 +107,8 @@ func TestWiden(t *testing.T) {
 			want:     classesOnPool(byDefault("10.64.2.0/23", "10.64.2.4", "10.64.3.254", "10.64.2.1")),
 		},
 		"Edited":  {reason: "A pool that a user has set stays.", observed: edited, want: wider},
-		"Router":  {reason: "The pool would have the address of the router, 10.64.3.1.", observed: other, want: below},
-		"Adopted": {reason: "What is not managed stays so.", observed: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/24"}, want: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/23"}},
+		"Router":  {reason: "The pool does not grow if it would include the router's address, 10.64.3.1.", observed: other, want: below},
+		"Adopted": {reason: "Widening an adopted KeaSubnet changes only its prefix.", observed: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/24"}, want: v1alpha1.KeaSubnetParameters{Subnet: "10.64.2.0/23"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -41,9 +41,9 @@ func TestRecorder(t *testing.T) {
 		want   []string
 	}{
 		{"A new event is recorded", []event.Event{a, b}, []string{"A", "B"}},
-		{"One that was recorded is not recorded again", []event.Event{a, b}, nil},
-		{"The end of a state makes no event", []event.Event{a}, nil},
-		{"A state that comes back is recorded again", []event.Event{a, b}, []string{"B"}},
+		{"An event that was already recorded is not recorded again", []event.Event{a, b}, nil},
+		{"A cleared warning records no event", []event.Event{a}, nil},
+		{"A warning that recurs is recorded again", []event.Event{a, b}, []string{"B"}},
 	}
 	for _, s := range steps {
 		r.reasons = nil

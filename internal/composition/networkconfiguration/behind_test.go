@@ -81,13 +81,13 @@ func TestWriteStatus(t *testing.T) {
 		writes   int
 		conflict bool
 	}{
-		"Same":      {reason: "What is reported is not written again.", phase: vitistack.PhaseReady},
-		"Different": {reason: "What has changed is.", phase: vitistack.PhaseReconciling, writes: 1},
+		"Same":      {reason: "An unchanged status is not written.", phase: vitistack.PhaseReady},
+		"Different": {reason: "A changed status is written.", phase: vitistack.PhaseReconciling, writes: 1},
 		"SameButFailed": {
-			reason: "A write that failed may have been carried out.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), writes: 1,
+			reason: "An unchanged status is written after a failed write, because that write may have been applied.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), writes: 1,
 		},
 		"FailedAndWas": {
-			reason: "If it was, the cache gets it.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), changed: true, writes: 1, conflict: true,
+			reason: "The write after a failed write returns a conflict if the object has changed since it was read.", phase: vitistack.PhaseReady, failed: errors.New("timeout"), changed: true, writes: 1, conflict: true,
 		},
 		"Changed": {reason: "No other client's write is undone.", phase: vitistack.PhaseReconciling, changed: true, writes: 1, conflict: true},
 	}

@@ -37,25 +37,25 @@ func TestChanged(t *testing.T) {
 		before, after client.Object
 		want          bool
 	}{
-		"OwnStatus":    {"What we write ourselves is no news", ofMachines, vm(), vm(WithStatus(Reported(Confirmed))), false},
-		"Spec":         {"A new spec is", ofMachines, vm(), vm(func(nc *vitistack.NetworkConfiguration) { nc.Generation = 2 }), true},
-		"Deletion":     {"A deletion is", ofMachines, vm(), vm(Deleted), true},
-		"Finalizer":    {"A finalizer is: it may be kea-operator's", ofMachines, vm(), vm(finalizedByKeaOperator), true},
-		"Prefix":       {"A network's prefix is", ofNetworks, network(""), network("10.0.0.0/24"), true},
-		"Config":       {"A network's provider configuration is", ofNetworks, network(""), network("", Annotated("ProviderConfig/a")), true},
-		"Phase":        {"That a network is provisioned is", ofNetworks, network("", Provisioning("Pending")), network("", Provisioning("Ready")), true},
+		"OwnStatus":    {"A status change of a NetworkConfiguration does not trigger a reconcile", ofMachines, vm(), vm(WithStatus(Reported(Confirmed))), false},
+		"Spec":         {"A spec change of a NetworkConfiguration triggers a reconcile", ofMachines, vm(), vm(func(nc *vitistack.NetworkConfiguration) { nc.Generation = 2 }), true},
+		"Deletion":     {"The deletion of a NetworkConfiguration triggers a reconcile", ofMachines, vm(), vm(Deleted), true},
+		"Finalizer":    {"A new finalizer triggers a reconcile, because it may be kea-operator's", ofMachines, vm(), vm(finalizedByKeaOperator), true},
+		"Prefix":       {"A change of a NetworkNamespace's prefix triggers a reconcile", ofNetworks, network(""), network("10.0.0.0/24"), true},
+		"Config":       {"A change of a NetworkNamespace's provider configuration triggers a reconcile", ofNetworks, network(""), network("", Annotated("ProviderConfig/a")), true},
+		"Phase":        {"A change of a NetworkNamespace's provisioning phase triggers a reconcile", ofNetworks, network("", Provisioning("Pending")), network("", Provisioning("Ready")), true},
 		"VLAN":         {"The VLAN selects the network of a machine", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.VlanID = 7 }), true},
 		"UnusedStatus": {"The provider does not read the message of a network", ofNetworks, network(""), network("", func(nn *vitistack.NetworkNamespace) { nn.Status.Message = "ok" }), false},
 		"Renewal": {
-			"A lease that is renewed is not", ofChildren, child(Holding, Leased("10.0.0.5")),
+			"A lease renewal does not trigger a reconcile", ofChildren, child(Holding, Leased("10.0.0.5")),
 			child(Holding, Leased("10.0.0.5"), func(r *v1alpha1.KeaReservation) { r.Status.AtProvider.Lease.Expires.Time = Epoch.Add(2 * time.Hour) }), false,
 		},
-		"Lease":   {"A lease of another address is", ofChildren, child(Holding, Leased("10.0.0.7")), child(Holding, Leased("10.0.0.5")), true},
-		"Address": {"A reserved address is", ofChildren, child(), child(Holding), true},
-		"Message": {"What keeps it from being ready is", ofChildren, child(Unready("A", "a")), child(Unready("A", "b")), true},
-		"Unsynced": {"That it cannot be synced is", ofChildren, child(Holding),
+		"Lease":   {"A change of the leased address triggers a reconcile", ofChildren, child(Holding, Leased("10.0.0.7")), child(Holding, Leased("10.0.0.5")), true},
+		"Address": {"A newly reserved address triggers a reconcile", ofChildren, child(), child(Holding), true},
+		"Message": {"A change of a KeaReservation's Ready message triggers a reconcile", ofChildren, child(Unready("A", "a")), child(Unready("A", "b")), true},
+		"Unsynced": {"A KeaReservation that fails to sync triggers a reconcile", ofChildren, child(Holding),
 			child(Holding, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }), true},
-		"Orphaned": {"A lost owner is", ofChildren, child(), child(Orphaned), true},
+		"Orphaned": {"A KeaReservation that loses its owner reference triggers a reconcile", ofChildren, child(), child(Orphaned), true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -36,57 +36,57 @@ func TestUntilWorthReporting(t *testing.T) {
 		unready bool // whether the network is
 		want    time.Duration
 	}{
-		"Created": {reason: "What was created just now is not in the cache yet.", macs: []string{MAC1}, want: quietWhileCreating},
+		"Created": {reason: "The first status is postponed while a new KeaReservation is not in the cache yet.", macs: []string{MAC1}, want: quietWhileCreating},
 		"Fresh": {
-			reason: "It is most often Ready in a second.", macs: []string{MAC1}, want: quietWhileCreating - 3*time.Second,
+			reason: "The first status is postponed for a KeaReservation whose creation has just begun.", macs: []string{MAC1}, want: quietWhileCreating - 3*time.Second,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-3), begun)}
 			},
 		},
 		"Stuck": {
-			reason: "If it is not, that is reported.", macs: []string{MAC1},
+			reason: "The first status is not postponed for a KeaReservation that is still being created after a minute.", macs: []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-60), begun)}
 			},
 		},
 		"Queued": {
-			reason: "Behind thousands of others it has not been looked at.", macs: []string{MAC1}, want: quietWhileQueued - time.Minute,
+			reason: "The first status is postponed longer for a KeaReservation that has not been reconciled yet.", macs: []string{MAC1}, want: quietWhileQueued - time.Minute,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-60))}
 			},
 		},
 		"Forgotten": {
-			reason: "If that takes too long, it is reported.", macs: []string{MAC1},
+			reason: "The first status is not postponed for a KeaReservation that has been queued for 30 minutes.", macs: []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now-1800))}
 			},
 		},
 		"OtherClock": {
-			reason: "An API server whose clock is ahead does not make it longer.", macs: []string{MAC1}, want: quietWhileCreating,
+			reason: "A creation timestamp in the future does not extend the delay.", macs: []string{MAC1}, want: quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now+300), begun)}
 			},
 		},
 		"OneOfTwo": {
-			reason: "The second device follows in a moment.", macs: []string{MAC1, MAC2}, want: quietWhileCreating,
+			reason: "The first status is postponed while the second device's KeaReservation is being created.", macs: []string{MAC1, MAC2}, want: quietWhileCreating,
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, Holding)}
 			},
 		},
 		"Ready": {
-			reason: "What is done is reported.", macs: []string{MAC1},
+			reason: "A ready KeaReservation is reported immediately.", macs: []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, Holding)}
 			},
 		},
 		"Waits": {
-			reason: "So is what takes longer.", macs: []string{MAC1},
+			reason: "A KeaReservation that waits for a lease is reported immediately.", macs: []string{MAC1},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), Unready(v1alpha1.ReasonAwaitingLease, ""))}
 			},
 		},
 		"OneWaits": {
-			reason: "It does not wait for the other device.", macs: []string{MAC1, MAC2},
+			reason: "A device that waits for a lease is reported even if another device has no KeaReservation yet.", macs: []string{MAC1, MAC2},
 			has: func(nc *vitistack.NetworkConfiguration) []*v1alpha1.KeaReservation {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), Unready(v1alpha1.ReasonAwaitingLease, ""))}
 			},
@@ -97,14 +97,14 @@ func TestUntilWorthReporting(t *testing.T) {
 				return []*v1alpha1.KeaReservation{Reservation(nc, here, MAC1, createdAt(now), failing)}
 			},
 		},
-		"Invalid":   {reason: "So is what a user has to correct.", macs: []string{MAC1, "nonsense"}},
-		"Nameless":  {reason: "And what another component has to add.", macs: []string{MAC1, ""}},
-		"NoNetwork": {reason: "And what is missing elsewhere.", macs: []string{MAC1}, unready: true},
+		"Invalid":   {reason: "An invalid MAC address is reported immediately.", macs: []string{MAC1, "nonsense"}},
+		"Nameless":  {reason: "An interface without a MAC address is reported immediately.", macs: []string{MAC1, ""}},
+		"NoNetwork": {reason: "A missing NetworkNamespace is reported immediately.", macs: []string{MAC1}, unready: true},
 		"Told": {
-			reason: "A status that there is must not say what is no longer so.", macs: []string{MAC1},
+			reason: "An update of an existing status is never postponed.", macs: []string{MAC1},
 			change: func(nc *vitistack.NetworkConfiguration) { nc.Status.Phase = vitistack.PhaseReady },
 		},
-		"NoDevices": {reason: "Nothing is waited for.", macs: nil},
+		"NoDevices": {reason: "The status of a machine without interfaces is reported immediately.", macs: nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -62,31 +62,31 @@ func TestGuard(t *testing.T) {
 	}
 	cases := map[string][]step{
 		"Few": {
-			{reason: "A tenth may go", machines: 6, want: machines(1, 6)},
-			{reason: "Those that are still in the cache do not count twice", after: time.Second, machines: 6, want: machines(1, 6)},
-			{reason: "A minute later, others may", after: time.Minute, from: 7, machines: 12, want: machines(7, 12)},
+			{reason: "Removals up to the limit of 10% are admitted", machines: 6, want: machines(1, 6)},
+			{reason: "Repeated removals of the same KeaReservations are counted once", after: time.Second, machines: 6, want: machines(1, 6)},
+			{reason: "The limit resets after a minute", after: time.Minute, from: 7, machines: 12, want: machines(7, 12)},
 		},
 		"Many": {
-			{reason: "No more than a tenth may", machines: 60, want: machines(1, 6)},
-			{reason: "What is held stays so, minute after minute", after: 2 * time.Minute, from: 7, machines: 60, before: true},
-			{reason: "What comes soon after may have the same cause", after: 50 * time.Second, from: 61, machines: 61},
-			{reason: "However long it takes", after: 50 * time.Second, from: 62, machines: 62},
-			{reason: "A minute later, a tenth may go", after: time.Minute, from: 63, machines: 70, want: machines(63, 68)},
+			{reason: "Removals above the limit of 10% are held", machines: 60, want: machines(1, 6)},
+			{reason: "Held removals stay held in later minutes", after: 2 * time.Minute, from: 7, machines: 60, before: true},
+			{reason: "A new removal within a minute of a held removal is held, because it may have the same cause", after: 50 * time.Second, from: 61, machines: 61},
+			{reason: "Each held removal extends the hold by a minute", after: 50 * time.Second, from: 62, machines: 62},
+			{reason: "After a minute without held removals, removals up to the limit are admitted again", after: time.Minute, from: 63, machines: 70, want: machines(63, 68)},
 		},
 		"Confirmed": {
-			{reason: "No more than a tenth may", machines: 60, want: machines(1, 6)},
-			{reason: "What the user has confirmed may go at once", from: 7, machines: 59, confirmed: true, want: machines(7, 59)},
-			{reason: "What he has not stays", from: 60, machines: 60},
+			{reason: "Removals above the limit of 10% are held", machines: 60, want: machines(1, 6)},
+			{reason: "Confirmed removals are admitted immediately", from: 7, machines: 59, confirmed: true, want: machines(7, 59)},
+			{reason: "An unconfirmed removal stays held", from: 60, machines: 60},
 		},
 		"User": {
-			{reason: "What a user removes is never held", machines: 60, byUser: true, want: machines(1, 60)},
-			{reason: "Nor does it count", from: 61, machines: 66, want: machines(61, 66)},
-			{reason: "Nor is it held while something else is", from: 67, machines: 70},
-			{reason: "Nor is it held while something else is", from: 71, machines: 80, byUser: true, want: machines(71, 80)},
+			{reason: "Removals that a user requests are never held", machines: 60, byUser: true, want: machines(1, 60)},
+			{reason: "Removals that a user requests do not count toward the limit", from: 61, machines: 66, want: machines(61, 66)},
+			{reason: "Indirect removals above the limit are held", from: 67, machines: 70},
+			{reason: "Removals that a user requests are admitted while other removals are held", from: 71, machines: 80, byUser: true, want: machines(71, 80)},
 		},
 		"Restart": {
-			{reason: "What was held before a restart stays held", from: 1, machines: 3, before: true},
-			{reason: "And so does what follows", from: 4, machines: 10},
+			{reason: "Removals that were held before a restart stay held", from: 1, machines: 3, before: true},
+			{reason: "New removals are held while removals from before a restart are held", from: 4, machines: 10},
 		},
 	}
 	for name, steps := range cases {

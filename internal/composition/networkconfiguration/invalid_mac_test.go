@@ -34,43 +34,43 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 		want     want
 	}{
 		"AmongReserved": {
-			reason: "The others decide", macs: []string{infiniBand, MAC1}, reserved: true, networks: networks,
+			reason: "A non-Ethernet interface does not prevent phase Ready", macs: []string{infiniBand, MAC1}, reserved: true, networks: networks,
 			want: want{"Ready", "reserved in Kea: 1 of 2; eth0: " + invalid, []string{"", "10.0.0.5"}},
 		},
 		"AmongWaiting": {
-			reason: "The others decide", macs: []string{MAC1, infiniBand}, networks: networks,
+			reason: "A non-Ethernet interface does not change phase Reconciling to Error", macs: []string{MAC1, infiniBand}, networks: networks,
 			want: want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created; eth1: " + invalid, []string{"", ""}},
 		},
 		"OtherSpelling": {
-			reason: "As firmware and switches write it", macs: []string{"020000000001", "0200-0000-0001"}, reserved: true, networks: networks,
+			reason: "MAC addresses in the notations of firmware and switches are accepted", macs: []string{"020000000001", "0200-0000-0001"}, reserved: true, networks: networks,
 			want: want{"Ready", "reserved in Kea: 2 of 2", []string{"10.0.0.5", "10.0.0.5"}},
 		},
 		"TooShort": {
-			reason: "A byte that is missing is a mistake; the others keep their address", macs: []string{MAC1, "02:00:00:00:01"}, reserved: true, networks: networks,
+			reason: "A 5-byte MAC address causes phase Error, and the other interface keeps its address", macs: []string{MAC1, "02:00:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:01" as a hardware address: it has 5 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"TooLong": {
-			reason: "So is a byte too many", macs: []string{MAC1, "02:00:00:00:00:00:01"}, reserved: true, networks: networks,
+			reason: "A 7-byte MAC address causes phase Error", macs: []string{MAC1, "02:00:00:00:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "02:00:00:00:00:00:01" as a hardware address: it has 7 bytes, but an Ethernet address has 6`, []string{"10.0.0.5", ""}},
 		},
 		"Mistyped": {
-			reason: "So are letters", macs: []string{MAC1, "0264100002zz"}, reserved: true, networks: networks,
+			reason: "A MAC address with non-hexadecimal characters causes phase Error", macs: []string{MAC1, "0264100002zz"}, reserved: true, networks: networks,
 			want: want{"Error", `reserved in Kea: 1 of 2; eth1: cannot read "0264100002zz" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78`, []string{"10.0.0.5", ""}},
 		},
 		"Group": {
-			reason: "No device has it", macs: []string{MAC1, "01:00:5e:00:00:01"}, reserved: true, networks: networks,
+			reason: "A multicast MAC address causes phase Error", macs: []string{MAC1, "01:00:5e:00:00:01"}, reserved: true, networks: networks,
 			want: want{"Error", "reserved in Kea: 1 of 2; eth1: cannot use 01:00:5e:00:00:01: it is a multicast or broadcast address. Set macAddress to the interface's unicast MAC address, whose first byte is even", []string{"10.0.0.5", ""}},
 		},
 		"Zero": {
-			reason: "So virtualisation reports an interface that has none yet", macs: []string{MAC1, "00:00:00:00:00:00"}, reserved: true, networks: networks,
+			reason: "An all-zero MAC address is treated as not yet set", macs: []string{MAC1, "00:00:00:00:00:00"}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"Empty": {
-			reason: "One that is not there yet may come", macs: []string{MAC1, ""}, reserved: true, networks: networks,
+			reason: "An empty MAC address causes phase Reconciling, because it may be set later", macs: []string{MAC1, ""}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 2; eth1: waiting for macAddress to be set", []string{"10.0.0.5", ""}},
 		},
 		"EmptyToo": {
-			reason: "Each for itself", macs: []string{infiniBand, MAC1, ""}, reserved: true, networks: networks,
+			reason: "A non-Ethernet interface and an interface without a MAC address are reported separately", macs: []string{infiniBand, MAC1, ""}, reserved: true, networks: networks,
 			want: want{"Reconciling", "reserved in Kea: 1 of 3; eth2: waiting for macAddress to be set; eth0: " + invalid, []string{"", "10.0.0.5", ""}},
 		},
 		"Duplicate": {
@@ -78,18 +78,18 @@ func TestStatusOfInvalidMACs(t *testing.T) {
 			want: want{"Ready", "reserved in Kea: 2 of 3; eth1: " + invalid, []string{"10.0.0.5", "", "10.0.0.5"}},
 		},
 		"Only": {
-			reason: "Nothing can be done for this machine", macs: []string{infiniBand}, networks: networks,
+			reason: "A machine with only a non-Ethernet interface is in phase Error", macs: []string{infiniBand}, networks: networks,
 			want: want{"Error", "eth0: " + invalid, []string{""}},
 		},
 		"OnlyTwo": {
-			reason: "Both are named", macs: []string{infiniBand, "nonsense"}, networks: networks,
+			reason: "The message names every interface with an unusable MAC address", macs: []string{infiniBand, "nonsense"}, networks: networks,
 			want: want{
 				"Error", "eth0: " + invalid + `; eth1: cannot read "nonsense" as a hardware address: write six bytes in hexadecimal, as in 00:02:12:34:56:78`,
 				[]string{"", ""},
 			},
 		},
 		"NoNetwork": {
-			reason: "What is wrong is named also while the network is awaited", macs: []string{MAC1, infiniBand},
+			reason: "An unusable MAC address is reported even while the NetworkNamespace is missing", macs: []string{MAC1, infiniBand},
 			want: want{"Reconciling", "waiting for a NetworkNamespace in namespace ns; eth1: " + invalid, []string{"", ""}},
 		},
 	}

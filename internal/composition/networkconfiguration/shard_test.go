@@ -129,11 +129,11 @@ func TestShardGetsConfig(t *testing.T) {
 		event    func(handler.EventHandler, queue)
 		want     []string
 	}{
-		"Comes":  {reason: "Its labels are those of the shard from now on.", selector: a, event: updated(config("a", "b"), config("a", "a")), want: []string{"a", "b", "missing", "none", "unprovisioned"}},
-		"Leaves": {reason: "The other shard handles them.", selector: a, event: updated(config("a", "a"), config("a", "b"))},
-		"Stays":  {reason: "They are handled here already.", selector: a, event: updated(config("a", "a"), config("a", "a"))},
-		"Start":  {reason: "All machines are enqueued at the start.", selector: a, event: created(config("a", "a"), true)},
-		"All":    {reason: "Without shards nothing moves.", selector: "", event: updated(config("a", "b"), config("a", "a"))},
+		"Comes":  {reason: "All machines are enqueued when a provider configuration joins the shard.", selector: a, event: updated(config("a", "b"), config("a", "a")), want: []string{"a", "b", "missing", "none", "unprovisioned"}},
+		"Leaves": {reason: "No machine is enqueued when a provider configuration leaves the shard.", selector: a, event: updated(config("a", "a"), config("a", "b"))},
+		"Stays":  {reason: "No machine is enqueued when a provider configuration stays in the shard.", selector: a, event: updated(config("a", "a"), config("a", "a"))},
+		"Start":  {reason: "A provider configuration in the initial list enqueues nothing, because all machines are enqueued at start-up.", selector: a, event: created(config("a", "a"), true)},
+		"All":    {reason: "Without sharding, a label change enqueues no machine.", selector: "", event: updated(config("a", "b"), config("a", "a"))},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -52,12 +52,12 @@ func TestStatusOfOneDevice(t *testing.T) {
 		want     want
 	}{
 		"Reserved": {
-			reason: "What Kea has reserved is reported, with what the subnet gives",
+			reason: "The reserved address is reported with the subnet's gateway and DNS servers",
 			child:  []ReservationOption{Holding, gives},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"UserWroteGateway": {
-			reason: "What the user wrote stands where Kea says nothing",
+			reason: "The spec's gateway and DNS servers are reported if Kea provides none",
 			nc: []MachineOption{func(nc *vitistack.NetworkConfiguration) {
 				nc.Spec.NetworkInterfaces[0].IPv4Gateway, nc.Spec.NetworkInterfaces[0].DNS = "10.0.0.1", []string{"10.0.0.2"}
 			}},
@@ -65,7 +65,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:  want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"AwaitingLease": {
-			reason: "Waiting for a lease is no error, and a stale address is taken back",
+			reason: "Waiting for a lease is not an error, and a stale address is cleared",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonAwaitingLease, "no lease")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for a DHCP lease", Reported()},
@@ -77,24 +77,24 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported()},
 		},
 		"ConflictInUse": {
-			reason: "An address that the machine has does not get lost",
+			reason: "A leased address is reported despite an address conflict",
 			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5"), gives},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"ConflictLater": {
-			reason: "The machine still has the address that another host has reserved",
+			reason: "A leased address is still reported, but not as reserved, once another host has reserved it",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5"), gives},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": 10.0.0.5 belongs to aa:bb", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"OwnedByAnother": {
-			reason: "The reservation may be that of the KeaReservation which this one replaces",
+			reason: "The last address is kept with reason OwnedByAnother, because the owner may be the replaced KeaReservation",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonOwnedByAnother, "it is marked as KeaReservation ns/old"), gives},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": it is marked as KeaReservation ns/old", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"OtherLease": {
-			reason: "The address is the one that the machine has, until it gets the reserved one",
+			reason: "The leased address is reported until the machine gets the reserved address",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, Leased("10.0.0.7"), gives},
 			want: want{
@@ -103,13 +103,13 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"SubnetGone": {
-			reason: "Kea's subnets may be back in a moment, and the machine has its address meanwhile",
+			reason: "The last address is kept while Kea lacks the subnet, because the subnet may return",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonSubnetNotFound, "Kea has no subnet 10.0.0.0/24")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": Kea has no subnet 10.0.0.0/24", Reported(Addressed("10.0.0.5"), routed)},
 		},
 		"IgnoredByKea": {
-			reason: "The device most likely has the address; that DHCP keeps it is not so",
+			reason: "The last address is kept, but not reported as reserved, if Kea ignores the reservation",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonIgnoredByKea, "reservations-in-subnet is false")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(Addressed("10.0.0.5"), routed)},
@@ -120,7 +120,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": reservations-in-subnet is false", Reported(routed)},
 		},
 		"OpaqueOption": {
-			reason: "Kea has this address, whatever else differs",
+			reason: "The address is reported as reserved even if an opaque option blocks an update",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonOpaqueOption, "option 43 would be erased")},
 			want: want{
@@ -129,7 +129,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"Refused": {
-			reason: "Kea has the address that it had before, not the wanted one",
+			reason: "After a refused update, the address that Kea has reserved is reported",
 			nc:     []MachineOption{WithStatus(Reported(Addressed("10.0.0.4"), Confirmed, routed))},
 			child:  []ReservationOption{Holding, gives, Unready(v1alpha1.ReasonRefused, "Kea refused it")},
 			want: want{
@@ -138,13 +138,13 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"RefusedAndGone": {
-			reason: "Kea has no reservation",
+			reason: "The address is cleared if Kea refused the write and has no reservation",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Unready(v1alpha1.ReasonRefused, "Kea refused it")},
 			want:   want{"Reconciling", "eth0: " + MAC1 + ": Kea refused it", Reported()},
 		},
 		"RefusedUnsynced": {
-			reason: "What Kea had before it could not be reached is not certain",
+			reason: "The address of a refused KeaReservation that is not synced is not reported as reserved",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, Unready(v1alpha1.ReasonRefused, "Kea refused it"), func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
 			want: want{
@@ -153,13 +153,13 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"ReadyUnsynced": {
-			reason: "An outage by itself changes nothing",
+			reason: "A sync error of a ready KeaReservation does not change the status",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, gives, func(r *v1alpha1.KeaReservation) { r.SetConditions(xpv2.ReconcileError(errors.New("no"))) }},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
 		},
 		"Unsynced": {
-			reason: "What was known stays while Kea cannot be reached, but is not said to be reserved",
+			reason: "The last address is kept, but not reported as reserved, while Kea is unreachable",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{unsynced},
 			want: want{
@@ -168,7 +168,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"NotLookedAt": {
-			reason: "What kea-operator reported stays until the new reservation has a state",
+			reason: "The address that kea-operator reported is kept until the new KeaReservation has a status",
 			nc:     []MachineOption{stale},
 			want: want{
 				"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created",
@@ -176,18 +176,18 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"OtherSubnet": {
-			reason: "The machine may still be in its former network",
+			reason: "An address in the former network is kept until the new KeaReservation has a status",
 			nc:     []MachineOption{WithStatus(Reported(Addressed("10.9.0.5"), Confirmed, routed, inSubnet("10.9.0.0/24")))},
 			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(Addressed("10.9.0.5"), routed, inSubnet("10.9.0.0/24"))},
 		},
 		"OtherSubnetLeft": {
-			reason: "It is not if Kea knows that it has no lease",
+			reason: "An address in the former network is cleared once the new KeaReservation waits for a lease",
 			nc:     []MachineOption{WithStatus(Reported(Addressed("10.9.0.5"), Confirmed, routed, inSubnet("10.9.0.0/24")))},
 			child:  []ReservationOption{Waiting},
 			want:   want{"Reconciling", "eth0: " + MAC1 + " is waiting for a DHCP lease", Reported()},
 		},
 		"Recreated": {
-			reason: "A KeaReservation that a user has deleted is made again, and the machine knows nothing of it",
+			reason: "The status does not change while a KeaReservation that a user deleted is recreated",
 			nc:     []MachineOption{stale},
 			child:  []ReservationOption{Holding, gives, Terminating},
 			want:   want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed)},
@@ -200,7 +200,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:     want{"Ready", "reserved in Kea: 1 of 1", Reported(Addressed("10.0.0.5"), Confirmed, routed, inSubnet("10.0.0.0/23"))},
 		},
 		"WiderUnsynced": {
-			reason:   "Also while Kea cannot be reached",
+			reason:   "The address is kept when its network becomes wider while Kea is unreachable",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.0.0.0/23", 0)},
 			child:    []ReservationOption{unsynced},
@@ -210,13 +210,13 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"CannotApply": {
-			reason: "What could not be done is reported",
+			reason: "A failure to apply the KeaReservation is reported",
 			none:   true,
 			failed: errors.New("cannot apply KeaReservation vm-020000000001: forbidden"),
 			want:   want{"Reconciling", "eth0: cannot apply KeaReservation vm-020000000001: forbidden", Reported()},
 		},
 		"NetworkGone": {
-			reason:   "What Kea has reserved is reported even while the network is not known",
+			reason:   "The reserved address is reported even while the NetworkNamespace is missing",
 			nc:       []MachineOption{stale},
 			networks: []vitistack.NetworkNamespace{},
 			child:    []ReservationOption{Holding, gives},
@@ -236,7 +236,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			},
 		},
 		"MovingWithHostBits": {
-			reason:   "The old prefix is reported as it was",
+			reason:   "During a move, the old prefix is reported with its host bits unchanged",
 			nc:       []MachineOption{WithStatus(Reported(Addressed("10.0.0.5"), inSubnet("10.0.0.7/24")))},
 			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
 			child:    []ReservationOption{Holding},
@@ -252,7 +252,7 @@ func TestStatusOfOneDevice(t *testing.T) {
 			want:     want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(inSubnet("10.1.0.0/24"))},
 		},
 		"MovingInUse": {
-			reason:   "So is one that the machine has without a reservation",
+			reason:   "During a move, a leased address without a reservation is still reported",
 			networks: []vitistack.NetworkNamespace{Network("net", "10.1.0.0/24", 0)},
 			child:    []ReservationOption{Unready(v1alpha1.ReasonAddressConflict, "10.0.0.5 belongs to aa:bb"), Leased("10.0.0.5")},
 			want:     want{"Reconciling", "eth0: " + MAC1 + " is waiting for its reservation to be created", Reported(Addressed("10.0.0.5"))},
@@ -301,7 +301,7 @@ func TestStatusOf(t *testing.T) {
 		want   want
 	}{
 		"NothingToDo": {
-			reason: "A machine without interfaces has everything it needs",
+			reason: "A machine without interfaces is Ready",
 			nc:     Machine("vm", nil, generation),
 			want: want{
 				phase: "Ready", status: "Success", message: "no network interfaces, nothing to reserve", created: later,
@@ -309,7 +309,7 @@ func TestStatusOf(t *testing.T) {
 			},
 		},
 		"NoMAC": {
-			reason: "A hardware address may come later",
+			reason: "An interface without a MAC address causes phase Reconciling",
 			nc:     Machine("vm", []string{""}, generation),
 			want: want{
 				phase: "Reconciling", status: "InProgress", message: "eth0: waiting for macAddress to be set", created: later, interfaces: 1,
@@ -317,7 +317,7 @@ func TestStatusOf(t *testing.T) {
 			},
 		},
 		"Unchanged": {
-			reason: "Times stay while nothing changes, and others' conditions always",
+			reason: "Timestamps and other controllers' conditions are preserved when nothing changes",
 			nc: Machine("vm", nil, generation, func(nc *vitistack.NetworkConfiguration) {
 				nc.Status.Created = metav1.NewTime(Epoch)
 				nc.Status.Conditions = []metav1.Condition{foreign, ready("True", "Configured", "no network interfaces, nothing to reserve", Epoch)}
@@ -328,7 +328,7 @@ func TestStatusOf(t *testing.T) {
 			},
 		},
 		"InvalidMAC": {
-			reason: "An invalid address is the user's to correct; every interface has its place in the list",
+			reason: "An invalid MAC address causes phase Error, and every interface is still listed",
 			nc:     Machine("vm", []string{"nonsense", ""}, generation),
 			want: want{
 				phase: "Error", status: "Failed", created: later, interfaces: 2,
@@ -367,12 +367,12 @@ func TestStatusOfDuplicates(t *testing.T) {
 		child  []ReservationOption
 		want   []string
 	}{
-		"Blocked":       {"It has none.", nil, otherHolds, nil, nil},
-		"BlockedShown":  {"It has one.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, otherHolds, nil, []string{"10.0.0.6"}},
-		"Yielding":      {"The lease that its KeaReservation knows of is the other machine's.", nil, otherHolds, refused, nil},
-		"SameKea":       {"So it is where the other one's provider configuration is another name of the same Kea.", nil, nil, refused, nil},
-		"SameKeaShown":  {"It has one.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, nil, refused, []string{"10.0.0.6"}},
-		"SameKeaHolder": {"The other machine has its reservation.", nil, nil, []ReservationOption{Holding, Leased("10.0.0.5")}, []string{"10.0.0.5"}},
+		"Blocked":       {"A blocked machine without an address reports no address.", nil, otherHolds, nil, nil},
+		"BlockedShown":  {"A blocked machine keeps the address that it already reports.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, otherHolds, nil, []string{"10.0.0.6"}},
+		"Yielding":      {"A yielding machine does not report the other machine's lease.", nil, otherHolds, refused, nil},
+		"SameKea":       {"The other machine's lease is not reported if two provider configurations connect to the same Kea.", nil, nil, refused, nil},
+		"SameKeaShown":  {"A machine keeps its own address if another provider configuration's machine owns the reservation.", []vitistack.NetworkConfigurationInterface{Reported(Addressed("10.0.0.6"))}, nil, refused, []string{"10.0.0.6"}},
+		"SameKeaHolder": {"The machine that owns the reservation reports the reserved address.", nil, nil, []ReservationOption{Holding, Leased("10.0.0.5")}, []string{"10.0.0.5"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			vm := Machine("vm", []string{MAC1}, WithStatus(tc.shows...))

@@ -66,11 +66,11 @@ func TestCacheBehind(t *testing.T) {
 		next   *vitistack.NetworkNamespace
 		answer error
 	}{
-		"Again":      {reason: "Its own KeaSubnet is no reason for another name.", next: b},
-		"AnswerLost": {reason: "Nor is one of which the provider has not heard.", next: b, answer: errors.New("connection reset")},
-		"Wider":      {reason: "The new KeaSubnet is widened.", next: networkNamed("b", "10.1.0.0/23", expand.SubnetManaged)},
-		"Older":      {reason: "An older NetworkNamespace that gets the same prefix shares it.", next: networkNamed("a", "10.1.0.0/24", expand.SubnetManaged)},
-		"Overlaps":   {reason: "A network around it gets none.", next: networkNamed("c", "10.1.0.0/16", expand.SubnetManaged)},
+		"Again":      {reason: "A second reconcile creates no second KeaSubnet while the cache lacks the first.", next: b},
+		"AnswerLost": {reason: "No second KeaSubnet is created if the response to the first create request was lost.", next: b, answer: errors.New("connection reset")},
+		"Wider":      {reason: "No second KeaSubnet is created when the prefix becomes wider.", next: networkNamed("b", "10.1.0.0/23", expand.SubnetManaged)},
+		"Older":      {reason: "An older NetworkNamespace with the same prefix shares the new KeaSubnet.", next: networkNamed("a", "10.1.0.0/24", expand.SubnetManaged)},
+		"Overlaps":   {reason: "A network that contains the new KeaSubnet's prefix gets no KeaSubnet.", next: networkNamed("c", "10.1.0.0/16", expand.SubnetManaged)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

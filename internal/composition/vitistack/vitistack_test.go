@@ -19,7 +19,7 @@ func TestRoundTrip(t *testing.T) {
 		json   string
 	}{
 		"OldNetworkConfiguration": {
-			reason: "An object of vitistack/crds comes out as it went in",
+			reason: "A NetworkConfiguration of vitistack/crds round-trips unchanged",
 			into:   &NetworkConfiguration{},
 			json: `{"apiVersion": "vitistack.io/v1alpha1", "kind": "NetworkConfiguration", "metadata": {"name": "vm"},
 				"spec": {"name": "vm", "provider": "kea", "clusterIdentifier": "c", "networkInterfaces": [
@@ -27,7 +27,7 @@ func TestRoundTrip(t *testing.T) {
 				"status": {"phase": "Ready", "created": "2026-01-01T00:00:00Z", "networkInterfaces": [{"name": "eth0", "dhcpReserved": true}]}}`,
 		},
 		"NewNetworkConfiguration": {
-			reason: "So does one of the successor",
+			reason: "A NetworkConfiguration with the newer CRD's fields round-trips unchanged",
 			into:   &NetworkConfiguration{},
 			json: `{"metadata": {"name": "vm"},
 				"spec": {"name": "vm", "networkNamespaceName": "net", "networkInterfaces": [{"name": "eth0", "macAddress": "02:00:00:00:00:01"}]},
@@ -35,7 +35,7 @@ func TestRoundTrip(t *testing.T) {
 					"allocationMethod": "static", "allocationExpiry": "2026-01-01T00:00:00Z"}]}}`,
 		},
 		"Bare": {
-			reason: "What is not set is not written",
+			reason: "Unset fields are omitted",
 			into:   &NetworkConfiguration{},
 			json:   `{"metadata": {"name": "vm"}, "spec": {"name": "vm"}, "status": {}}`,
 		},
@@ -76,21 +76,21 @@ func TestSchemas(t *testing.T) {
 		change  func(networkNamespaces *extv1.CustomResourceDefinition)
 		want    want
 	}{
-		"v0.3.5":  {reason: "An old CRD lacks fields", release: "v0.3.5", want: want{version: "v1alpha1"}},
-		"v0.8.70": {reason: "Its successor has them", release: "v0.8.70", want: want{"v1alpha1", true, true}},
-		"v1.0.0":  {reason: "VitiStack's operators read the old version while it is served", release: "v1.0.0", want: want{"v1alpha1", true, true}},
+		"v0.3.5":  {reason: "The CRDs of v0.3.5 lack the allocation fields", release: "v0.3.5", want: want{version: "v1alpha1"}},
+		"v0.8.70": {reason: "The CRDs of v0.8.70 have the allocation fields", release: "v0.8.70", want: want{"v1alpha1", true, true}},
+		"v1.0.0":  {reason: "v1alpha1 is preferred while it is served, because VitiStack's operators read that version", release: "v1.0.0", want: want{"v1alpha1", true, true}},
 		"NotServed": {
-			reason: "A version that is not served cannot be read", release: "v1.0.0",
+			reason: "v1alpha2 is used if v1alpha1 is not served", release: "v1.0.0",
 			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Served = false },
 			want:   want{"v1alpha2", true, true},
 		},
 		"NewOnly": {
-			reason: "The old version may go", release: "v1.0.0",
+			reason: "v1alpha2 is used if the CRD no longer has v1alpha1", release: "v1.0.0",
 			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions = crd.Spec.Versions[1:] },
 			want:   want{"v1alpha2", true, true},
 		},
 		"Neither": {
-			reason: "What is newer than both cannot be read", release: "v0.8.70",
+			reason: "No version is selected if the CRD has neither v1alpha1 nor v1alpha2", release: "v0.8.70",
 			change: func(crd *extv1.CustomResourceDefinition) { crd.Spec.Versions[0].Name = "v1" },
 			want:   want{allocation: true},
 		},

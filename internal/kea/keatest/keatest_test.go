@@ -51,13 +51,13 @@ func TestFaults(t *testing.T) {
 		want    any
 		applied bool
 	}{
-		keatest.Refuse:       {"Nothing was done.", &unreachable, false},
-		keatest.LoseAnswer:   {"It was done, unknown to the client.", &unreachable, true},
-		keatest.Unauthorized: {"Nothing was done.", &unauthorized, false},
-		keatest.Forbidden:    {"Nothing was done.", &unauthorized, false},
-		keatest.ServerError:  {"Nothing was done.", &unreachable, false},
-		keatest.CutJSON:      {"It was done, and the answer is of no use.", &malformed, true},
-		keatest.Reject:       {"Nothing was done.", &rejected, false},
+		keatest.Refuse:       {"The command fails and is not applied.", &unreachable, false},
+		keatest.LoseAnswer:   {"The command is applied, but the client receives no response.", &unreachable, true},
+		keatest.Unauthorized: {"The command fails and is not applied.", &unauthorized, false},
+		keatest.Forbidden:    {"The command fails and is not applied.", &unauthorized, false},
+		keatest.ServerError:  {"The command fails and is not applied.", &unreachable, false},
+		keatest.CutJSON:      {"The command is applied, but the response is malformed.", &malformed, true},
+		keatest.Reject:       {"The command fails and is not applied.", &rejected, false},
 	}
 	for kind, tc := range cases {
 		t.Run(string(kind), func(t *testing.T) {

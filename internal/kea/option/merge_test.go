@@ -84,7 +84,7 @@ func TestMerge(t *testing.T) {
 			options:  []kea.OptionData{keaRouters},
 		},
 		"NoLongerWantedByCode": {
-			reason:   "The mark may have the code.",
+			reason:   "An option that is no longer wanted is removed if the marker lists it by code.",
 			observed: []kea.OptionData{keaRouters, keaDNS},
 			before:   []string{"option-data/dhcp4/6"},
 			options:  []kea.OptionData{keaRouters},
@@ -104,14 +104,14 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/125#14aa8c36"},
 		},
 		"SecondVendorAdded": {
-			reason:   "The only entry that there is stays as well, if it is another vendor's.",
+			reason:   "An existing entry for another vendor is kept when a new vendor's entry is added.",
 			observed: []kea.OptionData{vendor("2234")},
 			want:     []kea.OptionData{{Code: 125, Data: "3561"}},
 			options:  []kea.OptionData{vendor("2234"), {Code: 125, Data: "3561"}},
 			marks:    []string{"option-data/dhcp4/125#48c1d011"},
 		},
 		"SecondVendorGoes": {
-			reason:   "With a fingerprint in the mark, the entry that is no longer wanted differs from the other one.",
+			reason:   "The fingerprint in the marker selects which vendor's entry is removed.",
 			observed: []kea.OptionData{vendor("2234"), vendor("3561")},
 			before:   []string{"option-data/dhcp4/125#14aa8c36"},
 			options:  []kea.OptionData{vendor("3561")},
@@ -124,14 +124,14 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/125#1fd86e28"},
 		},
 		"Guarded": {
-			reason:   "An entry for some client classes is another one than that for all.",
+			reason:   "An entry for a client class is kept when an unrestricted entry is added.",
 			observed: []kea.OptionData{change(keaRouters, gold)},
 			want:     []kea.OptionData{{Name: "routers", Data: "10.123.0.2"}},
 			options:  []kea.OptionData{change(keaRouters, gold), {Name: "routers", Data: "10.123.0.2"}},
 			marks:    []string{"option-data/dhcp4/routers#0ecd895f"},
 		},
 		"GuardedReplaced": {
-			reason:   "Of several entries the one for the same classes is replaced, if the mark says that it is ours.",
+			reason:   "Of several entries, the managed entry with the same client classes is replaced.",
 			observed: []kea.OptionData{change(keaRouters, gold), keaRouters},
 			before:   []string{"option-data/dhcp4/routers#2e5fb1e6"},
 			want:     []kea.OptionData{{Name: "routers", Data: "10.123.0.2"}},
@@ -164,7 +164,7 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/routers"},
 		},
 		"NeverSendStays": {
-			reason:   "If the spec does not set it, it stays so.",
+			reason:   "A never-send option that the spec does not set is kept.",
 			observed: []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", NeverSend: new(true)}},
 			options:  []kea.OptionData{{Name: "routers", Code: 3, Space: "dhcp4", NeverSend: new(true)}},
 		},
@@ -184,7 +184,7 @@ func TestMerge(t *testing.T) {
 			marks:    []string{"option-data/dhcp4/host-name"},
 		},
 		"UserContextOfOption": {
-			reason: "What else is in an option survives a change of its data.",
+			reason: "An option's user-context is kept when its data changes.",
 			observed: []kea.OptionData{change(keaDNS, func(o *kea.OptionData) {
 				o.Extra = map[string]json.RawMessage{"user-context": json.RawMessage(`{"a":1}`)}
 			})},

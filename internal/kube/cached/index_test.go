@@ -48,13 +48,13 @@ func TestIndexFind(t *testing.T) {
 		reason string
 		want   []string
 	}{
-		"own-5":   {"An object has one key.", []string{"5"}},
-		"other-6": {"And another.", []string{"6"}},
-		"own-7":   {"Two objects have a key, one of them twice.", []string{"7", "twin"}},
-		"own-8":   {"The object has another key by now.", nil},
-		"moved":   {"That is found.", []string{"8"}},
-		"own-9":   {"The object is gone.", nil},
-		"own-":    {"There never was one.", nil},
+		"own-5":   {"An object is found by its first key.", []string{"5"}},
+		"other-6": {"An object is found by its second key.", []string{"6"}},
+		"own-7":   {"Objects that share a key are each returned once.", []string{"7", "twin"}},
+		"own-8":   {"An updated object is not found by its former key.", nil},
+		"moved":   {"An updated object is found by its new key.", []string{"8"}},
+		"own-9":   {"A deleted object is not found.", nil},
+		"own-":    {"A prefix of a key matches no object.", nil},
 	}
 	for key, tc := range cases {
 		t.Run(key, func(t *testing.T) {

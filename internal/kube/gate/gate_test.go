@@ -100,34 +100,34 @@ func TestPartFails(t *testing.T) {
 				t.Errorf("%s\nlog: -want, +got:\n%s", reason, diff)
 			}
 		}
-		expect("A part runs that may.")
+		expect("A part runs if it has its permissions.")
 
 		fail <- errors.New("boom")
-		expect("Why it failed is logged.", serving+" failed, trying again: boom")
+		expect("The error of a failed part is logged.", serving+" failed, trying again: boom")
 		after(2 * askEvery)
-		expect("It is run again.", serving)
+		expect("A failed part is restarted.", serving)
 
 		fail <- &meta.NoKindMatchError{GroupKind: schema.GroupKind{Kind: "Machine"}}
 		after(time.Second)
 		expect("A kind that is not known yet is waited for.", serving+` is waiting: no matches for kind "Machine" in group ""`)
 		fail <- &meta.NoKindMatchError{GroupKind: schema.GroupKind{Kind: "Machine"}}
 		after(time.Second)
-		expect("That is logged once.")
+		expect("A repeated unknown-kind error is logged once.")
 
 		answers.set(true, nil)
 		fail <- errors.New("forbidden")
 		after(4 * askEvery)
-		expect("Without its permission it is not run.",
+		expect("A part is not restarted without its permissions.",
 			serving+" failed, trying again: forbidden", "Missing permissions: get namespaces: "+ApplyClusterRole)
 		answers.set(false, nil)
 		after(2 * askEvery)
-		expect("It is run when it may.", serving)
+		expect("A part is restarted once its permissions are granted.", serving)
 
 		for range 5 {
 			fail <- errors.New("boom")
 			after(2 * askEvery)
 		}
-		expect("What fails for hours is logged once.", serving+" failed, trying again: boom", serving)
+		expect("A repeated failure is logged once.", serving+" failed, trying again: boom", serving)
 	})
 }
 
@@ -189,9 +189,9 @@ func TestLacks(t *testing.T) {
 		granted map[Permission]bool
 		want    bool
 	}{
-		"Served":    {reason: "It will be watched.", crds: []runtime.Object{crdOf(machines)}, granted: may},
-		"Missing":   {reason: "There is nothing to watch.", granted: may, want: true},
-		"Forbidden": {reason: "A role of an older version does not name it.", crds: []runtime.Object{crdOf(machines)}, want: true},
+		"Served":    {reason: "Lacks is false for a kind that is served and may be watched.", crds: []runtime.Object{crdOf(machines)}, granted: may},
+		"Missing":   {reason: "Lacks is true for a kind without a CRD.", granted: may, want: true},
+		"Forbidden": {reason: "Lacks is true for a kind that the provider may not watch.", crds: []runtime.Object{crdOf(machines)}, want: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -31,7 +31,7 @@ func TestMissingText(t *testing.T) {
 			want: "Missing permissions: get namespaces: apply the ClusterRole provider-kea of cluster/rbac, and bind it to the provider's ServiceAccount. list secrets: check that Crossplane's RBAC manager is running, because it grants these permissions",
 		},
 		"Standalone": {
-			reason: "Without Crossplane, all come from what installed the provider: cluster/rbac is for another ServiceAccount.",
+			reason: "Without Crossplane, the remedy for all permissions is to reapply the provider's manifests.",
 			want:   "Missing permissions: list secrets; get namespaces: reapply the manifests that installed the provider: cluster/standalone, cluster/sharded or the Helm chart",
 		},
 	}
@@ -67,39 +67,39 @@ func TestPermissionReport(t *testing.T) {
 		looks  []look
 		want   []string
 	}{
-		"Nothing": {reason: "Nothing is missing.", looks: []look{{nil, false}, {nil, true}}},
-		"Once":    {reason: "What is missing is reported once, by resource.", looks: []look{{all, false}, {all, true}, {all, true}, {all, true}}, want: []string{lacksAll}},
+		"Nothing": {reason: "Nothing is reported if no permission is missing.", looks: []look{{nil, false}, {nil, true}}},
+		"Once":    {reason: "Missing permissions are reported once, grouped by resource.", looks: []look{{all, false}, {all, true}, {all, true}, {all, true}}, want: []string{lacksAll}},
 		"Crossplane": {
-			reason: "The ClusterRole does not help where Crossplane has not granted what it grants.",
+			reason: "A missing permission on the provider's own kinds is attributed to Crossplane's RBAC manager.",
 			looks:  []look{{[]Permission{list}, false}, {[]Permission{list}, true}},
 			want:   []string{lacks + crossplane},
 		},
 		"Secrets": {
-			reason: "Crossplane grants Secrets, too.",
+			reason: "A missing permission on Secrets is attributed to Crossplane's RBAC manager.",
 			looks:  []look{{MayWatch(Secrets), false}, {MayWatch(Secrets), true}},
 			want:   []string{lacks + "list, watch secrets: " + RemedyForOwnKinds},
 		},
 		"Both": {
-			reason: "Everything that is missing is reported with who grants it.",
+			reason: "Each missing permission is reported with its own remedy.",
 			looks:  []look{{[]Permission{list, get}, false}, {[]Permission{list, get}, true}},
 			want:   []string{lacksGet + ". " + crossplane},
 		},
 		"Start": {
-			reason: "At the start the roles may come after the provider, and CRDs one by one.",
+			reason: "Permissions that are missing only briefly at start-up are not reported.",
 			looks:  []look{{[]Permission{get}, false}, {all, false}, {all, false}, {nil, true}},
 		},
 		"More": {
-			reason: "What is missing later is reported as well.",
+			reason: "Additional missing permissions cause a new report.",
 			looks:  []look{{[]Permission{get}, false}, {[]Permission{get}, true}, {all, false}, {all, true}},
 			want:   []string{lacksGet, lacksAll},
 		},
 		"Partly": {
-			reason: "A role that was just made may be in force for a part of what was asked.",
+			reason: "A partial grant that only one review observes causes no new report.",
 			looks:  []look{{all, false}, {all, true}, {[]Permission{get}, true}, {nil, true}},
 			want:   []string{lacksAll},
 		},
 		"Again": {
-			reason: "What was revoked again is reported again.",
+			reason: "Permissions that are granted and then revoked are reported again.",
 			looks:  []look{{all, false}, {all, true}, {nil, true}, {all, false}, {all, true}},
 			want:   []string{lacksAll, lacksAll},
 		},

@@ -41,12 +41,12 @@ func TestChangesMerge(t *testing.T) {
 		add    mirror.Changes
 		want   mirror.Changes
 	}{
-		{"A cause is kept.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
-		{"The same one stays.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
-		{"With two causes, each resource hears of it.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b", c: "ns/b"}, Servers: true},
+		{"Merge keeps the cause of each topic.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
+		{"Merging the same cause again keeps the cause.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a"}}, mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/a", b: "ns/a"}}},
+		{"Two different causes clear a topic's cause, so that both resources are notified.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b", c: "ns/b"}, Servers: true},
 			mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "ns/a", c: "ns/b"}, Servers: true}},
-		{"So it does if one came from elsewhere.", mirror.TopicsChanged(b), mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "", c: "ns/b"}, Servers: true}},
-		{"Another cause after that changes nothing.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b"}, Everything: true},
+		{"A change without a cause clears the topic's cause.", mirror.TopicsChanged(b), mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "", c: "ns/b"}, Servers: true}},
+		{"A cleared cause stays cleared after another merge.", mirror.Changes{Topics: map[mirror.Topic]string{a: "ns/b"}, Everything: true},
 			mirror.Changes{Topics: map[mirror.Topic]string{a: "", b: "", c: "ns/b"}, Servers: true, Everything: true}},
 	} {
 		all.Merge(step.add)

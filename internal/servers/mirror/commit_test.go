@@ -34,85 +34,85 @@ func TestCommit(t *testing.T) {
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(2)), host(mac1, ip(1))}, leases: []kea.Lease{lease(mac2, ip(2), noon), lease(mac1, ip(1), noon)}},
 		},
 		"Added": {
-			reason: "A new host concerns its device and its address.",
+			reason: "A new host changes the topics of its device and its address.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Gone": {
-			reason: "One that is gone as well; others do not hear of it.",
+			reason: "A removed host changes only the topics of its own device and address.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1)), host(mac2, ip(2))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac2, ip(2))}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Moved": {
-			reason: "Another address concerns the device, and both addresses.",
+			reason: "A host's new address changes the topics of the device and of both addresses.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(2))}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
 		"Field": {
-			reason: "Another field concerns the device.",
+			reason: "A host's new hostname changes the topics of its device and its address.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			after:  content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("a"))}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"WithoutAddress": {
-			reason: "A host without an address has none that could concern anything.",
+			reason: "A new host without an address changes only its device's topic.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, memory: []kea.Reservation{{SubnetID: 1, Identifier: mac1}}},
 			want:   enqueued([]kea.Identifier{mac1}),
 		},
 		"LeaseAdded": {
-			reason: "A new lease concerns its device and its address.",
+			reason: "A new lease changes the topics of its device and its address.",
 			before: content{subnets: subnets},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseGone": {
-			reason: "So does one that is gone.",
+			reason: "A removed lease changes the topics of its device and its address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseOver": {
-			reason: "So does one whose time is over, though Kea still lists it.",
+			reason: "An expired lease that Kea still lists changes the topics of its device and its address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = time.Second })}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeasePassedOn": {
-			reason: "An address that another device leases now concerns both.",
+			reason: "A lease that passes to another device changes the topics of both devices and the address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(mac2, ip(1), noon)}},
 			want:   enqueued(both, ip(1)),
 		},
 		"LeaseDeclined": {
-			reason: "A declined lease is no longer its device's, and occupies the address.",
+			reason: "A declined lease changes the topics of its former device and its address.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}},
 			after:  content{subnets: subnets, leases: []kea.Lease{lease(kea.Identifier{}, ip(1), noon, state(kea.LeaseStateDeclined))}},
 			want:   enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"LeaseReclaimed": {
-			reason: "Leases of the past concern nothing.",
+			reason: "Reclaimed and released leases change no topic.",
 			before: content{subnets: subnets},
 			after: content{subnets: subnets, leases: []kea.Lease{
 				lease(mac1, ip(1), noon, state(kea.LeaseStateExpiredReclaimed)), lease(mac2, ip(2), noon, state(kea.LeaseStateReleased)),
 			}},
 		},
 		"SubnetAdded": {
-			reason: "A new subnet concerns what names it.",
+			reason: "A new subnet changes the topics of its ID and its prefix.",
 			before: content{subnets: subnets},
 			after:  content{subnets: []kea.Subnet{subnet1, subnet2}},
 			want:   changes{Subnets: []string{"2:10.2.0.0/24"}},
 		},
 		"SubnetMissing": {
-			reason: "One that is missing concerns nothing at first, and its hosts stay.",
+			reason: "A subnet that has just disappeared from the listing changes no topic yet.",
 			before: content{subnets: []kea.Subnet{subnet1, subnet2}, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me))}},
 			after:  content{subnets: []kea.Subnet{subnet2}},
 		},
 		"Policies": {
-			reason: "What Kea is configured to ignore concerns the subnet.",
+			reason: "A change of a subnet's reservation policy changes the subnet's topics.",
 			before: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}}, after: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1))}},
 			settings: func(s *mirror.Settings) {
 				s.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, ReservationsInSubnet: true}}
@@ -120,19 +120,19 @@ func TestCommit(t *testing.T) {
 			want: changes{Subnets: []string{"1:10.1.0.0/24"}},
 		},
 		"LeasesUnknown": {
-			reason: "So does a hook library that is no longer there: the leases of before say nothing then.",
+			reason: "Losing the lease hook library changes the subnet's topics, not the topics of its leases.",
 			before: content{subnets: subnets, leases: []kea.Lease{lease(mac1, ip(1), noon)}}, after: content{subnets: subnets},
 			settings: func(s *mirror.Settings) { s.LeasesKnown = false },
 			want:     changes{Subnets: []string{"1:10.1.0.0/24"}},
 		},
 		"SubnetsUnknown": {
-			reason: "Without the hook library to list subnets, everything is concerned: any subnet-id may be there.",
+			reason: "Losing the subnet hook library affects every resource, because any subnet-id may exist.",
 			before: content{subnets: subnets}, after: content{},
 			settings: func(s *mirror.Settings) { s.SubnetsKnown = false },
 			want:     changes{Everything: true},
 		},
 		"Primary": {
-			reason: "Where reservations are written is reported of the server, too.",
+			reason: "A change of the primary store changes the subnet's topics and the server status.",
 			before: content{subnets: subnets}, after: content{subnets: subnets},
 			settings: func(s *mirror.Settings) { s.Primary, s.Database = kea.TargetDatabase, true },
 			want:     changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true},
@@ -175,19 +175,19 @@ func TestCommitPlaces(t *testing.T) {
 		tombstones map[kea.Identifier]bool
 	}{
 		"GoneInOne": {
-			reason: "A host that is left in the other place gets no tombstone.", settings: inDatabase,
+			reason: "A host that remains in the other store gets no tombstone.", settings: inDatabase,
 			after:      content{subnets: subnets, database: before.database},
 			want:       enqueued([]kea.Identifier{mac1}, ip(1)),
 			tombstones: map[kea.Identifier]bool{mac1: false, mac2: false},
 		},
 		"GoneInBoth": {
-			reason: "One that is in neither has.", settings: inDatabase,
+			reason: "A host that disappears from both stores gets a tombstone.", settings: inDatabase,
 			after:      content{subnets: subnets},
 			want:       enqueued([]kea.Identifier{mac1, mac2}, ip(1), ip(2)),
 			tombstones: map[kea.Identifier]bool{mac1: true, mac2: true},
 		},
 		"NoDatabase": {
-			reason: "Where the database is no longer there, its hosts have gone with it.", settings: inMemory,
+			reason: "When the database is removed, a host that was only in the database gets a tombstone.", settings: inMemory,
 			after:      content{subnets: subnets, memory: before.memory},
 			want:       changes{Subnets: []string{"1:10.1.0.0/24"}, Servers: true, Devices: enqueued([]kea.Identifier{mac1, mac2}).Devices, Addresses: enqueued(nil, ip(1), ip(2)).Addresses},
 			tombstones: map[kea.Identifier]bool{mac1: false, mac2: true},
@@ -223,7 +223,7 @@ func TestCommitSingleReads(t *testing.T) {
 			want:   "10.1.0.9",
 		},
 		"Updated": {
-			reason: "One that was updated is as it was read by itself.",
+			reason: "A host that was updated during the snapshot keeps the updated value.",
 			listed: []kea.Reservation{host(mac1, ip(1))},
 			put:    func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(9))), "ns/a") },
 			want:   "10.1.0.9",
@@ -235,7 +235,7 @@ func TestCommitSingleReads(t *testing.T) {
 			want:   "none",
 		},
 		"HolderFound": {
-			reason: "A host that was found by its address is as it was found.",
+			reason: "A host that was read by address during the snapshot keeps the value that was read.",
 			listed: []kea.Reservation{host(mac1, ip(1))},
 			put: func(m *mirror.Mirror) {
 				m.PutHolders(memory, 1, ip(9), []kea.Reservation{host(mac1, ip(9))})

@@ -38,17 +38,17 @@ func TestPutHost(t *testing.T) {
 		want      changes
 		tombstone bool
 	}{
-		"Same":         {reason: "A read that confirms what is known concerns nothing.", known: mine(), read: mine()},
-		"Found":        {reason: "A host that was not known concerns none but the reader.", read: mine(), cause: cause},
-		"Field":        {reason: "So does another field of it.", known: mine(), read: mine(named("a")), cause: cause},
-		"Moved":        {reason: "An address that is free now concerns those that wait for it.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1))},
-		"TakenOver":    {reason: "Another owner concerns those that share the device.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
-		"Adopted":      {reason: "The first owner as well.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
-		"Removed":      {reason: "A host that was removed concerns both, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
+		"Same":         {reason: "A read that matches the mirror changes no topic.", known: mine(), read: mine()},
+		"Found":        {reason: "A new host that a resource reads changes no topic.", read: mine(), cause: cause},
+		"Field":        {reason: "A new hostname that a resource reads changes no topic.", known: mine(), read: mine(named("a")), cause: cause},
+		"Moved":        {reason: "A host's new address changes the topic of its former address.", known: mine(), read: new(host(mac1, ip(2), ownedBy(me))), cause: cause, want: caused(nil, ip(1))},
+		"TakenOver":    {reason: "A change of owner changes the device's topic.", known: mine(), read: new(host(mac1, ip(1), ownedBy(other))), cause: cause, want: caused([]kea.Identifier{mac1})},
+		"Adopted":      {reason: "The adoption of an unmarked host changes the device's topic.", known: new(host(mac1, ip(1))), read: mine(), cause: cause, want: caused([]kea.Identifier{mac1})},
+		"Removed":      {reason: "A host that a resource removed changes its device and address topics, and gets no tombstone.", known: mine(), cause: cause, want: caused([]kea.Identifier{mac1}, ip(1))},
 		"Gone":         {reason: "A host that disappears without a cause gets a tombstone.", known: mine(), want: enqueued([]kea.Identifier{mac1}, ip(1)), tombstone: true},
-		"GoneUnmarked": {reason: "One without a mark is not missed.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
-		"GoneAbroad":   {reason: "Nor is one of another cluster.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
-		"NeverThere":   {reason: "One that was not there is not missed.", want: changes{}},
+		"GoneUnmarked": {reason: "A host without a marker gets no tombstone.", known: new(host(mac1, ip(1))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
+		"GoneAbroad":   {reason: "A host of another cluster gets no tombstone.", known: new(host(mac1, ip(1), ownedBy(abroad))), want: enqueued([]kea.Identifier{mac1}, ip(1))},
+		"NeverThere":   {reason: "A host that never existed gets no tombstone.", want: changes{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -92,17 +92,17 @@ func TestPutHolders(t *testing.T) {
 		later   changes
 	}{
 		"Same": {
-			reason: "A read that confirms what is known concerns nothing.",
+			reason: "A read that matches the mirror changes no topic.",
 			known:  []kea.Reservation{host(mac1, ip(1))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
 			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"Found": {
-			reason: "A host that was not known concerns its device, and those that wait for the address.",
+			reason: "A new host changes the topics of its device and its address.",
 			found:  []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value}, want: enqueued([]kea.Identifier{mac1}, ip(1)),
 			next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
 		"Moved": {
-			reason: "One that has moved here leaves its former address.",
+			reason: "A host that has moved to the address also changes the topic of its former address.",
 			known:  []kea.Reservation{host(mac1, ip(2))}, found: []kea.Reservation{host(mac1, ip(1))}, holders: []string{mac1.Value},
 			want: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)), next: content{memory: []kea.Reservation{host(mac1, ip(1))}},
 		},
@@ -112,7 +112,7 @@ func TestPutHolders(t *testing.T) {
 			next:   content{memory: []kea.Reservation{host(mac1, ip(2))}}, later: enqueued([]kea.Identifier{mac1}, ip(1), ip(2)),
 		},
 		"Gone": {
-			reason: "Also where it is gone.",
+			reason: "A host that no longer has the address is reported as removed only by the next snapshot.",
 			known:  []kea.Reservation{host(mac1, ip(1))}, later: enqueued([]kea.Identifier{mac1}, ip(1)),
 		},
 		"Two": {

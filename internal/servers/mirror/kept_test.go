@@ -46,13 +46,13 @@ func TestWrittenDifferently(t *testing.T) {
 		reason, host string
 		enqueued     bool
 	}{
-		"Layout":   {"Layout does not matter.", strings.ReplaceAll(first, " ", "\n"), false},
-		"Order":    {"Nor does the order of members.", `{"subnet-id": 1, "user-context": {"b": 1, "a": "\u00e9"}, "ip-address": "10.1.0.1", "hw-address": "00:00:00:00:00:01"}`, false},
-		"Defaults": {"Nor do defaults.", strings.Replace(first, `"hostname"`, `"client-classes": [ ], "boot-file-name": "", "hostname"`, 1), false},
-		"Upper":    {"Nor does how an address is spelled.", strings.Replace(first, "00:00:00:00:00:01", `00:00:00:00:00:0\u0031`, 1), false},
-		"Escapes":  {"Nor do escapes.", strings.Replace(first, `"b"`, `"\u0062"`, 1), false},
-		"Number":   {"A number that is written differently is another one.", strings.Replace(first, "1}", "1.0}", 1), true},
-		"Member":   {"What this client does not know counts, too.", strings.Replace(first, `{"hostname"`, `{"a": 1, "hostname"`, 1), true},
+		"Layout":   {"A difference in JSON whitespace is not a change.", strings.ReplaceAll(first, " ", "\n"), false},
+		"Order":    {"A difference in the order of JSON members is not a change.", `{"subnet-id": 1, "user-context": {"b": 1, "a": "\u00e9"}, "ip-address": "10.1.0.1", "hw-address": "00:00:00:00:00:01"}`, false},
+		"Defaults": {"A member that is set to its default is not a change.", strings.Replace(first, `"hostname"`, `"client-classes": [ ], "boot-file-name": "", "hostname"`, 1), false},
+		"Upper":    {"A JSON escape in the hardware address is not a change.", strings.Replace(first, "00:00:00:00:00:01", `00:00:00:00:00:0\u0031`, 1), false},
+		"Escapes":  {"A JSON escape in a member name is not a change.", strings.Replace(first, `"b"`, `"\u0062"`, 1), false},
+		"Number":   {"A change from 1 to 1.0 in user-context is a change.", strings.Replace(first, "1}", "1.0}", 1), true},
+		"Member":   {"A new member that the client does not know is a change.", strings.Replace(first, `{"hostname"`, `{"a": 1, "hostname"`, 1), true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := mirror.New(cluster)
@@ -70,11 +70,11 @@ func TestWrittenDifferently(t *testing.T) {
 				want = enqueued([]kea.Identifier{mac1}, ip(1))
 			}
 			checkChanges(t, tc.reason, want, read(tc.host))
-			checkChanges(t, "And again.", changes{}, read(tc.host))
+			checkChanges(t, "Reading the same host again is not a change.", changes{}, read(tc.host))
 			checkChanges(t, tc.reason, want, read(first))
 			r := viewOf(t, m, mac1, at).Host
-			checkChanges(t, "A read of it by itself finds it as it was.", changes{}, m.PutHost(memory, key(mac1), r, ""))
-			checkChanges(t, "So does the next snapshot.", changes{}, read(first))
+			checkChanges(t, "A single read of the unchanged host is not a change.", changes{}, m.PutHost(memory, key(mac1), r, ""))
+			checkChanges(t, "The snapshot after a single read reports no change.", changes{}, read(first))
 		})
 	}
 }

@@ -36,19 +36,19 @@ func TestLeases(t *testing.T) {
 			leases: []kea.Lease{lease(mac1, ip(1), noon.Add(-time.Minute)), lease(mac1, ip(2), noon), lease(mac2, ip(3), noon)},
 			want:   []string{"10.1.0.2", "10.1.0.1"},
 		},
-		"SameAge":     {reason: "Of two of the same second, that of the lower address.", leases: []kea.Lease{lease(mac1, ip(2), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1", "10.1.0.2"}},
-		"OtherSubnet": {reason: "Those in another subnet are not in this view.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.SubnetID = 2 })}},
+		"SameAge":     {reason: "Leases from the same second are sorted by address.", leases: []kea.Lease{lease(mac1, ip(2), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1", "10.1.0.2"}},
+		"OtherSubnet": {reason: "A lease in another subnet is not in the view.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.SubnetID = 2 })}},
 		"Past": {
-			reason: "Leases of the past are none.",
+			reason: "Released, reclaimed, declined and expired leases are not in the view.",
 			leases: []kea.Lease{
 				lease(mac1, ip(1), noon, state(kea.LeaseStateReleased)), lease(mac1, ip(2), noon, state(kea.LeaseStateExpiredReclaimed)),
 				lease(mac1, ip(3), noon, state(kea.LeaseStateDeclined)), lease(mac1, ip(4), noon.Add(-2*time.Hour)),
 			},
 		},
-		"Again":     {reason: "Of an address that is listed again, the last lease counts.", leases: []kea.Lease{lease(mac2, ip(1), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1"}},
-		"PassedOn":  {reason: "Its first device has it no longer.", leases: []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(1), noon)}},
-		"EndsSince": {reason: "One that has ended since it was read is none.", leases: []kea.Lease{lease(mac1, ip(1), noon)}, at: time.Hour},
-		"Infinite":  {reason: "One without an end stays.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = kea.InfiniteLifetime })}, at: 1000 * time.Hour, want: []string{"10.1.0.1"}},
+		"Again":     {reason: "If an address is listed twice, the last lease applies.", leases: []kea.Lease{lease(mac2, ip(1), noon), lease(mac1, ip(1), noon)}, want: []string{"10.1.0.1"}},
+		"PassedOn":  {reason: "A device loses its lease if the address is listed again for another device.", leases: []kea.Lease{lease(mac1, ip(1), noon), lease(mac2, ip(1), noon)}},
+		"EndsSince": {reason: "A lease that has expired since it was read is not in the view.", leases: []kea.Lease{lease(mac1, ip(1), noon)}, at: time.Hour},
+		"Infinite":  {reason: "An infinite lease never expires.", leases: []kea.Lease{lease(mac1, ip(1), noon, func(l *kea.Lease) { l.ValidLifetime = kea.InfiniteLifetime })}, at: 1000 * time.Hour, want: []string{"10.1.0.1"}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -90,42 +90,42 @@ func TestPutLeases(t *testing.T) {
 		age    time.Duration
 	}{
 		"Renewed": {
-			reason: "A renewal concerns nothing.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
+			reason: "A renewal in a device lookup changes no topic.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				return of(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"AllRenewed": {
-			reason: "Nor do renewals in pages.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
+			reason: "A renewal in a paged read changes no topic.", age: 50 * time.Second, leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				return all(m, 10*time.Second, lease(mac1, ip(1), noon.Add(5*time.Second)))
 			},
 		},
 		"Other": {
-			reason: "Another lease concerns the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
+			reason: "A new address in a device lookup changes the topics of the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
 			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second, second) },
 		},
 		"AllOther": {
-			reason: "So it does in pages.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
+			reason: "A new address in a paged read changes the topics of the device and both addresses.", age: 50 * time.Second, leases: []string{"10.1.0.2"}, want: both,
 			do: func(m *mirror.Mirror) mirror.Changes { return all(m, 10*time.Second, second) },
 		},
 		"None": {
-			reason: "That a device has none is known as well.", age: 50 * time.Second, want: enqueued([]kea.Identifier{mac1}, ip(1)),
+			reason: "A device lookup without leases removes the device's lease.", age: 50 * time.Second, want: enqueued([]kea.Identifier{mac1}, ip(1)),
 			do: func(m *mirror.Mirror) mirror.Changes { return of(m, 10*time.Second) },
 		},
 		"AskedBefore": {
-			reason: "An answer that was asked for before all leases were is older than these.", age: time.Minute, leases: []string{"10.1.0.1"},
+			reason: "A device lookup that was requested before the last paged read is ignored.", age: time.Minute, leases: []string{"10.1.0.1"},
 			do: func(m *mirror.Mirror) mirror.Changes { return of(m, -time.Second, second) },
 		},
 		"Overtaken": {
-			reason: "Of two answers about a device, the one that was asked for later counts.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "Of two lookups for a device, the lookup that was requested later wins.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 10*time.Second, second)
 				return of(m, 5*time.Second, first)
 			},
 		},
 		"PagesOvertaken": {
-			reason: "An answer about a device counts if it was asked for after the pages were.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A device lookup wins over a paged read that was requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 10*time.Second, second)
 				return all(m, 5*time.Second, first)
@@ -139,7 +139,7 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"SnapshotByPages": {
-			reason: "So do those of a snapshot.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A paged read wins over a snapshot whose leases were requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -148,14 +148,14 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"PagesAfter": {
-			reason: "The pages count if they were asked for later.", age: 50 * time.Second, leases: []string{"10.1.0.1"}, want: both,
+			reason: "A paged read wins over a device lookup that was requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.1"}, want: both,
 			do: func(m *mirror.Mirror) mirror.Changes {
 				of(m, 5*time.Second, second)
 				return all(m, 10*time.Second, first)
 			},
 		},
 		"SnapshotOvertaken": {
-			reason: "The same holds for the pages of a snapshot.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
+			reason: "A device lookup wins over a snapshot whose leases were requested earlier.", age: 50 * time.Second, leases: []string{"10.1.0.2"},
 			do: func(m *mirror.Mirror) mirror.Changes {
 				sc := m.BeginSnapshot("kea1", noon)
 				fill(sc, content{subnets: []kea.Subnet{subnet1}, leases: []kea.Lease{first}}, noon.Add(5*time.Second))
@@ -164,7 +164,7 @@ func TestPutLeases(t *testing.T) {
 			},
 		},
 		"NoneOvertaken": {
-			reason: "That the device has none is an answer as well.", age: 50 * time.Second,
+			reason: "An empty device lookup wins over a paged read that was requested earlier.", age: 50 * time.Second,
 			do: func(m *mirror.Mirror) mirror.Changes { of(m, 10*time.Second); return all(m, 5*time.Second, first) },
 		},
 		"OtherServer": {
@@ -218,12 +218,12 @@ func TestOccupants(t *testing.T) {
 		at     time.Duration
 		want   []string
 	}{
-		"Own":      {reason: "The device's own lease does not occupy it.", leases: []kea.Lease{lease(mac1, ip(9), noon)}},
-		"Others":   {reason: "Another's does.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, want: []string{"10.1.0.9"}},
-		"Ended":    {reason: "Not once it has ended.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, at: time.Hour},
-		"Declined": {reason: "A declined address is occupied by whatever has it.", leases: []kea.Lease{declined}, at: 2 * time.Hour, want: []string{"10.1.0.9"}},
-		"Released": {reason: "A released one is free.", leases: []kea.Lease{lease(mac2, ip(9), noon, state(kea.LeaseStateReleased))}},
-		"Else":     {reason: "Other addresses do not matter.", leases: []kea.Lease{lease(mac2, ip(8), noon)}},
+		"Own":      {reason: "A device's own lease does not occupy the requested address.", leases: []kea.Lease{lease(mac1, ip(9), noon)}},
+		"Others":   {reason: "Another device's lease occupies the requested address.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, want: []string{"10.1.0.9"}},
+		"Ended":    {reason: "Another device's expired lease does not occupy the address.", leases: []kea.Lease{lease(mac2, ip(9), noon)}, at: time.Hour},
+		"Declined": {reason: "A declined address stays occupied even after the lease's lifetime.", leases: []kea.Lease{declined}, at: 2 * time.Hour, want: []string{"10.1.0.9"}},
+		"Released": {reason: "A released lease does not occupy the address.", leases: []kea.Lease{lease(mac2, ip(9), noon, state(kea.LeaseStateReleased))}},
+		"Else":     {reason: "A lease of another address does not occupy the requested address.", leases: []kea.Lease{lease(mac2, ip(8), noon)}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -33,19 +33,19 @@ func TestSubnetGrace(t *testing.T) {
 		stands stands
 	}{
 		"Removed": {
-			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"The time counts from when it was first missed.", 69 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"After that it is gone, and its hosts with it.", 70 * time.Second, without, changes{Subnets: []string{"1:10.1.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"The grace period starts at the first snapshot that lacks the subnet.", 69 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"After the grace period, the subnet and its hosts are removed.", 70 * time.Second, without, changes{Subnets: []string{"1:10.1.0.0/24"}, Devices: enqueued([]kea.Identifier{mac1}).Devices, Addresses: enqueued(nil, ip(1)).Addresses}, stands{}},
 		},
 		"Back": {
-			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
-			{"If it comes back with its hosts, nothing has happened.", 40 * time.Second, full, changes{}, stands{Found: true}},
-			{"The next time counts from its own beginning.", 80 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"A subnet that returns with its hosts changes no topic.", 40 * time.Second, full, changes{}, stands{Found: true}},
+			{"The grace period restarts when the subnet disappears again.", 80 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
 		},
 		"BackWithoutHosts": {
-			{"A subnet that is missing is neither there nor gone.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
+			{"During the grace period, a view of a missing subnet returns an error.", 10 * time.Second, without, changes{}, stands{Err: true, Missing: 1}},
 			{
-				"If it comes back without its hosts, they are gone.", 40 * time.Second, content{subnets: full.subnets},
+				"If a subnet returns without its hosts, the hosts are removed.", 40 * time.Second, content{subnets: full.subnets},
 				enqueued([]kea.Identifier{mac1}, ip(1)), stands{},
 			},
 		},
@@ -86,18 +86,18 @@ func TestDoubtful(t *testing.T) {
 		want   map[kea.Target][]mirror.Key
 	}{
 		"Lacking": {
-			reason: "Only those that this cluster's resources own, in each place.",
+			reason: "Only this cluster's hosts that the snapshot lacks are read again, in each store.",
 			listed: content{subnets: before.subnets},
 			want:   map[kea.Target][]mirror.Key{kea.TargetMemory: {key(mac1)}, kea.TargetDatabase: {key(mac1)}},
 		},
-		"Listed":     {reason: "None if all are listed.", listed: before, want: map[kea.Target][]mirror.Key{}},
-		"OtherPlace": {reason: "A host in one place is not in the other.", listed: content{subnets: before.subnets, memory: before.memory}, want: map[kea.Target][]mirror.Key{kea.TargetDatabase: {key(mac1)}}},
+		"Listed":     {reason: "No host is read again if the snapshot lists all hosts.", listed: before, want: map[kea.Target][]mirror.Key{}},
+		"OtherPlace": {reason: "A host that the database listing lacks is read again even if the memory listing contains it.", listed: content{subnets: before.subnets, memory: before.memory}, want: map[kea.Target][]mirror.Key{kea.TargetDatabase: {key(mac1)}}},
 		"Read": {
-			reason: "Not those that were read by themselves meanwhile.", listed: content{subnets: before.subnets, database: before.database},
+			reason: "A host that was read individually during the snapshot is not read again.", listed: content{subnets: before.subnets, database: before.database},
 			put:  func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "") },
 			want: map[kea.Target][]mirror.Key{},
 		},
-		"SubnetMissing": {reason: "Not those of a subnet that is missing.", listed: content{subnets: []kea.Subnet{subnet2}}, want: map[kea.Target][]mirror.Key{}},
+		"SubnetMissing": {reason: "The hosts of a missing subnet are not read again.", listed: content{subnets: []kea.Subnet{subnet2}}, want: map[kea.Target][]mirror.Key{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

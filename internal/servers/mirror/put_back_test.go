@@ -36,58 +36,58 @@ func TestPutBack(t *testing.T) {
 		want   bool
 	}{
 		"AsItWas": {
-			reason: "What went when Kea was started, and is accepted as it was, is there.",
+			reason: "A host that was lost in a restart and restored unchanged needs no read.",
 			before: []func(*mirror.Mirror){start}, added: had, want: true,
 		},
 		"Otherwise": {
-			reason: "Kea may make something else of what it has not had like that.",
+			reason: "A host that is restored with another hostname must be read, because Kea may store it differently.",
 			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), ownedBy(me), named("vm2")),
 		},
 		"OtherOwner": {
-			reason: "The mark of ownership is a part of it.",
+			reason: "A host that is restored with another ownership marker must be read.",
 			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), ownedBy(other), named("vm1")),
 		},
 		"OtherContext": {
-			reason: "So is what others have in its user-context.",
+			reason: "A host that is restored with another user-context must be read.",
 			before: []func(*mirror.Mirror){start}, added: host(mac1, ip(1), named("vm1"), func(r *kea.Reservation) {
 				ownedBy(me)(r)
 				r.UserContext["site"] = "rack7"
 			}),
 		},
 		"GoneWithoutStart": {
-			reason: "Why a reservation has gone from a Kea that was not started is not known.",
+			reason: "A host that disappeared without a restart must be read.",
 			before: []func(*mirror.Mirror){goes}, added: had,
 		},
 		"GoneAgain": {
-			reason: "What was put back, and is gone without another start, may be something that Kea does not keep.",
+			reason: "A restored host that disappears again without a restart must be read.",
 			before: []func(*mirror.Mirror){start, putBack, goes}, added: had,
 		},
 		"StartedAgain": {
-			reason: "Each start costs Kea its memory.",
+			reason: "A restored host that a snapshot has listed needs no read after another restart.",
 			before: []func(*mirror.Mirror){start, putBack, listed, startAgain}, added: had, want: true,
 		},
 		"StartedTwice": {
-			reason: "So it is if Kea is started again before anything was put back.",
+			reason: "A host needs no read if Kea restarts twice before the host is restored.",
 			before: []func(*mirror.Mirror){start, startAgain}, added: had, want: true,
 		},
 		"StartedAgainUnread": {
-			reason: "What no page has shown since it was put back may be something that Kea does not keep.",
+			reason: "A restored host that no snapshot has listed must be read after another restart.",
 			before: []func(*mirror.Mirror){start, putBack, startAgain}, added: had,
 		},
 		"StartedAfterItWent": {
-			reason: "What had gone before Kea was started did not go with its memory.",
+			reason: "A host that disappeared before the restart must be read.",
 			before: []func(*mirror.Mirror){goes, startAgain}, added: had,
 		},
 		"ReadAndGone": {
-			reason: "What was read back after the start, and goes later, did not go with its memory.",
+			reason: "A host that was read after the restart and then disappeared must be read again.",
 			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), &had, "ns/a") }, goes}, added: had,
 		},
 		"ListedAndGone": {
-			reason: "The same applies to what a snapshot finds after the start.",
+			reason: "A host that a snapshot listed after the restart and that then disappeared must be read.",
 			before: []func(*mirror.Mirror){start, listed, goes}, added: had,
 		},
 		"SnapshotFailed": {
-			reason: "A snapshot that fails after the start is repeated.",
+			reason: "A restored host needs no read even if the first snapshot after the restart failed.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				sc.SetMemoryLost()
@@ -95,25 +95,25 @@ func TestPutBack(t *testing.T) {
 			}, start}, added: had, want: true,
 		},
 		"DatabaseGone": {
-			reason: "What was in a database that Kea was started without was not in its memory.",
+			reason: "A host that was lost with the database rather than with Kea's memory must be read.",
 			before: []func(*mirror.Mirror){func(m *mirror.Mirror) {
 				takeSnapshot(m, content{subnets: full.subnets, database: full.memory}, inDatabase, noon.Add(time.Minute))
 			}, startAgain}, added: had,
 		},
 		"SecondSnapshot": {
-			reason: "Restoring many hosts takes longer than a snapshot.",
+			reason: "A host that is restored after a second snapshot still needs no read.",
 			before: []func(*mirror.Mirror){start, goes}, added: had, want: true,
 		},
 		"Forgotten": {
-			reason: "Of a resource that is gone nothing is known.",
+			reason: "A host whose tombstone was dropped by Forget must be read.",
 			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.Forget(about(mac1), me) }}, added: had,
 		},
 		"ReadMeanwhile": {
-			reason: "What has been read since says more.",
+			reason: "A host must be read if a read after the restart found another host for the device.",
 			before: []func(*mirror.Mirror){start, func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), new(host(mac1, ip(1))), "") }}, added: had,
 		},
 		"NeverThere": {
-			reason: "A new reservation has not been there.",
+			reason: "A host that Kea did not have before the restart must be read.",
 			before: []func(*mirror.Mirror){start}, added: host(mac2, ip(2), ownedBy(other)),
 		},
 	}

@@ -25,18 +25,18 @@ func TestSubnetOptions(t *testing.T) {
 			t.Errorf("%s\nSubnetOptions(...): %v, %t, want %v, %t", reason, got, asked, want, wantAsked)
 		}
 	}
-	check("It has not been asked for.", kea.SubnetOptions{}, false)
+	check("A subnet has no options before they are read.", kea.SubnetOptions{}, false)
 	concerned := changes{Subnets: []string{"1:10.1.0.0/24"}}
 	for _, step := range []struct {
 		reason    string
 		put, want kea.SubnetOptions
 		changes   changes
 	}{
-		{"What could not be read concerns nothing.", kea.SubnetOptions{}, kea.SubnetOptions{}, changes{}},
-		{"What is known for the first time concerns the subnet.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, concerned},
-		{"The same again concerns nothing.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, changes{}},
-		{"Another router does.", kea.SubnetOptions{Routers: other}, kea.SubnetOptions{Routers: other}, concerned},
-		{"What is removed goes.", kea.SubnetOptions{DNSServers: router}, kea.SubnetOptions{Routers: none, DNSServers: router}, concerned},
+		{"An empty first result changes no topic.", kea.SubnetOptions{}, kea.SubnetOptions{}, changes{}},
+		{"The first known options change the subnet's topics.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, concerned},
+		{"Unchanged options change no topic.", kea.SubnetOptions{Routers: router}, kea.SubnetOptions{Routers: router}, changes{}},
+		{"A changed router changes the subnet's topics.", kea.SubnetOptions{Routers: other}, kea.SubnetOptions{Routers: other}, concerned},
+		{"A removed router option becomes an empty list.", kea.SubnetOptions{DNSServers: router}, kea.SubnetOptions{Routers: none, DNSServers: router}, concerned},
 	} {
 		checkChanges(t, step.reason, step.changes, m.PutSubnetOptions("kea1", 1, step.put))
 		check(step.reason, step.want, true)
@@ -55,7 +55,7 @@ func TestSubnetOptions(t *testing.T) {
 	known.Policies = map[uint32]kea.SubnetPolicy{1: {Prefix: subnet1.Prefix, Options: kea.SubnetOptions{Routers: router}}}
 	m.PutSubnetOptions("kea1", 2, kea.SubnetOptions{})
 	takeSnapshot(m, full, known, noon.Add(2*time.Minute))
-	check("The configuration says more.", kea.SubnetOptions{Routers: router}, true)
+	check("Options from Kea's configuration override options that were read separately.", kea.SubnetOptions{Routers: router}, true)
 	if left := m.SubnetsToReread("kea1", 10); !slices.Equal(left, []uint32{2}) {
 		t.Errorf("SubnetsToReread(...) with the configuration of subnet 1: %v, want subnet 2", left)
 	}

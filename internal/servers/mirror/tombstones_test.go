@@ -26,7 +26,7 @@ func TestTombstones(t *testing.T) {
 			want:   "theirs",
 		},
 		"Back": {
-			reason: "Once it is back it is not, and its next loss is one of what it was then.",
+			reason: "If a host returns and disappears again, the tombstone contains the newer host.",
 			then: func(m *mirror.Mirror) {
 				takeSnapshot(m, content{subnets: full.subnets, memory: []kea.Reservation{host(mac1, ip(1), ownedBy(me), named("new"))}}, inMemory, noon.Add(2*time.Minute))
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
@@ -34,37 +34,37 @@ func TestTombstones(t *testing.T) {
 			want: "new",
 		},
 		"BackUnmarked": {
-			reason: "What comes back without a mark is not missed when it goes again.",
+			reason: "A host that returns without a marker and disappears again has no tombstone.",
 			then: func(m *mirror.Mirror) {
 				takeSnapshot(m, content{subnets: full.subnets, memory: []kea.Reservation{host(mac1, ip(1))}}, inMemory, noon.Add(2*time.Minute))
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
 			},
 		},
 		"PutBack": {
-			reason: "So it is after the provider has put it back, and its mark was removed before it went again.",
+			reason: "A host that a single read finds without a marker has no tombstone when it disappears again.",
 			then: func(m *mirror.Mirror) {
 				m.PutHost(memory, key(mac1), new(host(mac1, ip(1))), "ns/a")
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
 			},
 		},
 		"FoundByAddress": {
-			reason: "So it is after it was found by its address.",
+			reason: "A host that a read by address finds without a marker has no tombstone when it disappears again.",
 			then: func(m *mirror.Mirror) {
 				m.PutHolders(memory, 1, ip(1), []kea.Reservation{host(mac1, ip(1))})
 				takeSnapshot(m, gone, inMemory, noon.Add(3*time.Minute))
 			},
 		},
 		"Removed": {
-			reason: "What the provider removes after that stays remembered until its resource is gone.",
+			reason: "A removal by the provider does not drop an existing tombstone.",
 			then:   func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "ns/a") },
 			want:   "theirs",
 		},
 		"Forgotten": {
-			reason: "A resource that is gone wants nothing back.",
+			reason: "Forget drops the device's tombstone.",
 			then:   func(m *mirror.Mirror) { m.Forget(about(mac1), me) },
 		},
 		"OtherForgotten": {
-			reason: "That of another device is not forgotten with it.",
+			reason: "Forget for another device keeps the tombstone.",
 			then:   func(m *mirror.Mirror) { m.Forget(about(mac2), me) },
 			want:   "theirs",
 		},

@@ -21,21 +21,21 @@ func TestUnconfirmed(t *testing.T) {
 		want      bool
 		tombstone string
 	}{
-		"Marked": {reason: "It is not known until the host is read.", do: mark, want: true},
+		"Marked": {reason: "A write stays unconfirmed until the host is read.", do: mark, want: true},
 		"Read": {
-			reason: "A read settles it.",
+			reason: "A read of the host clears the unconfirmed state.",
 			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), new(host(mac1, ip(2))), "") },
 		},
 		"ReadAndGone": {
-			reason: "If the host turns out to be gone, what it was before the write is remembered.",
+			reason: "If a read finds no host, the tombstone contains the host from before the write.",
 			do:     func(m *mirror.Mirror) { mark(m); m.PutHost(memory, key(mac1), nil, "ns/a") }, tombstone: "before",
 		},
 		"Snapshot": {
-			reason: "A snapshot that began after the write settles the write.",
+			reason: "A snapshot that began after the write clears the unconfirmed state.",
 			do:     func(m *mirror.Mirror) { mark(m); takeSnapshot(m, full, inMemory, noon.Add(time.Minute)) },
 		},
 		"GoneInSnapshot": {
-			reason: "Also where the host is gone: the last that was known of it is remembered.",
+			reason: "If a later snapshot lacks the host, the tombstone contains the last known host.",
 			do: func(m *mirror.Mirror) {
 				mark(m)
 				takeSnapshot(m, content{subnets: full.subnets}, inMemory, noon.Add(time.Minute))
@@ -43,7 +43,7 @@ func TestUnconfirmed(t *testing.T) {
 			tombstone: "known",
 		},
 		"DuringSnapshot": {
-			reason: "A snapshot that runs meanwhile does not.", want: true,
+			reason: "A snapshot that began before the write leaves the write unconfirmed.", want: true,
 			do: func(m *mirror.Mirror) {
 				sc := m.BeginSnapshot("kea1", noon.Add(time.Minute))
 				fill(sc, full, noon.Add(time.Minute))
@@ -52,11 +52,11 @@ func TestUnconfirmed(t *testing.T) {
 			},
 		},
 		"DuringFailedSnapshot": {
-			reason: "Nor does one that fails.", want: true,
+			reason: "A failed snapshot leaves the write unconfirmed.", want: true,
 			do: func(m *mirror.Mirror) { sc := m.BeginSnapshot("kea1", noon.Add(time.Minute)); mark(m); m.Abandon(sc) },
 		},
 		"NotThereBefore": {
-			reason: "A write of a new host remembers nothing.", want: true,
+			reason: "An unconfirmed write of a new host creates no tombstone.", want: true,
 			do: func(m *mirror.Mirror) { m.SetUnconfirmed(memory, key(mac1), nil) },
 		},
 	}

@@ -70,7 +70,7 @@ func TestViews(t *testing.T) {
 			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"Database": {
-			reason: "With one it has two, and the store that is written to comes first.", settings: inDatabase,
+			reason: "A server with a database has two views, and the primary store comes first.", settings: inDatabase,
 			content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("copy"))}, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
 			want: []seen{
 				{Store: "database@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"},
@@ -78,7 +78,7 @@ func TestViews(t *testing.T) {
 			},
 		},
 		"DatabaseNotWritten": {
-			reason: "Also where memory is the one.", settings: inDatabase, set: func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
+			reason: "The memory view comes first if memory is the primary store.", settings: inDatabase, set: func(s *mirror.Settings) { s.Primary = kea.TargetMemory },
 			content: content{subnets: subnets, database: []kea.Reservation{host(mac1, ip(1), named("vm01"))}},
 			want: []seen{
 				{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1},
@@ -91,12 +91,12 @@ func TestViews(t *testing.T) {
 			want:    []seen{{Store: "memory@kea1", Primary: true}},
 		},
 		"SubnetID": {
-			reason: "A subnet-id that the server lists.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
+			reason: "A subnet-id that the server lists is found.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 2}) },
 			content: content{subnets: subnets},
 			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 2}},
 		},
 		"SubnetIDUnknown": {
-			reason: "One that it does not list.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
+			reason: "A subnet-id that the server does not list is not found.", settings: inMemory, change: func(i *mirror.Query) { i.Subnet = subnet(kea.SubnetRef{ID: 3}) },
 			content: content{subnets: subnets},
 			want:    []seen{{Store: "memory@kea1", Primary: true}},
 		},
@@ -107,22 +107,22 @@ func TestViews(t *testing.T) {
 			want:    []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01"}},
 		},
 		"PrefixUnknown": {
-			reason: "A prefix cannot be looked up there.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
+			reason: "A prefix is not found if the server cannot list its subnets.", settings: inMemory, set: func(s *mirror.Settings) { s.SubnetsKnown = false },
 			content: content{},
 			want:    []seen{{Store: "memory@kea1", Primary: true}},
 		},
 		"Holders": {
-			reason: "Holders are the other hosts of the subnet that have the address; global ones do not count as a rule.", settings: inMemory, set: global(false),
+			reason: "Holders are the subnet's other hosts with the address, excluding global hosts by default.", settings: inMemory, set: global(false),
 			change: wants(9), content: content{subnets: subnets, memory: holders},
 			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA"}}},
 		},
 		"GlobalHolders": {
-			reason: "Where Kea looks for global reservations, they do.", settings: inMemory, set: global(true),
+			reason: "Global hosts are holders if the subnet enables reservations-global.", settings: inMemory, set: global(true),
 			change: wants(9), content: content{subnets: subnets, memory: holders},
 			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{mac2.Value, "01AA", "02BB"}}},
 		},
 		"OwnAddress": {
-			reason: "The device itself is no holder; those of its present address are looked up too.", settings: inMemory,
+			reason: "Other hosts with the device's current address are holders, but the device's own host is not.", settings: inMemory,
 			change: wants(9), content: content{subnets: subnets, memory: []kea.Reservation{host(mac1, ip(1), named("vm01")), {SubnetID: 1, Identifier: kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}, IPAddress: ip(1)}}},
 			want: []seen{{Store: "memory@kea1", Primary: true, SubnetFound: true, SubnetID: 1, Host: "vm01", Holders: []string{"01AA"}}},
 		},

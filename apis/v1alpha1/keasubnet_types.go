@@ -8,7 +8,7 @@ import (
 )
 
 // To add a setting, add a field to KeaSubnetParameters and to KeaSubnetObservation, and a row to
-// the table in internal/lifecycle/convert.
+// the table in internal/controller/keasubnet/convert_fields.go.
 //
 // Conventions in the validation rules of this file:
 //   - A rule that combines several fields passes if one of them is malformed. That field's own

@@ -26,6 +26,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -140,7 +141,7 @@ func try(t *testing.T, u *unstructured.Unstructured, c check) {
 	offline := validateOffline(t, u)
 	err := kube.Create(t.Context(), u, client.DryRunAll)
 	judge(t, err, c)
-	if kind := u.GetKind(); (kind == v1alpha1.KeaReservationKind || kind == v1alpha1.KeaSubnetKind) && (offline == nil) != (err == nil) {
+	if controller.Kinds.Named(u.GetKind()) != nil && (offline == nil) != (err == nil) {
 		t.Errorf("%s\nprovider plan disagrees with the API server: %+v", c.reason, offline)
 	}
 }
@@ -154,7 +155,7 @@ func validateOffline(t *testing.T, u *unstructured.Unstructured) []manifest.Prob
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = manifest.Read([]string{manifest.Stdin}, manifest.Options{Stdin: bytes.NewReader(text)})
+	_, err = manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: bytes.NewReader(text)})
 	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
 		return invalid.Problems
 	}

@@ -123,28 +123,27 @@ func (d *decoder) decodeList(source Source, list map[string]any, version, itemKi
 func (d *decoder) decodeResource(source Source, object map[string]any, kind string) {
 	delete(object, "status")
 	meta, problems := d.decodeMetadata(object["metadata"])
-	var stored any
+	var stored map[string]any
 	if r := d.Stored[Key{kind, meta.Namespace, meta.Name}]; r != nil {
 		stored, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(r) // An API type always converts.
 	}
 	delete(object, "metadata")
-	v := validation{problems: problems}
-	v.validate(d.schemas[kind], object, stored)
+	problems = append(problems, d.schemas[kind].validate(object, stored)...)
 
 	r := d.Kinds.Named(kind).Info().New()
-	if len(v.problems) == 0 {
+	if len(problems) == 0 {
 		object["metadata"] = meta
 		text, err := json.Marshal(object)
 		if err = cmp.Or(err, json.Unmarshal(text, r)); err != nil {
-			v.report("", err.Error())
+			problems = append(problems, err.Error())
 		}
 	}
-	if len(v.problems) == 0 {
+	if len(problems) == 0 {
 		d.out.Objects = append(d.out.Objects, Object{Resource: r, Source: source})
 		return
 	}
-	slices.Sort(v.problems)
-	for _, p := range slices.Compact(v.problems) {
+	slices.Sort(problems)
+	for _, p := range slices.Compact(problems) {
 		d.report(source, strings.TrimSpace(kind+" "+meta.Name)+": "+p)
 	}
 }
@@ -177,4 +176,21 @@ func (d *decoder) decodeMetadata(value any) (metav1.ObjectMeta, []string) {
 		problems = append(problems, err.Error())
 	}
 	return out, problems
+}
+
+func typeName(value any) string {
+	switch value.(type) {
+	case map[string]any:
+		return "an object"
+	case []any:
+		return "a list"
+	case string:
+		return "a string"
+	case bool:
+		return "a boolean"
+	case nil:
+		return "null"
+	default:
+		return "a number"
+	}
 }

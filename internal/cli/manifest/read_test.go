@@ -146,14 +146,19 @@ func TestRead(t *testing.T) {
 			input: host("a", "ipAdress: 10.0.0.5", "id: 1"),
 			want:  []string{field + "id: unknown field: use subnetId", field + "ipAdress: unknown field: use ipAddress"},
 		},
+		"NestedUnknownFields": {
+			input: host("a", "optionData: [{code: 6, csv-format: true, a.b: 1}]"),
+			want:  []string{field + "optionData[0].a.b: unknown field: check its spelling and indentation", field + "optionData[0].csv-format: unknown field: use csvFormat"},
+		},
 		"WrongTypes": {
 			input: host("a", "hostname: no", "clientClasses: [a, 1]", "optionData: {code: 6}"),
 			want: []string{
-				field + "clientClasses[1]: must be a quoted string, not a number", field + "hostname: must be a quoted string, not a boolean",
-				field + "optionData: must be a list, not an object",
+				field + "clientClasses[1]: must be of type string, not integer: put the value in quotes",
+				field + "hostname: must be of type string, not boolean: put the value in quotes",
+				field + "optionData: must be of type array, not object",
 			},
 		},
-		"Range":  {input: host("a", "optionData: [{code: 255}]"), want: []string{field + "optionData[0].code: must be at most 254, not 255"}},
+		"Range":  {input: host("a", "optionData: [{code: 255}]"), want: []string{field + "optionData[0].code: should be less than or equal to 254"}},
 		"NoSpec": {input: header + "metadata: {name: a}", want: []string{first + "KeaReservation a: spec: required field is missing"}},
 		"Rule": {
 			input: host("a", "ipAddress: 10.0.0.255"),

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package manifest
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+)
+
+// parentOf returns the schema of the value that contains an unknown field, and the field's name, given a path
+// such as "spec.pools[0].start".
+func parentOf(s *structuralschema.Structural, path string) (*structuralschema.Structural, string) {
+	steps := strings.Split(path, ".")
+	for len(steps) > 1 {
+		name, _, isItem := strings.Cut(steps[0], "[")
+		property, known := s.Properties[name]
+		if !known {
+			break // The name of the unknown field contains a dot.
+		}
+		if s, steps = &property, steps[1:]; isItem && s.Items != nil {
+			s = s.Items
+		}
+	}
+	return s, strings.Join(steps, ".")
+}
+
+// suggest returns the remedy for an unknown field. It recognizes the spelling of Kea's
+// configuration, such as hw-address, and a single wrong, missing or extra letter.
+func suggest(properties map[string]structuralschema.Structural, unknown string) string {
+	has := func(name string) bool {
+		_, found := properties[name]
+		return found
+	}
+	unknown = strings.NewReplacer("-", "", "_", "").Replace(unknown)
+	for name := range properties {
+		if strings.EqualFold(name, unknown) {
+			return "use " + name
+		}
+	}
+	if unknown == "id" && has("subnetId") {
+		return "use subnetId"
+	}
+	if strings.EqualFold(unknown, "ipAddress") && has("ipAddresses") {
+		return "use ipAddresses"
+	}
+	for _, name := range slices.Sorted(maps.Keys(properties)) {
+		if differsByOneLetter(strings.ToLower(name), strings.ToLower(unknown)) {
+			return "use " + name
+		}
+	}
+	return "check its spelling and indentation"
+}
+
+func differsByOneLetter(a, b string) bool {
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	restA, restB := a[min(1, len(a)):], b[min(1, len(b)):]
+	return restA == restB || restA == b || a == restB
+}

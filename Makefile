@@ -116,6 +116,10 @@ test: export GOGC ?= 200
 test: servers ## Run all tests against real servers.
 	@$(MAKE) --no-print-directory -j2 test-others test-concurrent
 
+.PHONY: test-unit
+test-unit: ## Run the tests that need no server, without the race detector.
+	UNIT_TESTS_ONLY=true CGO_ENABLED=0 go test -short -vet=off -trimpath ./internal/...
+
 .PHONY: test-concurrent
 test-concurrent:
 	CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider

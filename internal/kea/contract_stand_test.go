@@ -122,7 +122,8 @@ func startReal(t *testing.T, o setup, db database) *server {
 	t.Helper()
 	options := testenv.KeaOptions{Subnets: realSubnets(o), Username: o.username, Password: o.password}
 	if o.tls != nil {
-		options.TLS = o.tls.files(t, o.wantsClients)
+		options.TLS = o.tls.ca.IssueFiles(t, t.TempDir())
+		options.TLS.RequireClientCertificate = o.wantsClients
 	}
 	if o.notUnique {
 		options.HostsUnique = new(false)

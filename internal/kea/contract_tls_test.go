@@ -3,16 +3,13 @@
 package kea_test
 
 import (
-	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"net"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
 // wantReason checks that a server is unreachable with a message that contains words and does not
@@ -82,7 +79,7 @@ func contractClientCertificate(t *testing.T, st stand) {
 		t.Errorf("without: %q does not name what is missing", err)
 	}
 	foreign := known.clientConfig(false)
-	foreign.Certificates = []tls.Certificate{other.client}
+	foreign.Certificates = other.client.TLS()
 	_, err = newClient(t, kea.Config{URL: s.url, TLS: foreign}).Version(t.Context())
 	wantClass(t, "with one of another CA", err, "unreachable")
 	if err != nil && !strings.Contains(err.Error(), "client certificate") {
@@ -102,21 +99,12 @@ func freePort(t *testing.T) int {
 
 // contractExpired checks that the error names the certificate that has expired.
 func contractExpired(t *testing.T, st stand) {
-	valid, old := newPKI(t), newPKI(t)
-	expired := *old.ca
-	expired.NotBefore, expired.NotAfter = time.Now().Add(-2*time.Hour), time.Now().Add(-time.Hour)
-	raw, err := x509.CreateCertificate(rand.Reader, &expired, &expired, old.key.Public(), old.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if old.ca, err = x509.ParseCertificate(raw); err != nil {
-		t.Fatal(err)
-	}
+	valid, old := newPKI(t), newPKI(t, testenv.Expired)
 	s := st.start(t, setup{tls: old})
 	wantReason(t, "a CA certificate that has expired", kea.Config{URL: s.url, TLS: old.clientConfig(false)}, "the CA certificate that signed its certificate has expired")
 
 	asks := st.start(t, setup{tls: valid, wantsClients: true})
 	shows := valid.clientConfig(false)
-	shows.Certificates = []tls.Certificate{valid.issue(t, x509.ExtKeyUsageClientAuth, time.Now().Add(-time.Hour))}
+	shows.Certificates = valid.ca.Issue(t, "client", testenv.Expired).TLS()
 	wantReason(t, "a client certificate that has expired", kea.Config{URL: asks.url, TLS: shows}, "the client certificate has expired")
 }

@@ -29,6 +29,7 @@ type ControlPlane struct {
 // with the CRDs in the given files and folders.
 func StartControlPlane(tb testing.TB, crdPaths ...string) *ControlPlane {
 	tb.Helper()
+	SkipInUnitTests(tb)
 	c, stop, err := NewControlPlane(crdPaths...)
 	if err != nil {
 		tb.Fatal(err)

@@ -48,6 +48,14 @@ func Root() string {
 	}
 }
 
+// SkipInUnitTests skips a test that needs a server or a build of the provider, if make test-unit runs it.
+func SkipInUnitTests(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("UNIT_TESTS_ONLY") != "" {
+		tb.Skip("make test-unit starts no servers: run make test")
+	}
+}
+
 // Eventually waits until check returns nil, and fails the test with check's
 // last error when that takes too long.
 func Eventually(tb testing.TB, what string, check func(context.Context) error) {

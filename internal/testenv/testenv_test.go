@@ -117,11 +117,11 @@ func TestKeaWithPostgres(t *testing.T) {
 }
 
 func TestKeaWithEveryOption(t *testing.T) {
-	ca := newCA(t)
+	ca := NewCA(t, "ca")
 	unique := false
 	k := StartKea(t, KeaOptions{
 		Username: "admin", Password: "secret",
-		TLS:         &KeaTLS{CA: ca.file, Cert: ca.server.cert, Key: ca.server.key, RequireClientCertificate: true},
+		TLS:         ca.IssueFiles(t, t.TempDir()),
 		HostsUnique: &unique,
 		Subnets: []Subnet{
 			{ID: 1, Prefix: "10.123.0.0/24", Reservations: []map[string]any{{"hw-address": "00:02:12:34:56:99", "ip-address": "10.123.0.99"}}},
@@ -132,11 +132,7 @@ func TestKeaWithEveryOption(t *testing.T) {
 		HookParameters: map[string]any{HookHA: ha(t)},
 		Extra:          map[string]any{"multi-threading": map[string]any{"enable-multi-threading": true}},
 	})
-	cert, err := tls.LoadX509KeyPair(ca.client.cert, ca.client.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: ca.pool, Certificates: []tls.Certificate{cert}}}}
+	c := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: ca.Pool(), Certificates: ca.Issue(t, "client").TLS()}}}
 	defer c.CloseIdleConnections()
 
 	if n := hosts(t, k, c); n != 1 {
@@ -189,6 +185,7 @@ func TestKeaSecurityChecks(t *testing.T) {
 
 // A Kea that cannot start has to say why.
 func TestKeaWithABadConfiguration(t *testing.T) {
+	SkipInUnitTests(t)
 	_, _, err := NewKea(t.TempDir(), KeaOptions{Extra: map[string]any{"nonsense": true}})
 	if err == nil || !strings.Contains(err.Error(), "nonsense") || !errors.Is(err, errGone) {
 		t.Errorf("want an error with Kea's own words, got: %v", err)
@@ -224,6 +221,7 @@ func TestControlPlaneCollectsGarbage(t *testing.T) {
 
 // TestServersDieWithTheTest kills a test that runs Kea and PostgreSQL, and expects both to exit.
 func TestServersDieWithTheTest(t *testing.T) {
+	SkipInUnitTests(t)
 	if os.Getenv("TESTENV_VICTIM") != "" {
 		p := StartPostgres(t)
 		fmt.Println(StartKea(t, KeaOptions{}).PID(), p.server.process.cmd.Process.Pid, "started")

@@ -2,7 +2,7 @@
 
 // Package apifaults tests the reconcilers of all managed resource kinds while writes to the API
 // server fail. The reconcilers and the Kea client are real. The API server, Kea and the clock are
-// simulated. docs/design/faults.md lists the cases.
+// simulated. testdata/faults.md lists the cases.
 //
 // To add a kind, describe it with a kind value and add that value to kinds.
 package apifaults

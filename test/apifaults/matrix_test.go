@@ -111,7 +111,7 @@ func (s script) check(fx *fixture) (problems []string) {
 
 // TestAPIFaults injects every fault into every API server write of every script. After the fault,
 // Kea and the resources must be in the same state as without the fault. By default, only a sample
-// runs. To run all cases, or to update their table in docs/design/faults.md:
+// runs. To run all cases, or to update their table in testdata/faults.md:
 //
 //	go test ./test/apifaults -run TestAPIFaults -every-fault
 //	go test ./test/apifaults -run TestAPIFaults -update

@@ -28,8 +28,8 @@ func TestSecrets(t *testing.T) {
 	login := func(password string) map[string]string {
 		return map[string]string{"username": user, "password": password}
 	}
-	first, second, files := newPKI(t), newPKI(t), t.TempDir()
-	fx := newFixture(t, testenv.KeaOptions{Username: user, Password: before, TLS: first.files(files)}, func(c *v1alpha1.ClusterProviderConfig) {
+	first, second, files := testenv.NewCA(t, "first"), testenv.NewCA(t, "second"), t.TempDir()
+	fx := newFixture(t, testenv.KeaOptions{Username: user, Password: before, TLS: first.IssueFiles(t, files)}, func(c *v1alpha1.ClusterProviderConfig) {
 		secret := func(name string) v1alpha1.SecretReference {
 			return v1alpha1.SecretReference{Namespace: c.Name, Name: name}
 		}
@@ -45,7 +45,7 @@ func TestSecrets(t *testing.T) {
 		fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message})
 	}
 	fails(v1alpha1.ReasonSecretUnusable, "/login: not found")
-	loginSecret, clientSecret := fx.secret("login", login(before)), fx.secret("client", first.issue())
+	loginSecret, clientSecret := fx.secret("login", login(before)), fx.secret("client", first.IssueSecret(t))
 	fx.created(fx.numbered(11))
 
 	// Kea gets another password, and a certificate of another CA.
@@ -53,10 +53,10 @@ func TestSecrets(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(fx.kea.Dir, testenv.PasswordFile), []byte(after), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	second.files(files)
+	second.IssueFiles(t, files)
 	fx.kea.Start(t)
 	fails(v1alpha1.ReasonUnreachable, "signed by an unknown CA")
-	certificate := second.issue()
+	certificate := second.IssueSecret(t)
 	edit(fx, clientSecret, func(o *corev1.Secret) { o.StringData = certificate })
 	fails(v1alpha1.ReasonUnauthorized, "check username and password")
 	edit(fx, loginSecret, func(o *corev1.Secret) { o.StringData = login(after) })

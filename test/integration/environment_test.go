@@ -29,8 +29,8 @@ import (
 func TestEnvironment(t *testing.T) {
 	t.Parallel()
 	const user, password = "operator", "s3cret-ooQu4ahy"
-	first, second, keaFiles, providerFiles := newPKI(t), newPKI(t), t.TempDir(), t.TempDir()
-	keaTLS := first.files(keaFiles)
+	first, second, keaFiles, providerFiles := testenv.NewCA(t, "first"), testenv.NewCA(t, "second"), t.TempDir(), t.TempDir()
+	keaTLS := first.IssueFiles(t, keaFiles)
 	keaTLS.RequireClientCertificate = false
 	server := testenv.StartKea(t, testenv.KeaOptions{Username: user, Password: password, TLS: keaTLS})
 
@@ -50,7 +50,7 @@ func TestEnvironment(t *testing.T) {
 	}
 	connection := []string{
 		"KEA_URL=" + server.URL, "KEA_BASIC_AUTH_USERNAME=" + user, "KEA_BASIC_AUTH_PASSWORD=" + password,
-		"KEA_TLS_ENABLED=true", "KEA_TLS_CA_FILE=" + first.files(providerFiles).CA,
+		"KEA_TLS_ENABLED=true", "KEA_TLS_CA_FILE=" + first.IssueFiles(t, providerFiles).CA,
 	}
 	config := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
 	want := v1alpha1.ClusterProviderConfigSpec{
@@ -119,10 +119,10 @@ func TestEnvironment(t *testing.T) {
 
 	// A renewed CA file takes effect without a restart.
 	server.Stop()
-	second.files(keaFiles)
+	second.IssueFiles(t, keaFiles)
 	server.Start(t)
 	fx.await(config, is{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Message: "signed by an unknown CA"})
-	second.files(providerFiles)
+	second.IssueFiles(t, providerFiles)
 	fx.await(config, isReady)
 	awaitReservation()
 	fx.checkUntold(password)

@@ -175,7 +175,9 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	// A poll that never comes shows that changes come as events.
 	p.cmd = exec.Command(shared.program, "--poll=24h", "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
 	p.cmd.Args = append(p.cmd.Args, flags...)
-	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file}, env)
+	// Cached objects share their parts (see cached.Share), so an edit in place would corrupt many of them.
+	// client-go's mutation detector ends the provider after such an edit.
+	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file, "KUBE_CACHE_MUTATION_DETECTOR=true"}, env)
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	p.cmd.SysProcAttr = mortal()
 	if err := p.cmd.Start(); err != nil {

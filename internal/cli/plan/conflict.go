@@ -12,7 +12,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -120,8 +119,7 @@ func linkConflicts(items []*item) {
 		it.entry.ConflictsWith = &holder.entry.Reference
 		if holder.entry.Action == Create && it.entry.Reason == string(v1alpha1.ReasonAddressConflict) {
 			// The controller's message describes the other reservation as existing.
-			it.entry.Message = "another resource in this plan also asks for " + contested.String() +
-				": choose " + decide.NamesOf(it.kind.Info().Family).AnotherAddress
+			it.entry.Message = "another resource in this plan also asks for " + contested.String() + ": choose another address"
 		}
 		if holder.entry.Action == Create && !warned[holder] {
 			warned[holder] = true

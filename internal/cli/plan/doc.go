@@ -4,7 +4,7 @@
 //
 //	files ────▶ manifest ─┐                  ┌─▶ external clients, in a dry run ─▶ mirror
 //	                      ├─▶ items ─▶ planner ◀──────── status and planned writes ───┘
-//	cluster ──▶ compose ──┘                  └─▶ Report ─▶ text or JSON
+//	cluster ──▶ expand ───┘                  └─▶ Report ─▶ text or JSON
 //
 // The package makes no decision about Kea. It reconciles each resource with the controllers' own
 // external client, in a dry run that applies each write to the mirror instead of Kea (see package

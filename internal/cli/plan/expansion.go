@@ -4,7 +4,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -13,10 +12,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
 	"github.com/vitistack/provider-kea/internal/composition"
 	"github.com/vitistack/provider-kea/internal/composition/expand"
@@ -24,6 +21,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -149,12 +147,7 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 }
 
 func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
-	var subnets []*v1alpha1.KeaSubnet
-	for _, it := range e.sortedItems() {
-		if s, ok := it.resource.(*v1alpha1.KeaSubnet); ok {
-			subnets = append(subnets, s)
-		}
-	}
+	subnets := expand.Subnets(convert.Each(e.sortedItems(), func(it *item) lifecycle.Resource { return it.resource }))
 	template := e.Cluster.config.SubnetTemplate
 	for _, nn := range e.stack.networks {
 		at, wrong := policy.TargetOf(nn)
@@ -198,23 +191,17 @@ func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
 
 func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.Plan) error {
 	for _, a := range p.Apply {
-		family := p.Assignment.Target.Family
-		r := expand.NewChild(family)
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Manifest(nc, p.Assignment.Target).Object, r); err != nil {
-			return fmt.Errorf("cannot convert %s %s: %w", expand.KindOf(family), a.Name, err)
+		at := p.Assignment.Target
+		r, err := a.Applied(nc, at, e.Cluster.Stored[manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}])
+		if err != nil {
+			return err
 		}
 		if a.IsNew {
 			r.SetLabels(nil) // The plan does not need them.
 			e.create(r)
 			continue
 		}
-		updated := e.Cluster.Stored[manifest.KeyOf(r)].DeepCopyObject().(expand.Child)
-		updated.SetOwnerReferences(r.GetOwnerReferences())
-		if subnet := subnetField(updated); *subnet != *subnetField(r) {
-			*subnet = *subnetField(r)
-			updated.SetGeneration(updated.GetGeneration() + 1)
-		}
-		e.put(updated)
+		e.put(r)
 	}
 	for _, change := range p.Allocations {
 		updated := change.Changed()
@@ -232,14 +219,6 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.P
 		}
 	}
 	return nil
-}
-
-// subnetField returns spec.forProvider.subnet for modification.
-func subnetField(r expand.Child) *string {
-	if r, ok := r.(*v1alpha1.KeaReservation6); ok {
-		return &r.Spec.ForProvider.Subnet
-	}
-	return &r.(*v1alpha1.KeaReservation).Spec.ForProvider.Subnet
 }
 
 // remarkOnMachine reports why devices of an attachment get no KeaReservation.

@@ -73,6 +73,15 @@ func AddressesOf(r Child) (out Addresses) {
 	return out
 }
 
+func setSubnet(r Child, subnet string) {
+	switch r := r.(type) {
+	case *v1alpha1.KeaReservation:
+		r.Spec.ForProvider.Subnet = subnet
+	case *v1alpha1.KeaReservation6:
+		r.Spec.ForProvider.Subnet = subnet
+	}
+}
+
 func listOf(address string) []string {
 	if address == "" {
 		return nil

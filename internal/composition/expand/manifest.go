@@ -3,9 +3,12 @@
 package expand
 
 import (
+	"fmt"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
@@ -73,4 +76,23 @@ func ControllerRef(nc *vitistack.NetworkConfiguration) metav1.OwnerReference {
 	ref := *metav1.NewControllerRef(nc, vitistack.NetworkConfigurationGroupVersionKind)
 	ref.BlockOwnerDeletion = new(false)
 	return ref
+}
+
+// Applied returns the resource as the API server stores it after Manifest is sent, apart from its defaults. stored is
+// the existing resource, unless the application is new.
+func (a Application) Applied(nc *vitistack.NetworkConfiguration, at *Target, stored Child) (Child, error) {
+	if a.IsNew {
+		r := NewChild(at.Family)
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Manifest(nc, at).Object, r); err != nil {
+			return nil, fmt.Errorf("cannot convert %s %s: %w", KindOf(at.Family), a.Name, err)
+		}
+		return r, nil
+	}
+	r := stored.DeepCopyObject().(Child)
+	r.SetOwnerReferences([]metav1.OwnerReference{ControllerRef(nc)})
+	if AddressesOf(r).Subnet != at.Subnet {
+		setSubnet(r, at.Subnet)
+		r.SetGeneration(r.GetGeneration() + 1)
+	}
+	return r, nil
 }

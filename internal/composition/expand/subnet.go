@@ -60,6 +60,16 @@ func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.Targ
 	return &found, ""
 }
 
+// Subnets returns the KeaSubnets among some resources.
+func Subnets(resources []lifecycle.Resource) (out []*v1alpha1.KeaSubnet) {
+	for _, r := range resources {
+		if s, ok := r.(*v1alpha1.KeaSubnet); ok {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
 // findSubnet returns the network's KeaSubnet, which may need widening, or nil. It returns a KeaSubnet
 // that is being deleted only if the network has no other KeaSubnet. others are overlapping KeaSubnets,
 // which block creation because Kea would serve the network's devices from them.

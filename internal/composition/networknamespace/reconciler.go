@@ -26,7 +26,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -102,7 +101,7 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	}
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
-	all := convert.Each(r.subnets.All(), func(s lifecycle.Resource) *v1alpha1.KeaSubnet { return s.(*v1alpha1.KeaSubnet) })
+	all := expand.Subnets(r.subnets.All())
 	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
 	case p.Existing != nil:
 		return nil, r.update(ctx, nn, p.Existing, *at)

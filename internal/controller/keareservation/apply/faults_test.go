@@ -23,7 +23,7 @@ const thinning = 97
 // TestFaults injects every fault into every command of a few scripts. A resource is reconciled with
 // faults_kinds_test.go between the provider and Kea, on the setups and in the scripts of
 // faults_scripts_test.go. When the fault is over, everything must be as faults_invariants_test.go
-// wants it. The table in docs/design/faults.md lists the cells. By default only a sample is run. To
+// wants it. The table in testdata/faults.md lists the cells. By default only a sample is run. To
 // run all cells (ten minutes of CPU time) or one script, or to write the table:
 //
 //	go test ./internal/controller/keareservation/apply -run TestFaults -every-fault

@@ -73,7 +73,7 @@ func TestKeaReservation6Update(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			changed := u.DeepCopy()
 			setSpec(t, changed, "forProvider: {"+c.object+"}")
-			judge(t, kube.Update(t.Context(), changed, client.DryRunAll), c)
+			checkResponse(t, kube.Update(t.Context(), changed, client.DryRunAll), c)
 		})
 	}
 }

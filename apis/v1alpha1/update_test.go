@@ -59,7 +59,7 @@ func TestKeaReservationUpdate(t *testing.T) {
 				t.Fatal(err)
 			}
 			setSpec(t, u, "forProvider: "+c.args.after)
-			judge(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want, more: c.more})
+			checkResponse(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want, more: c.more})
 		})
 	}
 }
@@ -85,7 +85,7 @@ func TestKeaSubnetUpdate(t *testing.T) {
 			u := subnet(t, c.args.before)
 			create(t, u)
 			setSpec(t, u, "forProvider: "+c.args.after)
-			judge(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want})
+			checkResponse(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want})
 		})
 	}
 }
@@ -116,7 +116,7 @@ func TestProviderConfigRefUpdate(t *testing.T) {
 				}
 			}
 			setSpec(t, u, "{providerConfigRef: {kind: ClusterProviderConfig, name: other}, forProvider: "+c.spec+"}")
-			judge(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want})
+			checkResponse(t, kube.Update(t.Context(), u, client.DryRunAll), check{reason: c.reason, want: c.want})
 		})
 	}
 }

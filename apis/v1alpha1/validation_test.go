@@ -140,7 +140,7 @@ func try(t *testing.T, u *unstructured.Unstructured, c check) {
 	t.Helper()
 	offline := validateOffline(t, u)
 	err := kube.Create(t.Context(), u, client.DryRunAll)
-	judge(t, err, c)
+	checkResponse(t, err, c)
 	if controller.Kinds.Named(u.GetKind()) != nil && (offline == nil) != (err == nil) {
 		t.Errorf("%s\nprovider plan disagrees with the API server: %+v", c.reason, offline)
 	}
@@ -165,9 +165,9 @@ func validateOffline(t *testing.T, u *unstructured.Unstructured) []manifest.Prob
 	return nil
 }
 
-// judge compares the API server's response with the check. A rejection must consist of one
+// checkResponse compares the API server's response with the check. A rejection must consist of one
 // actionable message about the actual mistake.
-func judge(t *testing.T, err error, c check) {
+func checkResponse(t *testing.T, err error, c check) {
 	t.Helper()
 	if c.want == "" {
 		if err != nil {

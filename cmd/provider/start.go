@@ -67,7 +67,7 @@ type startCommand struct {
 
 	PprofBindAddress string `hidden:"" default:"0" env:"PPROF_BIND_ADDRESS" help:"Address on which to serve Go's pprof profiles, for development. 0 disables the endpoint."`
 
-	Network cli.NetworkFlags `embed:""`
+	Network cli.DialFlags `embed:""`
 
 	Composition cli.CompositionFlags `embed:""`
 
@@ -190,7 +190,7 @@ func (c *startCommand) newManager(cfg *rest.Config, leader *leadership.Leader, s
 	return mgr, nil
 }
 
-func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, kinds lifecycle.Kinds, families connection.Families, shard connection.Shard, network connection.Network, policy composition.Policy) error {
+func (c *startCommand) setup(ctx context.Context, mgr ctrl.Manager, log logging.Logger, kinds lifecycle.Kinds, families connection.Families, shard connection.Shard, network connection.DialSettings, policy composition.Policy) error {
 	o, err := c.options(log)
 	if err != nil {
 		return err

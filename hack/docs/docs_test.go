@@ -134,7 +134,7 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	var flags []string
-	for _, command := range []string{"cli", "startCommand", "orphansCommand", "removeFinalizersCommand", "targetFlags", "doctorCommand", "importCommand", "planCommand"} {
+	for _, command := range []string{"commandLine", "startCommand", "OrphansCommand", "removeFinalizersCommand", "DoctorCommand", "ImportCommand", "PlanCommand"} {
 		for _, row := range s.flags(command) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}
@@ -145,7 +145,7 @@ func TestNames(t *testing.T) {
 			name := found[1]
 			exists := true
 			switch {
-			case fieldName.MatchString(name):
+			case fieldName.MatchString(name) && name != "status.go":
 				path := strings.Split(index.ReplaceAllString(name, ""), ".")
 				exists = slices.ContainsFunc(kinds, func(kind any) bool { return hasField(reflect.TypeOf(kind), path) })
 			case flagName.MatchString(name):

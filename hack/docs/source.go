@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path/filepath"
 	"reflect"
@@ -24,7 +25,7 @@ import (
 type source struct {
 	// schemas are the schemas of the CRDs, by kind.
 	schemas map[string]schema
-	// commands are the struct types of the provider's main package, by name.
+	// commands are the struct types of the packages main and cli, by name.
 	commands map[string]*ast.StructType
 	// constants are the groups of constants in all packages.
 	constants []*ast.GenDecl
@@ -64,7 +65,7 @@ func (s *source) add(f *ast.File) {
 				s.constants = append(s.constants, node)
 			}
 		case *ast.TypeSpec:
-			if fields, ok := node.Type.(*ast.StructType); ok && f.Name.Name == "main" {
+			if fields, ok := node.Type.(*ast.StructType); ok && (f.Name.Name == "main" || f.Name.Name == "cli") {
 				s.commands[node.Name.Name] = fields
 			}
 		case *ast.CallExpr:
@@ -119,9 +120,7 @@ func (s *source) flags(command string) table {
 		}
 		tag := reflect.StructTag(s.stringOf(f.Tag))
 		if _, embedded := tag.Lookup("embed"); embedded {
-			if t, ok := f.Type.(*ast.Ident); ok {
-				out = append(out, s.flags(t.Name)...)
-			}
+			out = append(out, s.flags(strings.TrimPrefix(types.ExprString(f.Type), "cli."))...)
 			continue
 		}
 		if _, hidden := tag.Lookup("hidden"); hidden || len(f.Names) == 0 {

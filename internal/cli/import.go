@@ -53,7 +53,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	}
 	var sets []*servers.Set
 	serverCount := 0
-	for _, t := range []*connection.Target{target, target.DHCP6} {
+	for _, t := range []*connection.CommandTarget{target, target.DHCP6} {
 		if t == nil || !options.Covers(t.Family) {
 			continue
 		}
@@ -91,7 +91,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 
 // existingResources returns the cluster's resources that use the provider configuration that is read,
 // or the one that the manifests refer to.
-func existingResources(ctx context.Context, t *connection.Target, o importer.Options) (out []lifecycle.Resource, _ error) {
+func existingResources(ctx context.Context, t *connection.CommandTarget, o importer.Options) (out []lifecycle.Resource, _ error) {
 	LimitGarbage()
 	stored, err := plan.ReadResources(ctx, t, o.Kinds)
 	if kerrors.IsForbidden(err) {

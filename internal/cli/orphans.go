@@ -25,7 +25,7 @@ type OrphansCommand struct {
 	Subnets        bool   `xor:"list" help:"List orphaned subnets instead of orphaned reservations."`
 	Held           bool   `xor:"list" help:"List the reservations that spec.release.delay holds, with their time of release, instead of orphaned reservations."`
 
-	Network NetworkFlags `embed:""`
+	Network DialFlags `embed:""`
 }
 
 // Run prints a table of the orphans.

@@ -69,7 +69,7 @@ func notef(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", arg
 
 // readTarget reads the servers of a target once, and shows the progress on a terminal. Close the set
 // after use.
-func readTarget(ctx context.Context, t *connection.Target) (*servers.Set, error) {
+func readTarget(ctx context.Context, t *connection.CommandTarget) (*servers.Set, error) {
 	LimitGarbage()
 	line := newProgressLine()
 	defer line.clear()

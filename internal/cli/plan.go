@@ -57,7 +57,7 @@ func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 }
 
 // planFiles reads the files before Kea, so that invalid input costs Kea nothing.
-func (c *PlanCommand) planFiles(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget, o plan.Options) (*plan.Report, error) {
 	manifests, err := c.readFiles(o.Kinds, o.Cluster)
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.Target, o pla
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
 }
 
-func (c *PlanCommand) planCluster(ctx context.Context, t *connection.Target, o plan.Options) (*plan.Report, error) {
+func (c *PlanCommand) planCluster(ctx context.Context, t *connection.CommandTarget, o plan.Options) (*plan.Report, error) {
 	settings, err := environment.ParseWithFlags(os.Getenv, os.ReadFile, c.Target.connectionFlags())
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func (c *PlanCommand) planCluster(ctx context.Context, t *connection.Target, o p
 }
 
 // withServers reads Kea and makes a plan.
-func withServers(ctx context.Context, t *connection.Target, o plan.Options, makePlan func(plan.Options) (*plan.Report, error)) (_ *plan.Report, err error) {
+func withServers(ctx context.Context, t *connection.CommandTarget, o plan.Options, makePlan func(plan.Options) (*plan.Report, error)) (_ *plan.Report, err error) {
 	if o.Servers, err = readTarget(ctx, t); err != nil {
 		return nil, err
 	}

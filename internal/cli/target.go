@@ -30,7 +30,7 @@ type targetFlags struct {
 	TLSServerName         string `name:"tls-server-name" placeholder:"NAME" help:"Name to expect in the servers' certificates. The default is the host of each URL."`
 	InsecureSkipTLSVerify bool   `name:"insecure-skip-tls-verify" help:"Do not verify the servers' certificates. Anyone on the network path can then read the password."`
 
-	Network NetworkFlags `embed:""`
+	Network DialFlags `embed:""`
 }
 
 // clusterUse says whether a command needs a cluster.
@@ -45,7 +45,7 @@ const (
 )
 
 // resolve returns the servers that the flags and variables select. It sends no command to Kea.
-func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.Target, error) {
+func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.CommandTarget, error) {
 	flags := f.connectionFlags()
 	if names := flags.Names(); f.ProviderConfig != "" && len(names) > 0 {
 		return nil, fmt.Errorf("cannot combine --provider-config with %s: the provider configuration contains the servers and their credentials", strings.Join(names, ", "))
@@ -81,7 +81,7 @@ func (f *targetFlags) resolve(ctx context.Context, use clusterUse) (*connection.
 		}
 		return providerconfig.LoadTarget(ctx, kube, network, ref)
 	}
-	t := &connection.Target{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
+	t := &connection.CommandTarget{Ref: connection.DefaultRef, Spec: settings.Spec(), Network: network}
 	if err := resolveUnstored(ctx, t, use == clusterAlways || kubeconfigPath() != ""); err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (f *targetFlags) connectionFlags() environment.Flags {
 }
 
 // resolveUnstored resolves a target whose servers come from flags or variables.
-func resolveUnstored(ctx context.Context, t *connection.Target, withCluster bool) error {
+func resolveUnstored(ctx context.Context, t *connection.CommandTarget, withCluster bool) error {
 	if withCluster {
 		kube, err := newClient()
 		if err != nil {
@@ -116,7 +116,7 @@ func resolveUnstored(ctx context.Context, t *connection.Target, withCluster bool
 }
 
 // nameFlagsInHints makes connection errors name flags instead of a provider configuration's fields.
-func nameFlagsInHints(t *connection.Target) {
+func nameFlagsInHints(t *connection.CommandTarget) {
 	for i := range t.Servers.Servers {
 		c := &t.Servers.Servers[i].Kea
 		c.TLSNames.CA, c.TLSNames.ServerName, c.TLSNames.ClientCertificate = "--ca-file", "--tls-server-name", "--cert-file and --key-file"

@@ -20,7 +20,7 @@ import (
 
 // resolveWith resolves the flags in an environment that contains only the given KEA_* variables. Its
 // kubeconfig does not exist, so any use of a cluster fails.
-func resolveWith(t *testing.T, f targetFlags, env string) (*connection.Target, error) {
+func resolveWith(t *testing.T, f targetFlags, env string) (*connection.CommandTarget, error) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("password", []byte("s3cret\n"), 0o600); err != nil {

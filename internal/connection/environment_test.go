@@ -168,7 +168,7 @@ func TestEnvironmentKeepAlives(t *testing.T) {
 	spec := environmentSpec()
 	spec.Servers = append(spec.Servers, v1alpha1.Server{Name: "kea2", URL: "https://other.example"})
 	cfg, _ := Resolve(spec, "", Secrets{})
-	Network{Environment: Environment{URLs: []string{environmentURL}, DisableKeepAlives: true}}.Apply(DefaultRef, &cfg)
+	DialSettings{Environment: Environment{URLs: []string{environmentURL}, DisableKeepAlives: true}}.Apply(DefaultRef, &cfg)
 	if named, other := cfg.Servers[0].Kea.DisableKeepAlives, cfg.Servers[1].Kea.DisableKeepAlives; !named || other {
 		t.Errorf("keep-alives are disabled for the environment's server: %t, and for another server: %t", named, other)
 	}
@@ -183,7 +183,7 @@ func TestMissingLoginHint(t *testing.T) {
 		tenant:     "no login was sent: set spec.credentials",
 	} {
 		cfg, _ := Resolve(&v1alpha1.ProviderConfigSpec{Servers: environmentSpec().Servers}, ref.Namespace, Secrets{})
-		Network{Environment: Environment{URLs: []string{environmentURL}}}.Apply(ref, &cfg)
+		DialSettings{Environment: Environment{URLs: []string{environmentURL}}}.Apply(ref, &cfg)
 		if got := cfg.Servers[0].Kea.LoginHint; got != want {
 			t.Errorf("%s: got the hint %q, want %q", ref, got, want)
 		}

@@ -30,22 +30,22 @@ func TestResolveDHCP6(t *testing.T) {
 	for name, tc := range map[string]struct {
 		shared, own *v1alpha1.Credentials
 		namespace   string
-		network     Network
+		network     DialSettings
 		// want4 and want6 are the user names, or "" if the server is unusable.
 		want4, want6 string
 	}{
 		"SharedSecret":  {shared: secret("a"), want4: "a", want6: "a"},
 		"OwnSecret":     {shared: secret("a"), own: secret("b"), want4: "a", want6: "b"},
 		"MissingSecret": {shared: secret("a"), own: secret("missing"), want4: "a"},
-		"ForbiddenHost": {shared: secret("a"), namespace: "ns", network: Network{TenantHosts: onlyExampleOrg}},
+		"ForbiddenHost": {shared: secret("a"), namespace: "ns", network: DialSettings{TenantHosts: onlyExampleOrg}},
 		"Environment": {
-			shared: environment, network: Network{Environment: Environment{URLs: []string{url4}, DHCP6URLs: []string{url6}, Username: "env"}},
+			shared: environment, network: DialSettings{Environment: Environment{URLs: []string{url4}, DHCP6URLs: []string{url6}, Username: "env"}},
 			want4: "env", want6: "env",
 		},
-		"NotInEnvironment": {shared: environment, network: Network{Environment: Environment{URLs: []string{url4}, Username: "env"}}, want4: "env"},
+		"NotInEnvironment": {shared: environment, network: DialSettings{Environment: Environment{URLs: []string{url4}, Username: "env"}}, want4: "env"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			target := &Target{Ref: Ref{Namespace: tc.namespace}, Network: tc.network}
+			target := &CommandTarget{Ref: Ref{Namespace: tc.namespace}, Network: tc.network}
 			spec := &target.Spec.ProviderConfigSpec
 			spec.Servers, spec.Credentials = []v1alpha1.Server{{Name: "kea1", URL: url4}}, *tc.shared
 			spec.Hosts, spec.Timeout.Duration = v1alpha1.Hosts{Storage: v1alpha1.HostStorageDatabase, Shared: true, DHCP4Only: true}, time.Minute

@@ -19,8 +19,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// Network contains the provider-wide settings for connections to Kea.
-type Network struct {
+// DialSettings are the provider-wide settings for connections to Kea.
+type DialSettings struct {
 	// TenantHosts restricts the hosts that a ProviderConfig may connect to. It does not apply to
 	// ClusterProviderConfigs.
 	TenantHosts AllowedHosts
@@ -48,7 +48,7 @@ var (
 // Apply adds the network settings to the servers of a provider configuration. A ProviderConfig's
 // hosts are checked twice: now by URL, and on each connection by the address that the name resolves
 // to.
-func (n Network) Apply(ref Ref, cfg *servers.Config) {
+func (n DialSettings) Apply(ref Ref, cfg *servers.Config) {
 	cfg.Servers = slices.Clone(cfg.Servers)
 	for i := range cfg.Servers {
 		s := &cfg.Servers[i]
@@ -111,7 +111,7 @@ func (h AllowedHosts) restrict(s *servers.ServerConfig) {
 }
 
 // SendsPasswordInClear reports whether a password is sent to a remote server over plain HTTP.
-func (n Network) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
+func (n DialSettings) SendsPasswordInClear(spec *v1alpha1.ProviderConfigSpec, server *v1alpha1.Server) bool {
 	c := credentialsOf(spec, server)
 	hasLogin := c.Source == xpv2.CredentialsSourceSecret || usesEnvironment(c) && n.Environment.Username != ""
 	u, err := url.Parse(server.URL)

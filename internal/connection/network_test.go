@@ -43,7 +43,7 @@ func TestUnusedProxy(t *testing.T) {
 				t.Setenv(v, tc.env[v])
 			}
 			cfg := servers.Config{Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: tc.url}}}}
-			Network{Proxy: tc.used}.Apply(Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "kea"}, &cfg)
+			DialSettings{Proxy: tc.used}.Apply(Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "kea"}, &cfg)
 			if got := cfg.Servers[0].Kea.Advice; got != tc.want {
 				t.Errorf("%s\nApply(...): the advice is %q, want %q", tc.reason, got, tc.want)
 			}
@@ -98,7 +98,7 @@ func TestAllowedHosts(t *testing.T) {
 				t.Fatal(err)
 			}
 			cfg := servers.Config{Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://" + bracketed(tc.host) + ":8000"}}}}
-			Network{TenantHosts: h}.Apply(Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}, &cfg)
+			DialSettings{TenantHosts: h}.Apply(Ref{Kind: v1alpha1.ProviderConfigKind, Namespace: "ns", Name: "kea"}, &cfg)
 			s := cfg.Servers[0]
 			if _, forbidden := errors.AsType[*kea.ForbiddenError](s.Err); forbidden != tc.refused {
 				t.Errorf("%s\nrefused because of the URL: %v, want %t", tc.reason, s.Err, tc.refused)
@@ -124,7 +124,7 @@ func bracketed(host string) string {
 func TestAllowedHostsOfClusterProviderConfigs(t *testing.T) {
 	t.Parallel()
 	cfg := servers.Config{Servers: []servers.ServerConfig{{Name: "kea1", Kea: kea.Config{URL: "http://127.0.0.1:8000"}}}}
-	Network{Proxy: true}.Apply(Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "kea"}, &cfg)
+	DialSettings{Proxy: true}.Apply(Ref{Kind: v1alpha1.ClusterProviderConfigKind, Name: "kea"}, &cfg)
 	if s := cfg.Servers[0]; s.Err != nil || s.Kea.CheckAddress != nil || !s.Kea.Proxy {
 		t.Errorf("the server is %+v", s)
 	}
@@ -162,7 +162,7 @@ func TestSendsPasswordInClear(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server := v1alpha1.Server{Name: "kea1", URL: tc.url, Credentials: tc.own}
-			if got := (Network{Environment: Environment{Username: "kea"}}).SendsPasswordInClear(&v1alpha1.ProviderConfigSpec{Credentials: tc.common}, &server); got != tc.want {
+			if got := (DialSettings{Environment: Environment{Username: "kea"}}).SendsPasswordInClear(&v1alpha1.ProviderConfigSpec{Credentials: tc.common}, &server); got != tc.want {
 				t.Errorf("%s\ngot %t", tc.reason, got)
 			}
 		})

@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
-// Target contains the Kea servers that a command reads, and what is known about their cluster.
-type Target struct {
+// CommandTarget contains the Kea servers that a command reads, and what is known about their cluster.
+type CommandTarget struct {
 	// Ref is the provider configuration. For servers that flags or variables name, it is DefaultRef,
 	// which the provider would create from the same variables.
 	Ref Ref
@@ -26,7 +26,7 @@ type Target struct {
 	// Kube is nil if the command uses no cluster.
 	Kube client.Client
 	// Network contains the provider-wide connection settings.
-	Network Network
+	Network DialSettings
 	// Servers is Spec with its Secrets resolved. Servers.Cluster is the cluster UID in ownership
 	// markers, or "" without a cluster.
 	Servers servers.Config
@@ -34,11 +34,11 @@ type Target struct {
 	Family kea.Family
 	// DHCP6 is the target for the kea-dhcp6 servers, or nil if there are none. Its Spec contains
 	// the servers and hosts of spec.dhcp6 in place of those for kea-dhcp4. Resolve sets DHCP6.
-	DHCP6 *Target
+	DHCP6 *CommandTarget
 }
 
 // Resolve sets t.Servers and t.DHCP6 from t.Spec and the Secrets that Environment.SecretNames lists.
-func (t *Target) Resolve(cluster string, secrets Secrets) {
+func (t *CommandTarget) Resolve(cluster string, secrets Secrets) {
 	t.DHCP6 = nil
 	if spec := SpecOf(kea.DHCPv6, &t.Spec.ProviderConfigSpec); spec != nil {
 		dhcp6 := *t
@@ -49,7 +49,7 @@ func (t *Target) Resolve(cluster string, secrets Secrets) {
 	t.resolveServers(SpecOf(kea.DHCPv4, &t.Spec.ProviderConfigSpec), cluster, secrets)
 }
 
-func (t *Target) resolveServers(spec *v1alpha1.ProviderConfigSpec, cluster string, secrets Secrets) {
+func (t *CommandTarget) resolveServers(spec *v1alpha1.ProviderConfigSpec, cluster string, secrets Secrets) {
 	t.Network.Environment.AddCredentials(secrets, spec, t.Ref.Namespace)
 	t.Servers, _ = (&resolver{family: t.Family, namespace: t.Ref.Namespace, secrets: secrets}).resolve(spec)
 	t.Servers.Cluster = cluster
@@ -57,7 +57,7 @@ func (t *Target) resolveServers(spec *v1alpha1.ProviderConfigSpec, cluster strin
 }
 
 // Read reads the servers once, with clients that cannot write. See servers.ReadOnce.
-func (t *Target) Read(ctx context.Context, progress servers.Progress) (*servers.Set, error) {
+func (t *CommandTarget) Read(ctx context.Context, progress servers.Progress) (*servers.Set, error) {
 	set, err := servers.ReadOnce(ctx, t.Servers, progress)
 	if err != nil && t.Stored {
 		err = fmt.Errorf("cannot use %s: %w", t.Ref, err)
@@ -66,7 +66,7 @@ func (t *Target) Read(ctx context.Context, progress servers.Progress) (*servers.
 }
 
 // Of returns the target of a DHCP version, or nil if there are no such servers.
-func (t *Target) Of(family kea.Family) *Target {
+func (t *CommandTarget) Of(family kea.Family) *CommandTarget {
 	if family == kea.DHCPv6 {
 		return t.DHCP6
 	}

@@ -45,7 +45,7 @@ func TestTLSErrorsNameSettings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := servers.Config{Servers: []servers.ServerConfig{{Kea: kea.Config{URL: url, Transport: failingTransport{tc.err}}}}}
-			Network{Environment: Environment{URLs: []string{url}}}.Apply(tc.ref, &cfg)
+			DialSettings{Environment: Environment{URLs: []string{url}}}.Apply(tc.ref, &cfg)
 			client, err := kea.NewClient(cfg.Servers[0].Kea)
 			if err != nil {
 				t.Fatal(err)

@@ -74,7 +74,7 @@ func TestContractDHCPv6(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := start(t)
-			for _, target := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+			for _, target := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 				s.target = target
 				t.Run("RoundTrip/"+string(target), s.roundTrip)
 				t.Run("RefusedAdd/"+string(target), s.refusedAdd)
@@ -294,7 +294,7 @@ func (s dualStack) unreadable(t *testing.T) {
 // The table of standard options has Kea's names and codes, and Unreadable predicts which values Kea
 // cannot read back from a database.
 func (s dualStack) options(t *testing.T) {
-	reread := func(target kea.Target, o kea.OptionData) (got kea.Reservation, accepted bool, err error) {
+	reread := func(target kea.OperationTarget, o kea.OptionData) (got kea.Reservation, accepted bool, err error) {
 		r := host6(hw1)
 		r.OptionData = []kea.OptionData{o}
 		if s.AddReservation(t.Context(), target, r) != nil {

@@ -124,7 +124,7 @@ func contractSentOptions(t *testing.T, st stand) {
 	if s.fake != nil {
 		return // It serves no DHCP client.
 	}
-	escaped := map[kea.Target]string{kea.TargetMemory: "a,b", kea.TargetDatabase: `a\`}[s.target]
+	escaped := map[kea.OperationTarget]string{kea.TargetMemory: "a,b", kea.TargetDatabase: `a\`}[s.target]
 	for _, tc := range []struct {
 		code       byte
 		data       string

@@ -17,7 +17,7 @@ import (
 
 // seen summarizes a page.
 type seen struct {
-	Source kea.Target
+	Source kea.OperationTarget
 	Last   []byte // the last byte of each hardware address
 }
 

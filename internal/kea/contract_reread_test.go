@@ -17,7 +17,7 @@ import (
 func contractReread(t *testing.T, st stand) {
 	s := st.start(t, setup{})
 	// readable adds a host with an option and reads it again.
-	readable := func(target kea.Target, o kea.OptionData) (accepted, readable bool) {
+	readable := func(target kea.OperationTarget, o kea.OptionData) (accepted, readable bool) {
 		t.Helper()
 		r := host(hw1, "10.123.0.51")
 		r.OptionData = []kea.OptionData{o}

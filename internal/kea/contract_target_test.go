@@ -69,7 +69,7 @@ func targetsWithoutDatabase(t *testing.T, st stand) {
 
 func targetsWithDatabase(t *testing.T, st stand) {
 	s := st.start(t, setup{})
-	wantIn := func(what string, target kea.Target, ip string) {
+	wantIn := func(what string, target kea.OperationTarget, ip string) {
 		t.Helper()
 		want := "not found"
 		if ip != "" {

@@ -48,8 +48,8 @@ type server struct {
 	*kea.Client
 
 	url    string
-	target kea.Target // where the hosts of this stand are kept
-	other  kea.Target
+	target kea.OperationTarget // where the hosts of this stand are kept
+	other  kea.OperationTarget
 
 	fake            *keatest.Server // nil for a real one
 	addDHCPv6Hosts  func(n int)     // to the database
@@ -61,7 +61,7 @@ type server struct {
 // stand creates servers of one kind.
 type stand struct {
 	name   string
-	target kea.Target
+	target kea.OperationTarget
 	start  func(t *testing.T, o setup) *server
 	// mySQL selects MariaDB, which Kea uses through its MySQL backend, instead of PostgreSQL.
 	mySQL bool
@@ -255,7 +255,7 @@ func wantClass(t *testing.T, what string, err error, want string) {
 }
 
 // mustAdd adds hosts that the case starts from.
-func (s *server) mustAdd(t *testing.T, target kea.Target, hosts ...kea.Reservation) {
+func (s *server) mustAdd(t *testing.T, target kea.OperationTarget, hosts ...kea.Reservation) {
 	t.Helper()
 	for _, r := range hosts {
 		if err := s.AddReservation(t.Context(), target, r); err != nil {

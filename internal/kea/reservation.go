@@ -21,17 +21,17 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Target is Kea's operation-target: the store that a reservation command applies to. Kea's "all"
+// OperationTarget is Kea's operation-target: the store that a reservation command applies to. Kea's "all"
 // and "default" are not offered, because a write to "all" can succeed in one store and fail in the
 // other, and "default" means different stores for different commands.
-type Target string
+type OperationTarget string
 
 const (
 	// TargetMemory is the running configuration. Its host reservations are lost on a restart or
 	// reload unless they were saved with config-write.
-	TargetMemory Target = "memory"
+	TargetMemory OperationTarget = "memory"
 	// TargetDatabase is the hosts-database.
-	TargetDatabase Target = "database"
+	TargetDatabase OperationTarget = "database"
 )
 
 // Reservation is a host reservation. Its strings contain exactly the bytes that Kea stores, which
@@ -411,7 +411,7 @@ type ReservationPage struct {
 	// *UnreadableError for each host that Kea cannot read. The rest of the page is still valid.
 	Unreadable []error
 	// Source is the store that all hosts of this page come from.
-	Source Target
+	Source OperationTarget
 	// Took is the time to the first byte of the response. Apart from network latency, this is how
 	// long Kea served no DHCP clients.
 	Took time.Duration
@@ -476,7 +476,7 @@ type cursor struct {
 }
 
 // target returns the store of the cursor's source.
-func (c cursor) target() Target {
+func (c cursor) target() OperationTarget {
 	if c.source == 0 {
 		return TargetMemory
 	}
@@ -535,7 +535,7 @@ func (c *Client) reservationPage(ctx context.Context, limit uint64, from cursor,
 //
 // A server answers "not found" to every database read if it has no hosts-database, or has lost the
 // connection and uses on-fail: serve-retry-continue. See ProbeDatabase.
-func (c *Client) Reservation(ctx context.Context, target Target, subnetID uint32, id Identifier) (Reservation, error) {
+func (c *Client) Reservation(ctx context.Context, target OperationTarget, subnetID uint32, id Identifier) (Reservation, error) {
 	const command = commandGet
 	if err := errors.Join(checkTarget(target), checkIdentifier(id)); err != nil {
 		return Reservation{}, fmt.Errorf("cannot send %s: %w", command, err)
@@ -564,7 +564,7 @@ func (c *Client) Reservation(ctx context.Context, target Target, subnetID uint32
 //
 // It uses reservation-get-by-address because reservation-get cannot return several hosts: it fails
 // with PostgreSQL, and returns only the first from memory.
-func (c *Client) ReservationsByAddress(ctx context.Context, target Target, subnetID uint32, ip netip.Addr) ([]Reservation, error) {
+func (c *Client) ReservationsByAddress(ctx context.Context, target OperationTarget, subnetID uint32, ip netip.Addr) ([]Reservation, error) {
 	const command = "reservation-get-by-address"
 	if err := errors.Join(checkTarget(target), c.checkAddress(ip)); err != nil {
 		return nil, fmt.Errorf("cannot send %s: %w", command, err)
@@ -651,7 +651,7 @@ func (c *Client) checkAddress(ip netip.Addr) error {
 // AddReservation adds a host reservation to one store (reservation-add). It fails without sending
 // anything if r has no identifier, or no subnet-id, which Kea would treat as a global reservation.
 // A duplicate causes a *RejectedError, but Kea checks for duplicates only in the target store.
-func (c *Client) AddReservation(ctx context.Context, target Target, r Reservation) error {
+func (c *Client) AddReservation(ctx context.Context, target OperationTarget, r Reservation) error {
 	return c.writeReservation(ctx, "reservation-add", target, r)
 }
 
@@ -664,7 +664,7 @@ func (c *Client) AddReservation(ctx context.Context, target Target, r Reservatio
 // does not fit the database (client classes longer than 255 bytes including commas, or text that is
 // not UTF-8). Check the address first, and after any error read again and restore the old host if
 // it is missing.
-func (c *Client) UpdateReservation(ctx context.Context, target Target, r Reservation) error {
+func (c *Client) UpdateReservation(ctx context.Context, target OperationTarget, r Reservation) error {
 	if c.family == DHCPv6 && target == TargetMemory {
 		// If the identifier has a host in another subnet, kea-dhcp6 deletes a wrong host or crashes
 		// (CfgHosts::update in 3.0.3 and 3.3.0; TestUpdateBesideOtherSubnet).
@@ -690,7 +690,7 @@ func (c *Client) UpdateReservation(ctx context.Context, target Target, r Reserva
 // (contract test Update).
 const noSuchHost = "Host not updated (not found)"
 
-func (c *Client) writeReservation(ctx context.Context, command string, target Target, r Reservation) error {
+func (c *Client) writeReservation(ctx context.Context, command string, target OperationTarget, r Reservation) error {
 	if err := errors.Join(checkTarget(target), checkSubnetID(r.SubnetID), checkIdentifier(r.Identifier)); err != nil {
 		return fmt.Errorf("cannot send %s: %w", command, err)
 	}
@@ -700,7 +700,7 @@ func (c *Client) writeReservation(ctx context.Context, command string, target Ta
 
 // DeleteReservation deletes the host reservation with a subnet-id and identifier (reservation-del).
 // It returns ErrNotFound if there is none. The client's lease is not affected.
-func (c *Client) DeleteReservation(ctx context.Context, target Target, subnetID uint32, id Identifier) error {
+func (c *Client) DeleteReservation(ctx context.Context, target OperationTarget, subnetID uint32, id Identifier) error {
 	if err := errors.Join(checkTarget(target), checkSubnetID(subnetID), checkIdentifier(id)); err != nil {
 		return fmt.Errorf("cannot send %s: %w", commandDelete, err)
 	}
@@ -708,12 +708,12 @@ func (c *Client) DeleteReservation(ctx context.Context, target Target, subnetID 
 }
 
 // byIdentifier returns the arguments that name a host.
-func byIdentifier(target Target, subnetID uint32, id Identifier) map[string]any {
+func byIdentifier(target OperationTarget, subnetID uint32, id Identifier) map[string]any {
 	return map[string]any{memberSubnetID: subnetID, memberIdentifierType: id.Type.String(), memberIdentifier: id.Value, memberTarget: target}
 }
 
 // checkTarget rejects unknown targets. Kea would treat an empty target as "default".
-func checkTarget(t Target) error {
+func checkTarget(t OperationTarget) error {
 	if t != TargetMemory && t != TargetDatabase {
 		return fmt.Errorf("the target %q is neither %q nor %q", string(t), TargetMemory, TargetDatabase)
 	}

@@ -6,7 +6,7 @@ package kea
 type Store struct {
 	// Server is empty for a hosts-database that several servers share.
 	Server string
-	Place  Target
+	Place  OperationTarget
 }
 
 // String returns a name such as "memory@kea1".

@@ -39,8 +39,8 @@ func (e Env) RivalsOf(k Kind, r Resource) Rivals {
 // Otherwise they would take the object from each other forever.
 //
 // An older resource that is blocked does not hold up Self, but keeps the objects that already carry
-// its marker; spare lists those resources.
-func (r Rivals) Adoption() (adopt bool, spare []string) {
+// its marker; protected lists those resources.
+func (r Rivals) Adoption() (adopt bool, protected []string) {
 	if !Adopts(r.Self) {
 		return false, nil
 	}
@@ -56,12 +56,12 @@ func (r Rivals) Adoption() (adopt bool, spare []string) {
 		case p == noPrecedence:
 		case p == blockedAdopter, ref != own && !r.Sets.Usable(ref):
 			// A rival that cannot use its servers takes nothing over, whatever its status reports.
-			spare = append(spare, Name(rival))
+			protected = append(protected, Name(rival))
 		default:
 			adopt = false
 		}
 	}
-	return adopt, spare
+	return adopt, protected
 }
 
 // HasSuccessor reports whether another resource inherits the object when Self is deleted. The

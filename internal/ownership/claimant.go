@@ -13,8 +13,8 @@ type Claimant struct {
 	Takeover Takeover
 	// Adopt is true if the resource asks to take over objects that belong to other resources.
 	Adopt bool
-	// Spare lists resources of this cluster, as "namespace/name", whose objects Adopt does not take.
-	Spare []string
+	// Protected lists resources of this cluster, as "namespace/name", whose objects Adopt does not take.
+	Protected []string
 	// Held is true if the resource managed the object at its last observation. A missing marker is
 	// then drift, and needs no permission to adopt.
 	Held bool
@@ -53,7 +53,7 @@ func (v Verdict) Allowed() bool { return v <= TakenOver }
 // Decide returns the verdict on an object with the given user-context.
 func (c Claimant) Decide(userContext map[string]any) Verdict {
 	owner, marked := MarkOf(userContext)
-	spared := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Spare, owner.Resource)
+	protected := owner.Cluster == c.Owner.Cluster && slices.Contains(c.Protected, owner.Resource)
 	switch {
 	case !marked && (c.Held || c.Takeover >= TakeUnmarked):
 		return Unowned
@@ -63,7 +63,7 @@ func (c Claimant) Decide(userContext map[string]any) Verdict {
 		return Own
 	case owner.Kind != c.Owner.Kind && owner.Resource != "":
 		return OwnedByOtherKind
-	case c.Adopt && c.Takeover == TakeAny && !spared:
+	case c.Adopt && c.Takeover == TakeAny && !protected:
 		return TakenOver
 	case c.Grant.SameNamespace(owner, c.Owner):
 		return OwnedBySibling

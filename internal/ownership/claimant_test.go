@@ -35,8 +35,8 @@ func TestDecide(t *testing.T) {
 		"OtherCluster":       {claimant{Takeover: ownership.TakeAny}, marker("c2", "web/a"), ownership.OwnedByAnother, false},
 		"UnreadableMarker":   {claimant{Takeover: ownership.TakeAny}, map[string]any{"crossplane": 1}, ownership.OwnedByAnother, false},
 		"TakenOver":          {claimant{Adopt: true, Takeover: ownership.TakeAny}, other, ownership.TakenOver, true},
-		"Spared":             {claimant{Adopt: true, Takeover: ownership.TakeAny, Spare: []string{"db/a"}}, other, ownership.OwnedByAnother, false},
-		"SparedElsewhere":    {claimant{Adopt: true, Takeover: ownership.TakeAny, Spare: []string{"db/a"}}, marker("c2", "db/a"), ownership.TakenOver, true},
+		"Protected":          {claimant{Adopt: true, Takeover: ownership.TakeAny, Protected: []string{"db/a"}}, other, ownership.OwnedByAnother, false},
+		"ProtectedElsewhere": {claimant{Adopt: true, Takeover: ownership.TakeAny, Protected: []string{"db/a"}}, marker("c2", "db/a"), ownership.TakenOver, true},
 		"TakeoverDenied":     {claimant{Adopt: true, Takeover: ownership.TakeUnmarked}, other, ownership.TakeoverDenied, false},
 		"AdoptionDenied":     {claimant{Adopt: true}, other, ownership.AdoptionDenied, false},
 	}

@@ -75,8 +75,8 @@ func (h *health) answered(now time.Time) {
 	}
 }
 
-// unsteady reports whether the server answers again, but has flapped too often to be used yet.
-func (h *health) unsteady(now time.Time, interval time.Duration) bool {
+// flapping reports whether the server answers again, but has flapped too often to be used yet.
+func (h *health) flapping(now time.Time, interval time.Duration) bool {
 	return h.state == Returning && h.flaps > flapsAllowed && now.Sub(h.returned) < interval
 }
 
@@ -126,7 +126,7 @@ var (
 	// errNoAnswer reports that the first attempt to read a server is still running.
 	errNoAnswer = errors.New("the server has not answered yet: check that Kea is running and not overloaded")
 	errSuspect  = errors.New("the server did not answer a command: check that Kea is running and not overloaded")
-	errUnsteady = errors.New("the server keeps failing and recovering: it is used again after it has answered for a whole snapshotInterval")
+	errFlapping = errors.New("the server keeps failing and recovering: it is used again after it has answered for a whole snapshotInterval")
 )
 
 // notUsedError reports that a command was not sent because the server is unavailable.

@@ -156,7 +156,7 @@ func (l *loop) advance(ctx context.Context, what action) {
 		return
 	case err == nil:
 		l.tick.phase = tickRead
-	case errors.Is(err, errUnsteady):
+	case errors.Is(err, errFlapping):
 		l.tick.phase = tickEnded
 		l.server.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
@@ -228,7 +228,7 @@ func (l *loop) ask(ctx context.Context) error {
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
 	if s.answered(s.identity.balanced) {
-		return errUnsteady
+		return errFlapping
 	}
 	if err := s.checkDistinct(); err != nil {
 		return err

@@ -131,7 +131,7 @@ func (m *monitor) commandEnded(answered bool) (suspect bool) {
 // answered records a successful heartbeat, and reports whether the server must answer for longer
 // before it is read. A server that was unusable although it answered stays Down.
 // balanced means that new connections still reach several processes.
-func (m *monitor) answered(balanced bool) (unsteady bool) {
+func (m *monitor) answered(balanced bool) (flapping bool) {
 	now := time.Now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -140,7 +140,7 @@ func (m *monitor) answered(balanced bool) (unsteady bool) {
 	if m.health.state == Suspect || errors.As(m.status.Err, &unreachable) || several && !balanced {
 		m.health.answered(now)
 	}
-	return m.health.unsteady(now, m.settings().interval)
+	return m.health.flapping(now, m.settings().interval)
 }
 
 // failed records why the server is unusable. If the server changes between unreachable and

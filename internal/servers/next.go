@@ -142,7 +142,7 @@ func (l *loop) state() state {
 	}
 	out.waiting = s.awaitsReturn()
 	var unreachable *kea.UnreachableError
-	if err := s.currentStatus().Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errUnsteady) {
+	if err := s.currentStatus().Err; err != nil && !errors.As(err, &unreachable) && !errors.Is(err, errFlapping) {
 		out.refusedAt = l.lastFullRead
 	}
 	return out

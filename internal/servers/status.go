@@ -14,7 +14,7 @@ type ServerStatus struct {
 	Name    string
 	Version string
 	// Storage is where reservations are written, or "" until that is known.
-	Storage kea.Target
+	Storage kea.OperationTarget
 	// HA lists the server's high-availability relationships, and HAState is the state of the first.
 	// Both are empty without the hook library.
 	HAState string

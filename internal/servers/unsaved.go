@@ -71,7 +71,7 @@ func (u *unsaved) saved(upTo uint64) {
 
 // MarkUnsaved records that an object was written or deleted. removed is the owner of a deleted
 // object, and nil after any other write. Changes in a database need no saving and are ignored.
-func (s *saver) MarkUnsaved(place kea.Target, k mirror.Key, removed *ownership.Owner) {
+func (s *saver) MarkUnsaved(place kea.OperationTarget, k mirror.Key, removed *ownership.Owner) {
 	if place != kea.TargetMemory {
 		return
 	}

@@ -29,7 +29,7 @@ func (s *Server) warnings(settings mirror.Settings) []string {
 }
 
 // forWarnings returns the input of findings.Warnings, which includes no reservations or leases.
-func (s *Server) forWarnings(storage kea.Target) *findings.Server {
+func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 	r := s.Result()
 	return &findings.Server{
 		Name: s.Name, Family: s.set.Family(), Persist: s.Persists(), Shared: s.set.IsShared(), SharesDatabase: s.sharedDatabase.Load(),

@@ -328,8 +328,8 @@ const checkTimeout = 5 * time.Second
 // failover takes 17 s, and the HA pair needs about 10 s.
 const recovery = 4 * time.Minute
 
-// settled is how long all checks must keep passing. It covers several snapshots.
-const settled = 4 * time.Second
+// stableFor is how long all checks must keep passing. It covers several snapshots.
+const stableFor = 4 * time.Second
 
 // await waits until all checks pass and keep passing. It returns the violated checks if that does
 // not happen in time.
@@ -351,7 +351,7 @@ func (fx *fixture) await(families ...kea.Family) string {
 			since = time.Time{}
 		case since.IsZero():
 			since = time.Now()
-		case time.Since(since) > settled:
+		case time.Since(since) > stableFor:
 			return ""
 		}
 		if time.Now().After(deadline) {

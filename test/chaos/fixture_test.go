@@ -96,7 +96,7 @@ type server struct {
 	name   string
 	family kea.Family
 	config string
-	store  kea.Target
+	store  kea.OperationTarget
 	client *kea.Client
 	// foreign describes the reservations that the provider does not own, and subnetsInFile the
 	// subnets in the server's configuration file.

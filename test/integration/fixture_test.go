@@ -241,7 +241,7 @@ func (fx *fixture) observed(hw string) *kea.Reservation {
 	return fx.observedIn(kea.TargetMemory, hw)
 }
 
-func (fx *fixture) observedIn(place kea.Target, hw string) *kea.Reservation {
+func (fx *fixture) observedIn(place kea.OperationTarget, hw string) *kea.Reservation {
 	fx.t.Helper()
 	r, err := fx.at.Reservation(fx.t.Context(), place, 1, kea.HWAddress(hw))
 	if errors.Is(err, kea.ErrNotFound) {

@@ -37,7 +37,7 @@ type member struct {
 	// subnetID is the ID of the fixture's subnet on the server.
 	subnetID uint32
 	// target is where the server keeps reservations.
-	target kea.Target
+	target kea.OperationTarget
 }
 
 // newPair makes a hot-standby pair, and waits until both servers can be used.

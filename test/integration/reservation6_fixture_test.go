@@ -78,7 +78,7 @@ func host6(hw string, addresses ...string) kea.Reservation {
 
 // awaitAddresses waits until a store has the device's reservation with these addresses in this order.
 // Without addresses, it waits until the store has no reservation of the device.
-func (fx *fixture) awaitAddresses(place kea.Target, hw string, want ...string) {
+func (fx *fixture) awaitAddresses(place kea.OperationTarget, hw string, want ...string) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, fmt.Sprintf("Kea to reserve %v for %s", want, hw), func(ctx context.Context) error {
 		r, err := fx.at.Reservation(ctx, place, 1, kea.HWAddress(hw))
@@ -145,7 +145,7 @@ func (i *interceptor) take(body []byte) func() bool {
 
 // loseRace makes another client reserve an address just before the provider's next such command for
 // a device, which is after the provider has found the address to be free.
-func (fx *fixture) loseRace(i *interceptor, place kea.Target, command, hw string, winner kea.Reservation) {
+func (fx *fixture) loseRace(i *interceptor, place kea.OperationTarget, command, hw string, winner kea.Reservation) {
 	i.before(command, hw, func() bool {
 		if err := fx.at.AddReservation(context.Background(), place, winner); err != nil {
 			fx.t.Errorf("cannot add the competing reservation: %v", err)

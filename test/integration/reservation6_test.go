@@ -156,7 +156,7 @@ func TestReservation6InMemory(t *testing.T) {
 }
 
 // Addresses, prefixes and options in any spelling are written once.
-func testSpellings6(fx *fixture, place kea.Target) {
+func testSpellings6(fx *fixture, place kea.OperationTarget) {
 	hw, before := macOf(1), fx.writes()
 	r := fx.reservation6("spelled", hw, "2001:0DB8:0123:0:0::00AB", "2001:db8:123:0:0:0:0:1a")
 	r.Spec.ForProvider.Subnet = "2001:DB8:123:0::1/64"
@@ -183,7 +183,7 @@ func testSpellings6(fx *fixture, place kea.Target) {
 }
 
 // An update that loses a race for an address leaves the former host, with its delegated prefixes.
-func testRefusedUpdate6(fx *fixture, proxy *interceptor, place kea.Target) {
+func testRefusedUpdate6(fx *fixture, proxy *interceptor, place kea.OperationTarget) {
 	hw := macOf(2)
 	adopted := host6(hw, ip6("20"), ip6("21"))
 	adopted.SetDelegatedPrefixes(delegated)

@@ -196,7 +196,7 @@ func TestRestoreOutsideNetwork(t *testing.T) {
 // TestDeleteSubnetWithHeldReservation checks that a held reservation is deleted with its subnet.
 func TestDeleteSubnetWithHeldReservation(t *testing.T) {
 	t.Parallel()
-	for _, target := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+	for _, target := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		t.Run(string(target), func(t *testing.T) {
 			t.Parallel()
 			relay, o := testenv.NewRelay(t, 1), testenv.KeaOptions{}

@@ -51,7 +51,7 @@ type Summary struct {
 }
 
 // Servers returns the input of the checks for a target and the set that its Read method returned.
-func Servers(t *connection.Target, set *servers.Set) []*findings.Server {
+func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 	spec := &t.Spec.ProviderConfigSpec
 	var out []*findings.Server
 	for _, server := range set.All() {

@@ -33,7 +33,7 @@ type Cluster struct {
 }
 
 // ReadCluster reads the cluster of a target. It works before the provider's CRDs are installed.
-func ReadCluster(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds) (*Cluster, error) {
+func ReadCluster(ctx context.Context, t *connection.CommandTarget, kinds lifecycle.Kinds) (*Cluster, error) {
 	stored, err := ReadResources(ctx, t, kinds)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func ReadCluster(ctx context.Context, t *connection.Target, kinds lifecycle.Kind
 }
 
 // ReadResources returns the managed resources of all namespaces in the cluster of a target.
-func ReadResources(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds) (map[manifest.Key]lifecycle.Resource, error) {
+func ReadResources(ctx context.Context, t *connection.CommandTarget, kinds lifecycle.Kinds) (map[manifest.Key]lifecycle.Resource, error) {
 	stored := map[manifest.Key]lifecycle.Resource{}
 	for _, k := range kinds {
 		err := list(ctx, t.Kube, k.Info().Name+"s", k.Info().NewList(), func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r })
@@ -58,7 +58,7 @@ func ReadResources(ctx context.Context, t *connection.Target, kinds lifecycle.Ki
 	return stored, nil
 }
 
-func (c *Cluster) readAccess(ctx context.Context, t *connection.Target) error {
+func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) error {
 	if !t.Stored {
 		// The provider keeps the fields of this object that no KEA_* variable sets.
 		var pc v1alpha1.ClusterProviderConfig

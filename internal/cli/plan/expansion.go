@@ -119,7 +119,7 @@ func (e *expansion) expand(c composition.Policy) error {
 
 // expandIPv6 plans the KeaReservation6s of an attachment, given the situation and plan of its IPv4
 // addresses. IPv6 never keeps a machine from being Ready, so no remark here counts as blocked.
-func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.Situation, ipv4Plan expand.Plan) error {
+func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.Situation, ipv4Plan expand.AttachmentPlan) error {
 	s, err := policy.IPv6SituationOf(from, ipv4)
 	if s == nil || err != nil {
 		return err
@@ -189,7 +189,7 @@ func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
 	})
 }
 
-func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.Plan) error {
+func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) error {
 	for _, a := range p.Apply {
 		at := p.Assignment.Target
 		r, err := a.Applied(nc, at, e.Cluster.Stored[manifest.Key{Kind: expand.KindOf(at.Family), Namespace: nc.Namespace, Name: a.Name}])
@@ -222,7 +222,7 @@ func (e *expansion) expandMachine(nc *vitistack.NetworkConfiguration, p expand.P
 }
 
 // remarkOnMachine reports why devices of an attachment get no KeaReservation.
-func (e *expansion) remarkOnMachine(s *expand.Situation, p expand.Plan) {
+func (e *expansion) remarkOnMachine(s *expand.Situation, p expand.AttachmentPlan) {
 	nc := s.Machine
 	remark := func(action Action, message string) { e.remark(vitistack.NetworkConfigurationKind, nc, action, message) }
 	a := p.Assignment

@@ -61,7 +61,7 @@ func (s *Situation) mayAllocate(mac kea.Identifier, at *Target) bool {
 // followAllocation plans the change that makes a KeaReservation follow its network's annotation.
 // It skips a KeaReservation that has an address, on which the setting has no effect, so annotating
 // a network causes no writes for the machines that are already served.
-func (out *Plan) followAllocation(child Child, allocate bool) {
+func (out *AttachmentPlan) followAllocation(child Child, allocate bool) {
 	r, ok := child.(*v1alpha1.KeaReservation)
 	if !ok || r.Spec.ForProvider.IPAddress != "" || Holds(r) {
 		return

@@ -126,7 +126,7 @@ func TestAllocation(t *testing.T) {
 }
 
 // stepsOf describes the writes of a plan.
-func stepsOf(p expand.Plan) (out []string) {
+func stepsOf(p expand.AttachmentPlan) (out []string) {
 	for _, a := range p.Apply {
 		switch {
 		case !a.IsNew:

@@ -86,7 +86,7 @@ func (p Policy) AssignmentOf(family kea.Family, nc *vitistack.NetworkConfigurati
 		s.Wrong = "spec.provider is not set, but --strict-provider requires it: set spec.provider to kea"
 		return s
 	}
-	var at network.Target
+	var at network.NamespaceTarget
 	at, s.Waiting, s.Wrong = network.Policy{Strict: p.StrictNetworks, Config: p.Config}.TargetIn(family, nn)
 	if s.Waiting == "" && s.Wrong == "" {
 		s.Target = &Target{Family: family, Network: nn.Name, Prefix: network.PrefixOf(family, nn), Subnet: at.Prefix.String(), Config: at.Config}

@@ -189,7 +189,7 @@ func ownsAddress(r Child) bool {
 // dropWithoutSuccessor plans the removal of the KeaReservation6s of a machine that is now in a
 // network without DHCPv6. No new KeaReservation6 will become ready there, so a KeaReservation6 with
 // an address is kept until the device has its IPv4 address in that network.
-func (out *Plan) dropWithoutSuccessor(s *Situation) {
+func (out *AttachmentPlan) dropWithoutSuccessor(s *Situation) {
 	at, ipv4 := out.Assignment.Target, s.IPv6.ipv4Target
 	if ipv4 == nil || out.Assignment.Wrong != "" || s.IPv6.Subnet == SubnetUnknown || s.IPv6.Subnet == SubnetFound {
 		return

@@ -250,7 +250,7 @@ func TestDuplicateIPv6(t *testing.T) {
 	older, younger := Machine("older", []string{MAC1}), Machine("younger", []string{MAC1}, Created("ns", 5))
 	nn := Network("net", "10.0.0.0/24", 0, DualStack(prefix6))
 	held := Reservation(younger, At("10.0.0.0/24"), MAC1, Holding)
-	decide := func(nc, rival *vitistack.NetworkConfiguration) expand.Plan {
+	decide := func(nc, rival *vitistack.NetworkConfiguration) expand.AttachmentPlan {
 		policy, s := situation6(t, cluster6{cluster{nc, nn, nil}, expand.SubnetFound, nil}, held)
 		s.Rivals = []expand.Rival{{Machine: rival, Assignment: expand.Assignment{Ours: true, Target: At(prefix6)}}}
 		if rival == younger {

@@ -13,8 +13,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// A Plan lists the steps to take for one attachment of a NetworkConfiguration.
-type Plan struct {
+// An AttachmentPlan lists the steps to take for one attachment of a NetworkConfiguration.
+type AttachmentPlan struct {
 	Assignment Assignment
 
 	// Apply lists the KeaReservations to apply.
@@ -69,9 +69,9 @@ type Blocker struct {
 }
 
 // Decide returns the plan for a situation. It is pure.
-func (p Policy) Decide(s *Situation) Plan {
+func (p Policy) Decide(s *Situation) AttachmentPlan {
 	a := s.Attachment()
-	out := Plan{
+	out := AttachmentPlan{
 		Assignment: p.AssignmentOf(s.Family(), s.Machine, a),
 		Blocked:    map[kea.Identifier]Blocker{},
 	}
@@ -97,7 +97,7 @@ func (p Policy) Decide(s *Situation) Plan {
 	return out
 }
 
-func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
+func (out *AttachmentPlan) decideFor(mac kea.Identifier, s *Situation) {
 	at := out.Assignment.Target
 	c := copiesOf(s, mac, at)
 	if text, yield := OtherUser(s, mac, at, c.Current); text != "" {
@@ -124,7 +124,7 @@ func (out *Plan) decideFor(mac kea.Identifier, s *Situation) {
 
 // create plans a new KeaReservation for a device that has none in its target. If a predecessor is
 // being deleted, it waits for the new KeaReservation and hands over its address.
-func (out *Plan) create(mac kea.Identifier, s *Situation) {
+func (out *AttachmentPlan) create(mac kea.Identifier, s *Situation) {
 	at := out.Assignment.Target
 	if !s.mayCreate(mac, at) {
 		return
@@ -142,7 +142,7 @@ func (out *Plan) create(mac kea.Identifier, s *Situation) {
 
 // leave plans the removal of a device's KeaReservations in other targets. One that has an address
 // is kept until the KeaReservation in the new target is ready.
-func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
+func (out *AttachmentPlan) leave(mac kea.Identifier, s *Situation, c Copies) {
 	at, owner := out.Assignment.Target, ""
 	if c.Current != nil && len(c.Old) > 0 && c.Current.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonOwnedByAnother {
 		owner = s.MarkedBy[mac]
@@ -166,7 +166,7 @@ func (out *Plan) leave(mac kea.Identifier, s *Situation, c Copies) {
 }
 
 // prune removes the KeaReservations of devices that are not in macs.
-func (out *Plan) prune(s *Situation, macs []kea.Identifier) {
+func (out *AttachmentPlan) prune(s *Situation, macs []kea.Identifier) {
 	for _, r := range s.Owned {
 		if mac := HWAddressOf(r); !slices.Contains(macs, mac) {
 			out.drop(r, droppedWithoutEdit(s.Machine, mac))
@@ -176,7 +176,7 @@ func (out *Plan) prune(s *Situation, macs []kea.Identifier) {
 
 // drop plans the removal of a KeaReservation. The guard does not count a KeaReservation that holds
 // no address, because nothing is lost with it.
-func (out *Plan) drop(r Child, read bool) {
+func (out *AttachmentPlan) drop(r Child, read bool) {
 	read = read && Holds(r)
 	if !meta.WasDeleted(r) && !slices.ContainsFunc(out.Remove, func(observed Removal) bool { return observed.Child == r }) {
 		out.Remove = append(out.Remove, Removal{r, read})

@@ -39,7 +39,7 @@ type SubnetPolicy struct {
 
 // TargetOf returns the target of a NetworkNamespace that needs a KeaSubnet. It returns nil if none
 // is needed or the target is not known yet. wrong describes a mistake that the user has to correct.
-func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.Target, wrong string) {
+func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.NamespaceTarget, wrong string) {
 	value, annotated := nn.Annotations[AnnotationSubnet]
 	switch {
 	case annotated && !strings.EqualFold(strings.TrimSpace(value), SubnetManaged):
@@ -77,7 +77,7 @@ func Subnets(resources []lifecycle.Resource) (out []*v1alpha1.KeaSubnet) {
 // findSubnet considers only KeaSubnets of the same provider configuration. It ignores a KeaSubnet that
 // spec.access denies, unless the NetworkNamespace controls it, because any tenant can create such a
 // KeaSubnet.
-func findSubnet(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
+func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
 	for _, s := range all {
 		prefix := PrefixOf(s.Spec.ForProvider.Subnet)
 		switch {
@@ -147,7 +147,7 @@ type SubnetPlan struct {
 
 // Decide returns the plan for a NetworkNamespace that needs a KeaSubnet in a target. networks and
 // all are the NetworkNamespaces and KeaSubnets of all namespaces.
-func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Target, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) SubnetPlan {
+func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) SubnetPlan {
 	observed, others := findSubnet(nn, at, all)
 	switch {
 	case observed != nil && mayReplace(nn, observed):
@@ -166,7 +166,7 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Target, 
 
 // isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this
 // target. Only the oldest creates the KeaSubnet.
-func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Target, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) bool {
+func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) bool {
 	for _, other := range networks {
 		if !lifecycle.Older(other, nn) {
 			continue
@@ -185,7 +185,7 @@ func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Target,
 // subnetName returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
 // If another KeaSubnet has that name, subnetName appends a hash of the target and of the KeaSubnet that
 // is replaced, if any. The hash is deterministic, so a stale cache cannot cause a second KeaSubnet.
-func subnetName(nn *vitistack.NetworkNamespace, at network.Target, all []*v1alpha1.KeaSubnet, replaced types.UID) string {
+func subnetName(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []*v1alpha1.KeaSubnet, replaced types.UID) string {
 	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
 		return nn.Name
 	}

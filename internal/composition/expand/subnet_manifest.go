@@ -15,7 +15,7 @@ import (
 
 // NewSubnet returns the KeaSubnet of a network that Kea does not have yet. It returns an error if
 // the template does not fit the network.
-func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target, t v1alpha1.SubnetTemplate) (s *v1alpha1.KeaSubnet, err error) {
+func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t v1alpha1.SubnetTemplate) (s *v1alpha1.KeaSubnet, err error) {
 	s = emptySubnet(nn, name, at)
 	s.Spec.ForProvider, err = valuesOf(t, at.Prefix)
 	return s, err
@@ -24,7 +24,7 @@ func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target, t
 // AdoptingSubnet returns the KeaSubnet of a network that someone else, usually kea-operator, has
 // created in Kea. It keeps the subnet's settings, and leaves the subnet in Kea when the network is
 // deleted.
-func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
 	s := emptySubnet(nn, name, at)
 	s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: "all settings"}
 	s.Spec.ForProvider.Subnet = at.Prefix.String()
@@ -36,7 +36,7 @@ func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.Targ
 
 // replacementOf returns the successor of a KeaSubnet that is being deleted. It has the same spec, so
 // that the user's edits and the management policies still apply.
-func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
 	s := emptySubnet(nn, name, at)
 	s.Spec = *deleted.Spec.DeepCopy()
 	if value, ok := deleted.Annotations[v1alpha1.AnnotationKeySettingsInKea]; ok {
@@ -45,7 +45,7 @@ func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, 
 	return s
 }
 
-func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Target) *v1alpha1.KeaSubnet {
+func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
 	s := &v1alpha1.KeaSubnet{}
 	s.Namespace, s.Name = nn.Namespace, name
 	setController(s, nn)
@@ -54,13 +54,13 @@ func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.Target)
 }
 
 // Widens reports whether a NetworkNamespace widens its KeaSubnet.
-func Widens(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) bool {
+func Widens(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget) bool {
 	return controlsSubnet(nn, observed) && PrefixOf(observed.Spec.ForProvider.Subnet) != at.Prefix
 }
 
 // UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
 // makes, or nil if it makes none. The template is used only if Widens is true.
-func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target, t v1alpha1.SubnetTemplate) *v1alpha1.KeaSubnet {
+func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget, t v1alpha1.SubnetTemplate) *v1alpha1.KeaSubnet {
 	if !controlsSubnet(nn, observed) || meta.WasDeleted(observed) {
 		return nil
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/connection"
 )
 
-func target(prefix string) network.Target {
-	return network.Target{Config: connection.DefaultRef, Prefix: netip.MustParsePrefix(prefix)}
+func target(prefix string) network.NamespaceTarget {
+	return network.NamespaceTarget{Config: connection.DefaultRef, Prefix: netip.MustParsePrefix(prefix)}
 }
 
 // networkNamed returns a NetworkNamespace of a prefix; annotated, if value is not "".
@@ -50,7 +50,7 @@ func TestTargetOf(t *testing.T) {
 		reason string
 		nn     *vitistack.NetworkNamespace
 		all    bool
-		want   *network.Target
+		want   *network.NamespaceTarget
 		wrong  string
 	}{
 		"Annotated":       {reason: "A NetworkNamespace with the annotation gets a KeaSubnet.", nn: networkNamed("net", "10.0.0.0/24", "managed"), want: &ours},

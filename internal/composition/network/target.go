@@ -47,8 +47,8 @@ type Policy struct {
 	Config connection.Ref
 }
 
-// A Target is the provider configuration and the subnet that serve a NetworkNamespace.
-type Target struct {
+// A NamespaceTarget is the provider configuration and the subnet that serve a NetworkNamespace.
+type NamespaceTarget struct {
 	Config connection.Ref
 	Prefix netip.Prefix // without host bits
 }
@@ -56,7 +56,7 @@ type Target struct {
 // TargetOf returns the IPv4 target of a NetworkNamespace that Kea serves. If the target cannot be
 // determined, one of two messages is set: waiting for a temporary state, or wrong for a mistake
 // that a user must correct.
-func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at Target, waiting, wrong string) {
+func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at NamespaceTarget, waiting, wrong string) {
 	return p.TargetIn(kea.DHCPv4, nn)
 }
 
@@ -69,21 +69,21 @@ func PrefixOf(family kea.Family, nn *vitistack.NetworkNamespace) string {
 }
 
 // TargetIn is TargetOf for either family.
-func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at Target, waiting, wrong string) {
+func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at NamespaceTarget, waiting, wrong string) {
 	if p.Strict && nn.Spec.IPAllocation == nil {
-		return Target{}, "", fmt.Sprintf("NetworkNamespace %s has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: "+
+		return NamespaceTarget{}, "", fmt.Sprintf("NetworkNamespace %s has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: "+
 			"set its spec.ipAllocation.type to dhcp", nn.Name)
 	}
 	config, err := p.configOf(nn)
 	if err != nil {
-		return Target{}, "", err.Error()
+		return NamespaceTarget{}, "", err.Error()
 	}
 	if phase := nn.Status.ProvisioningPhase; phase != "" && phase != vitistack.ProvisioningPhaseReady {
-		return Target{}, fmt.Sprintf("waiting for NetworkNamespace %s to be provisioned: its status.provisioningPhase is %s", nn.Name, phase), ""
+		return NamespaceTarget{}, fmt.Sprintf("waiting for NetworkNamespace %s to be provisioned: its status.provisioningPhase is %s", nn.Name, phase), ""
 	}
 	prefix, field := PrefixOf(family, nn), family.Name("status.ipv4Prefix")
 	if prefix == "" {
-		return Target{}, fmt.Sprintf("waiting for NetworkNamespace %s to get its %s", nn.Name, field), ""
+		return NamespaceTarget{}, fmt.Sprintf("waiting for NetworkNamespace %s to get its %s", nn.Name, field), ""
 	}
 	parsed, err := netip.ParsePrefix(prefix)
 	if err != nil || !family.Has(parsed.Addr()) || parsed.Addr().Is4In6() {
@@ -91,9 +91,9 @@ func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at 
 		if family == kea.DHCPv6 {
 			example = "IPv6 prefix, for example 2001:db8:123::/64"
 		}
-		return Target{}, "", fmt.Sprintf("%s of NetworkNamespace %s is %q: it must be an %s", field, nn.Name, prefix, example)
+		return NamespaceTarget{}, "", fmt.Sprintf("%s of NetworkNamespace %s is %q: it must be an %s", field, nn.Name, prefix, example)
 	}
-	return Target{Config: config, Prefix: parsed.Masked()}, "", ""
+	return NamespaceTarget{Config: config, Prefix: parsed.Masked()}, "", ""
 }
 
 // configOf returns the provider configuration of a NetworkNamespace.

@@ -30,7 +30,7 @@ const fieldOwner = "provider-kea-networkconfiguration"
 
 // applyPlan applies and deletes the KeaReservations of a plan. It continues after a failure because
 // the devices of a NetworkConfiguration are independent.
-func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfiguration, p expand.Plan) (failures, error) {
+func (r *reconciler) applyPlan(ctx context.Context, nc *vitistack.NetworkConfiguration, p expand.AttachmentPlan) (failures, error) {
 	failed := failures{}
 	var errs []error
 	for _, observed := range p.Remove {

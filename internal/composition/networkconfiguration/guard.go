@@ -132,7 +132,7 @@ func removalsHeld(nc *vitistack.NetworkConfiguration) bool {
 
 // heldText returns the message about held removals, or "" if there are none. The message omits
 // their number, because every change to it would cost a status write.
-func (g *guard) heldText(s *expand.Situation, p expand.Plan) string {
+func (g *guard) heldText(s *expand.Situation, p expand.AttachmentPlan) string {
 	if len(p.Held) == 0 {
 		return ""
 	}
@@ -147,7 +147,7 @@ func (g *guard) heldText(s *expand.Situation, p expand.Plan) string {
 }
 
 // causeOf describes the change that caused the held removals.
-func causeOf(s *expand.Situation, p expand.Plan) string {
+func causeOf(s *expand.Situation, p expand.AttachmentPlan) string {
 	switch {
 	case !p.Assignment.Ours:
 		return "the NetworkNamespace no longer uses Kea"

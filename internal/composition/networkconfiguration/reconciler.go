@@ -132,7 +132,7 @@ func (r *reconciler) forget(nc types.NamespacedName) {
 
 // A familyPlan is the plan for one attachment in one address family, and its outcome.
 type familyPlan struct {
-	expand.Plan
+	expand.AttachmentPlan
 
 	situation *expand.Situation
 	// otherShard is set if this process does not read the kea-dhcp6 servers of the target.
@@ -146,7 +146,7 @@ type familyPlan struct {
 
 // plan returns the plan for a situation after the guard has checked its removals.
 func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan {
-	out := &familyPlan{Plan: r.policy.Decide(s), situation: s}
+	out := &familyPlan{AttachmentPlan: r.policy.Decide(s), situation: s}
 	if meta.WasDeleted(s.Machine) {
 		return out
 	}
@@ -162,7 +162,7 @@ func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan 
 	}
 	kind := r.children[s.Family()]
 	out.Remove, out.Held = kind.guard.split(out.Remove, removalsHeld(s.Machine), r.now(), confirmed, kind.count)
-	out.held = kind.guard.heldText(s, out.Plan)
+	out.held = kind.guard.heldText(s, out.AttachmentPlan)
 	return out
 }
 
@@ -182,10 +182,10 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 	var events []event.Event
 	var ipv4, ipv6 []*familyPlan
 	for _, p := range plans {
-		p.failed, p.err = r.applyPlan(ctx, nc, p.Plan)
+		p.failed, p.err = r.applyPlan(ctx, nc, p.AttachmentPlan)
 		held, err = cmp.Or(held, p.held), errors.Join(err, p.err)
 		// Conflicts are retried shortly and need no event.
-		events = append(events, eventsOf(p.situation, p.Plan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
+		events = append(events, eventsOf(p.situation, p.AttachmentPlan, p.held, resource.Ignore(kerrors.IsConflict, p.err))...)
 		if p.situation.IPv6 == nil {
 			ipv4 = append(ipv4, p)
 		} else if p.Assignment.Ours {

@@ -47,7 +47,7 @@ const (
 // eventsOf returns the warning events for a NetworkConfiguration's current state. held is the
 // message about held removals, if any. Success is reported only in the status, because an event
 // would cost one more write per machine.
-func eventsOf(s *expand.Situation, p expand.Plan, held string, failed error) []event.Event {
+func eventsOf(s *expand.Situation, p expand.AttachmentPlan, held string, failed error) []event.Event {
 	var out []event.Event
 	warn := func(reason event.Reason, message string) {
 		out = append(out, event.Warning(reason, errors.New(message)))

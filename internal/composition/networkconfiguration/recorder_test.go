@@ -15,7 +15,7 @@ import (
 
 func TestEventsOf(t *testing.T) {
 	s := &expand.Situation{Machine: Machine("vm", []string{MAC1, MAC2, "nonsense"})}
-	p := expand.Plan{
+	p := expand.AttachmentPlan{
 		Assignment: expand.Assignment{Ours: true, Guess: "guess", Wrong: "wrong"},
 		Blocked: map[kea.Identifier]expand.Blocker{
 			kea.HWAddress(MAC1): {Duplicate: true, Message: "duplicate"},

@@ -278,14 +278,14 @@ func deviceReports(p *familyPlan) []deviceReport {
 		case d.MAC.IsZero():
 			out[i] = deviceReport{waiting: "waiting for macAddress to be set"}
 		default:
-			out[i] = macReport(p.situation, p.Plan, d.MAC, p.failed[d.MAC])
+			out[i] = macReport(p.situation, p.AttachmentPlan, d.MAC, p.failed[d.MAC])
 		}
 		out[i].device = d
 	}
 	return out
 }
 
-func macReport(s *expand.Situation, p expand.Plan, mac kea.Identifier, failed error) deviceReport {
+func macReport(s *expand.Situation, p expand.AttachmentPlan, mac kea.Identifier, failed error) deviceReport {
 	here, old := ownReservations(s, p.Assignment.Target, mac)
 	r := targetReport(s, p, here, mac, failed)
 	if r.reserved != "" || old == nil {
@@ -302,7 +302,7 @@ func macReport(s *expand.Situation, p expand.Plan, mac kea.Identifier, failed er
 
 // targetReport returns the report for a device in its target. here is the device's KeaReservation
 // in that target, or nil.
-func targetReport(s *expand.Situation, p expand.Plan, here expand.Child, mac kea.Identifier, failed error) deviceReport {
+func targetReport(s *expand.Situation, p expand.AttachmentPlan, here expand.Child, mac kea.Identifier, failed error) deviceReport {
 	if h, ok := p.Blocked[mac]; ok {
 		return deviceReport{keep: !showsAddressOfOther(s, p.Assignment.Target, mac), waiting: h.Message}
 	}

@@ -402,5 +402,5 @@ func TestMessageOf(t *testing.T) {
 // planned returns the plan of a machine with one attachment. failed is the error for MAC1, or nil.
 func planned(s *expand.Situation, failed error) []*familyPlan {
 	p := expand.Policy{Config: ClusterConfig("default")}.Decide(s)
-	return []*familyPlan{{Plan: p, situation: s, failed: failures{kea.HWAddress(MAC1): failed}, err: failed}}
+	return []*familyPlan{{AttachmentPlan: p, situation: s, failed: failures{kea.HWAddress(MAC1): failed}, err: failed}}
 }

@@ -130,7 +130,7 @@ func warning(reason event.Reason, message string) []event.Event {
 }
 
 // generate creates the first KeaSubnet of a network.
-func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.Target, set *servers.Set) ([]event.Event, error) {
+func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, set *servers.Set) ([]event.Event, error) {
 	s := expand.AdoptingSubnet(nn, name, at)
 	if !subnetExists(ctx, set, at.Prefix) {
 		t, err := r.templateOf(ctx, at.Config)
@@ -192,7 +192,7 @@ func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alph
 
 // update widens a KeaSubnet with its network and restores its owner reference, if the NetworkNamespace
 // controls it.
-func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.Target) error {
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget) error {
 	var template v1alpha1.SubnetTemplate
 	if expand.Widens(nn, observed, at) {
 		var err error

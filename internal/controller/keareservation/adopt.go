@@ -25,7 +25,7 @@ func (s environment) desiredWithPrecedence(mg *Reservation, scope lifecycle.Scop
 	}
 	desired.WasReserved = lastKnownOf(mg).drifts
 	if desired.Adopt && !desired.Grant.Denies(desired.Subnet) {
-		desired.Adopt, desired.Spare = s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) }).Adoption()
+		desired.Adopt, desired.Protected = s.rivals(mg, func(rival *Reservation) bool { return sameSubnet(rival, mg) }).Adoption()
 	}
 	return desired, nil
 }

@@ -33,10 +33,10 @@ func TestAdoptsFirst(t *testing.T) {
 	}
 	same := func(*v1alpha1.KeaReservation) {}
 	cases := map[string]struct {
-		reason string
-		rival  *v1alpha1.KeaReservation
-		want   bool
-		spare  []string
+		reason    string
+		rival     *v1alpha1.KeaReservation
+		want      bool
+		protected []string
 	}{
 		"Older":       {reason: "An older resource with the adopt annotation takes precedence.", rival: adopting("z", someTime.Add(-time.Second), same), want: false},
 		"Younger":     {reason: "A newer resource with the adopt annotation does not take precedence.", rival: adopting("0", someTime.Add(time.Second), same), want: true},
@@ -51,8 +51,8 @@ func TestAdoptsFirst(t *testing.T) {
 		"Ready":         {reason: "An older resource that is Ready keeps its precedence.", rival: adopting("0", someTime, conditioned(xpv2.Available())), want: false},
 		"Paused":        {reason: "A paused resource does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) { mg.Annotations["crossplane.io/paused"] = "true" }), want: true},
 		"NotAllowed":    {reason: "A resource that is NotAllowed does not block adoption.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("NotAllowed", ""))), want: true},
-		"InConflict":    {reason: "An older resource with an address conflict does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, spare: []string{"ns/0"}},
-		"NotSynced":     {reason: "An older resource whose reconcile fails does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, spare: []string{"ns/0"}},
+		"InConflict":    {reason: "An older resource with an address conflict does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(lifecycle.Unavailable("AddressConflict", ""))), want: true, protected: []string{"ns/0"}},
+		"NotSynced":     {reason: "An older resource whose reconcile fails does not block adoption, but keeps its own reservations.", rival: adopting("0", someTime, conditioned(xpv2.ReconcileError(errors.New("no answer")))), want: true, protected: []string{"ns/0"}},
 		"AboutToCreate": {reason: "An older resource that is about to adopt the reservation takes precedence.", rival: adopting("0", someTime, conditioned(xpv2.Creating(), xpv2.ReconcileSuccess())), want: false},
 		"OtherKea": {reason: "A resource that uses other Kea servers does not block adoption.", rival: adopting("0", someTime, func(mg *v1alpha1.KeaReservation) {
 			mg.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: "other"}
@@ -62,8 +62,8 @@ func TestAdoptsFirst(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			mg := adopting("a", someTime, func(mg *v1alpha1.KeaReservation) { mg.Status.AtProvider.SubnetID = new(int64(1)) })
 			desired, err := environmentOf(connection.NewSets(), cacheOf(t, mg, tc.rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
-			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Spare, tc.spare) {
-				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Spare is %q, %v", tc.reason, desired.Adopt, desired.Spare, err)
+			if err != nil || desired.Adopt != tc.want || !slices.Equal(desired.Protected, tc.protected) {
+				t.Errorf("%s\ndesiredWithPrecedence(...): Adopt is %t, Protected is %q, %v", tc.reason, desired.Adopt, desired.Protected, err)
 			}
 		})
 	}
@@ -92,8 +92,8 @@ func TestAdoptsAcrossConfigurations(t *testing.T) {
 	set, _ := sets.Running(connection.RefOf(rival))
 	set.AwaitTried(ctx)
 	desired, err := environmentOf(sets, cacheOf(t, mg, rival)).desiredWithPrecedence(Parse(mg), lifecycle.Scope{})
-	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Spare, want) {
-		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Spare is %q, %v, want it to take over, and %q spared", desired.Adopt, desired.Spare, err, want)
+	if want := []string{"ns/0"}; err != nil || !desired.Adopt || !slices.Equal(desired.Protected, want) {
+		t.Errorf("desiredWithPrecedence(...): Adopt is %t, Protected is %q, %v, want it to take over, and %q protected", desired.Adopt, desired.Protected, err, want)
 	}
 	cancel()
 	sets.Wait()

@@ -43,7 +43,7 @@ type hostCopy struct {
 	*kea.Host
 
 	server *imports.Server
-	place  kea.Target
+	place  kea.OperationTarget
 }
 
 func (c hostCopy) where() string { return fmt.Sprintf("server %s (%s)", c.server.Name, c.place) }
@@ -98,7 +98,7 @@ func (im *importer) hosts() []*host {
 	all := map[hostKey]*host{}
 	for _, s := range im.Servers {
 		stores := im.Set.Mirror.AllHosts(s.Name)
-		for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+		for _, place := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 			for i := range stores[place] {
 				c := hostCopy{Host: &stores[place][i], server: s, place: place}
 				if !im.Selects(c.SubnetID, s.Prefixes[c.SubnetID]) {

@@ -37,7 +37,7 @@ func (k kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resour
 		return nil, err
 	}
 	desired.Grant, desired.Held, desired.Abandon = scope.Grant, isHeld(mg), lifecycle.Abandoned(mg)
-	desired.Adopt, desired.Spare = rivals.Adoption()
+	desired.Adopt, desired.Protected = rivals.Adoption()
 	desired.NoCreate = !lifecycle.Allows(mg, xpv2.ManagementActionCreate)
 	desired.ObserveOnly = desired.NoCreate && lifecycle.ObserveOnly(mg)
 	return &external{scope: scope, desired: desired, rivals: rivals, recorder: env.Recorder, wasReady: mg.GetCondition(xpv2.TypeReady)}, nil

@@ -27,7 +27,7 @@ import (
 type OrphanLister struct {
 	// Reader reads from the API server.
 	Reader  client.Reader
-	Network connection.Network
+	Network connection.DialSettings
 	Kinds   lifecycle.Kinds
 }
 
@@ -57,7 +57,7 @@ func (l OrphanLister) List(ctx context.Context, only connection.Ref) (Orphans, e
 			errs = append(errs, err)
 			continue
 		}
-		for _, t := range []*connection.Target{t, t.DHCP6} {
+		for _, t := range []*connection.CommandTarget{t, t.DHCP6} {
 			if t != nil {
 				errs = append(errs, out.read(ctx, t, l.Kinds.In(t.Family), listed))
 			}
@@ -120,7 +120,7 @@ func (l OrphanLister) configs(ctx context.Context, only connection.Ref) (map[con
 
 // read reads the servers of a provider configuration once, and appends their orphans. A reservation in
 // a shared database is listed for one of the servers.
-func (out *Orphans) read(ctx context.Context, t *connection.Target, kinds lifecycle.Kinds, listed map[lifecycle.Kind]func() (lifecycle.Exists, error)) error {
+func (out *Orphans) read(ctx context.Context, t *connection.CommandTarget, kinds lifecycle.Kinds, listed map[lifecycle.Kind]func() (lifecycle.Exists, error)) error {
 	for _, k := range kinds {
 		if _, err := listed[k](); err != nil {
 			return err

@@ -303,7 +303,7 @@ func TestOrphanLister(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			orphans, err := OrphanLister{Kinds: controller.Kinds, Reader: c, Network: connection.Network{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
+			orphans, err := OrphanLister{Kinds: controller.Kinds, Reader: c, Network: connection.DialSettings{TenantHosts: hosts, Environment: tc.env}}.List(t.Context(), tc.only)
 			if !hasText(err, tc.err) {
 				t.Errorf("%s\nList(...): error %v, want %q", tc.reason, err, tc.err)
 			}

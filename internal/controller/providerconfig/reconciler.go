@@ -43,7 +43,7 @@ type reconciler struct {
 	reader  client.Reader
 	sets    *connection.Sets
 	shard   connection.Shard
-	network connection.Network
+	network connection.DialSettings
 	usage   *lifecycle.UsageTracker
 	// kinds is used only for DHCPv6, whose managed resource is optional.
 	kinds optionalKinds

@@ -126,9 +126,9 @@ func TestGoneMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSecretWentFirst checks the remedy for a Secret that was deleted with its namespace while no
+// TestSecretDeletedFirst checks the remedy for a Secret that was deleted with its namespace while no
 // set was running.
-func TestSecretWentFirst(t *testing.T) {
+func TestSecretDeletedFirst(t *testing.T) {
 	t.Parallel()
 	pc := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}, Spec: *specOf("")}
 	now := metav1.Now()

@@ -38,7 +38,7 @@ const bySecret = "secret"
 // Setup adds the controllers for each kind of provider configuration once its CRD is served. The
 // controllers keep running if the CRD is deleted. They ignore provider configurations outside the
 // shard. The server sets run until ctx is canceled.
-func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.Network, usage *lifecycle.UsageTracker) {
+func Setup(ctx context.Context, mgr ctrl.Manager, g *gate.Gate, log logging.Logger, sets connection.Families, shard connection.Shard, network connection.DialSettings, usage *lifecycle.UsageTracker) {
 	cluster := &cluster{reader: mgr.GetAPIReader()}
 	for _, k := range []kind{namespaced, clusterWide} {
 		c := newConfigs(mgr.GetClient(), k)

@@ -22,7 +22,7 @@ import (
 )
 
 // storageNames maps Kea's operation-target values to their names in the API.
-var storageNames = map[kea.Target]v1alpha1.HostStorage{
+var storageNames = map[kea.OperationTarget]v1alpha1.HostStorage{
 	kea.TargetMemory:   v1alpha1.HostStorageMemory,
 	kea.TargetDatabase: v1alpha1.HostStorageDatabase,
 }
@@ -155,7 +155,7 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 var plainLogin = findings.PlainPassword.String()
 
 // warnOfPlainLogins adds plainLogin to the warnings of the servers that it applies to.
-func warnOfPlainLogins(network connection.Network, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
+func warnOfPlainLogins(network connection.DialSettings, spec *v1alpha1.ProviderConfigSpec, servers []v1alpha1.ServerStatus) {
 	for i := range spec.Servers {
 		if s := statusNamed(servers, spec.Servers[i].Name); s != nil && network.SendsPasswordInClear(spec, &spec.Servers[i]) {
 			s.Warnings = append(slices.Clone(s.Warnings), plainLogin)

@@ -339,7 +339,7 @@ func TestWarnOfPlainLogins(t *testing.T) {
 		Credentials: v1alpha1.Credentials{Source: xpv2.CredentialsSourceSecret, SecretRef: &v1alpha1.SecretReference{Name: "login"}},
 	}
 	servers := []v1alpha1.ServerStatus{{Name: "a", Warnings: []string{"other"}}, {Name: "b"}}
-	warnOfPlainLogins(connection.Network{}, spec, servers)
+	warnOfPlainLogins(connection.DialSettings{}, spec, servers)
 	want := []v1alpha1.ServerStatus{{Name: "a", Warnings: []string{"other", plainLogin}}, {Name: "b"}}
 	if diff := cmp.Diff(want, servers); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -15,7 +15,7 @@ import (
 )
 
 // LoadTarget reads a provider configuration, its Secrets and the cluster UID from the API server.
-func LoadTarget(ctx context.Context, kube client.Client, network connection.Network, ref connection.Ref) (*connection.Target, error) {
+func LoadTarget(ctx context.Context, kube client.Client, network connection.DialSettings, ref connection.Ref) (*connection.CommandTarget, error) {
 	pc := ref.Empty().(config)
 	switch err := kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, pc); {
 	case apimeta.IsNoMatchError(err):
@@ -30,7 +30,7 @@ func LoadTarget(ctx context.Context, kube client.Client, network connection.Netw
 }
 
 // ResolveTarget connects a target to a cluster, and reads its Secrets and the cluster UID.
-func ResolveTarget(ctx context.Context, kube client.Client, t *connection.Target) error {
+func ResolveTarget(ctx context.Context, kube client.Client, t *connection.CommandTarget) error {
 	id, err := (&cluster{reader: kube}).id(ctx)
 	if err != nil {
 		return err
@@ -39,8 +39,8 @@ func ResolveTarget(ctx context.Context, kube client.Client, t *connection.Target
 	return resolveSecrets(ctx, kube, t, id)
 }
 
-func storedTarget(ref connection.Ref, pc config, network connection.Network) *connection.Target {
-	t := &connection.Target{Ref: ref, Stored: true, Network: network}
+func storedTarget(ref connection.Ref, pc config, network connection.DialSettings) *connection.CommandTarget {
+	t := &connection.CommandTarget{Ref: ref, Stored: true, Network: network}
 	t.Spec.ProviderConfigSpec = *pc.GetSpec()
 	if c, ok := pc.(*v1alpha1.ClusterProviderConfig); ok {
 		t.Spec = c.Spec
@@ -48,7 +48,7 @@ func storedTarget(ref connection.Ref, pc config, network connection.Network) *co
 	return t
 }
 
-func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.Target, clusterUID string) error {
+func resolveSecrets(ctx context.Context, reader client.Reader, t *connection.CommandTarget, clusterUID string) error {
 	secrets, _, err := readSecrets(ctx, reader, t.Network.Environment.SecretNames(&t.Spec.ProviderConfigSpec, t.Ref.Namespace))
 	if err != nil {
 		return fmt.Errorf("cannot use %s: %w", t.Ref, err)

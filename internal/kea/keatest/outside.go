@@ -31,7 +31,7 @@ func (s *Server) RestoreDatabase() {
 }
 
 // Reservations returns the hosts in one store, including the content of opaque options.
-func (s *Server) Reservations(target kea.Target) []kea.Reservation {
+func (s *Server) Reservations(target kea.OperationTarget) []kea.Reservation {
 	hosts := s.place(target).find(func(kea.Reservation) bool { return true })
 	out := make([]kea.Reservation, 0, len(hosts))
 	for _, h := range hosts {
@@ -42,7 +42,7 @@ func (s *Server) Reservations(target kea.Target) []kea.Reservation {
 
 // PutReservation adds or replaces a host without checking for conflicts. The host is normalized as
 // Kea would store it.
-func (s *Server) PutReservation(target kea.Target, r kea.Reservation) {
+func (s *Server) PutReservation(target kea.OperationTarget, r kea.Reservation) {
 	s.put(target, host{Reservation: r})
 }
 
@@ -55,7 +55,7 @@ func (s *Server) KeepInFile() {
 }
 
 // PutUnreadable is like PutReservation, but the host is returned in a form that cannot be parsed.
-func (s *Server) PutUnreadable(target kea.Target, r kea.Reservation) {
+func (s *Server) PutUnreadable(target kea.OperationTarget, r kea.Reservation) {
 	s.put(target, host{Reservation: r, unreadable: true})
 }
 
@@ -65,14 +65,14 @@ func (s *Server) PutRefused(r kea.Reservation) {
 	s.put(kea.TargetDatabase, host{Reservation: r, refusal: "unable to convert the value 'x' to integer data type"})
 }
 
-func (s *Server) put(target kea.Target, h host) {
+func (s *Server) put(target kea.OperationTarget, h host) {
 	s.DropReservation(target, h.Reservation)
 	h.Reservation = s.canonical(h.Reservation)
 	s.place(target).add(h, false)
 }
 
 // DropReservation removes the host with the subnet-id and identifier of r, if there is one.
-func (s *Server) DropReservation(target kea.Target, r kea.Reservation) {
+func (s *Server) DropReservation(target kea.OperationTarget, r kea.Reservation) {
 	r = s.canonical(r)
 	s.place(target).remove(func(h kea.Reservation) bool { return h.SubnetID == r.SubnetID && h.Identifier == r.Identifier })
 }
@@ -87,7 +87,7 @@ func (s *Server) canonical(r kea.Reservation) kea.Reservation {
 }
 
 // place returns the store for a target. It takes the server's lock, so commands must not call it.
-func (s *Server) place(target kea.Target) *store {
+func (s *Server) place(target kea.OperationTarget) *store {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if target == kea.TargetMemory {

@@ -214,7 +214,7 @@ func (s *Server) reservationDel(raw json.RawMessage) answer {
 // places returns the stores that a command applies to, memory first. doing is empty for a read. A
 // write to a missing database fails unless it also targets memory. Without a database, the host
 // cache acts as one.
-func (s *Server) places(target string, byDefault kea.Target, doing string) ([]*store, error) {
+func (s *Server) places(target string, byDefault kea.OperationTarget, doing string) ([]*store, error) {
 	if target == "" || target == "default" {
 		target = string(byDefault)
 	}

@@ -24,7 +24,7 @@ var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 func healthy(name string) *Server {
 	s := &Server{
 		Name: name, URL: "https://" + name + ":8000", HasLogin: true, Persist: true, Storage: kea.TargetMemory, ReadAt: now,
-		Capabilities: kea.Capabilities{Version: "3.0.3"}, Hosts: map[kea.Target][]kea.Host{},
+		Capabilities: kea.Capabilities{Version: "3.0.3"}, Hosts: map[kea.OperationTarget][]kea.Host{},
 		Configuration: &kea.Configuration{
 			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true,
 			Globals: kea.Globals{Classes: map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}}},
@@ -66,7 +66,7 @@ func (s *Server) editOutline(id uint32, edit func(*kea.Outline)) {
 }
 
 // reserve adds a reservation for the hardware address 02:00:00:00:00:<device>.
-func (s *Server) reserve(store kea.Target, subnetID uint32, device int, address string, edits ...func(*kea.Reservation)) {
+func (s *Server) reserve(store kea.OperationTarget, subnetID uint32, device int, address string, edits ...func(*kea.Reservation)) {
 	r := kea.Reservation{SubnetID: subnetID, Identifier: kea.HWAddress(fmt.Sprintf("02:00:00:00:00:%02d", device))}
 	r.IPAddress, _ = netip.ParseAddr(address)
 	for _, edit := range edits {
@@ -363,8 +363,8 @@ func TestUnreadServer(t *testing.T) {
 	}
 }
 
-// TestWarningsAreSteady checks that Kea's defaults cause no warning, and that leases change none.
-func TestWarningsAreSteady(t *testing.T) {
+// TestWarningsDoNotVary checks that Kea's defaults cause no warning, and that leases change none.
+func TestWarningsDoNotVary(t *testing.T) {
 	s := healthy("kea1")
 	s.Persist, s.URL, s.HasLogin = false, "http://kea1", false
 	s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
@@ -376,7 +376,7 @@ func TestWarningsAreSteady(t *testing.T) {
 	before := Warnings(s)
 	s.Unparsable, s.ClockAhead = 2, 5*time.Minute+6*time.Second
 	if diff := cmp.Diff(before, Warnings(s)); diff != "" || len(before) != 2 {
-		t.Errorf("want two steady warnings, got %q and the change:\n%s", before, diff)
+		t.Errorf("want two unchanging warnings, got %q and the change:\n%s", before, diff)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 const notHA = "high availability is not configured"
 
-// checkHAState judges each relationship by the server's own state (Kea ARM, "Server States").
+// checkHAState checks each relationship by the server's own state (Kea ARM, "Server States").
 func checkHAState(s *Server) []Finding {
 	var out []Finding
 	for _, r := range s.HA {

@@ -147,7 +147,7 @@ func checkMACSources(s *Server) []Finding {
 // A holder is a reservation of an address.
 type holder struct {
 	*kea.Host
-	store kea.Target
+	store kea.OperationTarget
 }
 
 // checkDuplicates finds addresses that are reserved for several clients. Kea checks a new

@@ -17,7 +17,7 @@ func checkSelection(s *Server) []Finding {
 	var hidden, silencing []string
 	for _, h := range s.allHosts() {
 		if x.hosts[hostKey{h.SubnetID, h.Identifier}] != h {
-			continue // A database row behind a copy in memory is judged as that copy.
+			continue // A database row behind a copy in memory is checked as that copy.
 		}
 		winner, silences := x.preferredTo(h)
 		if silences {

@@ -36,7 +36,7 @@ type Server struct {
 	ConfigurationErr error
 
 	// Storage is where the provider writes reservations. StorageErr is why it cannot write them.
-	Storage    kea.Target
+	Storage    kea.OperationTarget
 	StorageErr error
 	// SharesDatabase is whether another server is known to use the same hosts-database.
 	SharesDatabase bool
@@ -49,7 +49,7 @@ type Server struct {
 	SubnetsErr error
 
 	// Hosts contains the reservations of each store.
-	Hosts map[kea.Target][]kea.Host
+	Hosts map[kea.OperationTarget][]kea.Host
 	// UnreadableRows lists the rows that Kea cannot read. Unparsable is the number of reservations
 	// and leases that the provider cannot parse.
 	UnreadableRows []*kea.UnreadableError
@@ -63,9 +63,9 @@ type Server struct {
 }
 
 // allHosts iterates over the reservations in the order in which Kea looks them up.
-func (s *Server) allHosts() iter.Seq2[kea.Target, *kea.Host] {
-	return func(yield func(kea.Target, *kea.Host) bool) {
-		for _, store := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+func (s *Server) allHosts() iter.Seq2[kea.OperationTarget, *kea.Host] {
+	return func(yield func(kea.OperationTarget, *kea.Host) bool) {
+		for _, store := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 			for i := range s.Hosts[store] {
 				if !yield(store, &s.Hosts[store][i]) {
 					return

@@ -11,14 +11,14 @@ import (
 
 // AllHosts returns the reservations in each store of a server, sorted by subnet ID and identifier.
 // It returns nil if the server has no snapshot.
-func (m *Mirror) AllHosts(name string) map[kea.Target][]kea.Host {
+func (m *Mirror) AllHosts(name string) map[kea.OperationTarget][]kea.Host {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s, ok := m.servers[name]
 	if !ok {
 		return nil
 	}
-	out := map[kea.Target][]kea.Host{}
+	out := map[kea.OperationTarget][]kea.Host{}
 	for place, st := range s.stores {
 		list := make([]kea.Host, 0, len(st.byKey))
 		for _, e := range st.byKey {

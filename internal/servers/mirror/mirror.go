@@ -46,7 +46,7 @@ type server struct {
 	options map[uint32]kea.SubnetOptions
 	// layouts contains the layouts of the subnets that were read individually, by ID.
 	layouts      map[uint32]layout
-	stores       map[kea.Target]*store
+	stores       map[kea.OperationTarget]*store
 	leases       *leases
 	lastSnapshot time.Time
 	// maxSize is the size of the largest snapshot in bytes.
@@ -59,7 +59,7 @@ type server struct {
 // together with the server's content.
 type Settings struct {
 	// Primary is where the server's reservations are written.
-	Primary kea.Target
+	Primary kea.OperationTarget
 	// Database reports whether the server has a hosts-database, even if the provider does not write
 	// to it.
 	Database bool
@@ -79,7 +79,7 @@ type Settings struct {
 }
 
 // storeAt returns the store that a server has at a place.
-func (s Settings) storeAt(name string, place kea.Target) kea.Store {
+func (s Settings) storeAt(name string, place kea.OperationTarget) kea.Store {
 	if place == kea.TargetDatabase && s.Shared {
 		name = ""
 	}
@@ -97,11 +97,11 @@ func (s Settings) leasesShow(t kea.IdentifierType, subnetID uint32) bool {
 }
 
 // places returns where the server keeps hosts.
-func (s Settings) places() []kea.Target {
+func (s Settings) places() []kea.OperationTarget {
 	if s.Database {
-		return []kea.Target{kea.TargetMemory, kea.TargetDatabase}
+		return []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase}
 	}
-	return []kea.Target{kea.TargetMemory}
+	return []kea.OperationTarget{kea.TargetMemory}
 }
 
 // New returns an empty mirror of kea-dhcp4 servers for the resources of a cluster.

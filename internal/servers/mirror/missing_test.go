@@ -71,8 +71,8 @@ func TestSubnetGrace(t *testing.T) {
 	}
 }
 
-// TestDoubtful is about the hosts that a listing lacks and that are to be read by themselves.
-func TestDoubtful(t *testing.T) {
+// TestHostsToReread is about the hosts that a listing lacks and that are to be read by themselves.
+func TestHostsToReread(t *testing.T) {
 	t.Parallel()
 	before := content{
 		subnets:  []kea.Subnet{subnet1, subnet2},
@@ -83,21 +83,21 @@ func TestDoubtful(t *testing.T) {
 		reason string
 		listed content
 		put    func(*mirror.Mirror)
-		want   map[kea.Target][]mirror.Key
+		want   map[kea.OperationTarget][]mirror.Key
 	}{
 		"Lacking": {
 			reason: "Only this cluster's hosts that the snapshot lacks are read again, in each store.",
 			listed: content{subnets: before.subnets},
-			want:   map[kea.Target][]mirror.Key{kea.TargetMemory: {key(mac1)}, kea.TargetDatabase: {key(mac1)}},
+			want:   map[kea.OperationTarget][]mirror.Key{kea.TargetMemory: {key(mac1)}, kea.TargetDatabase: {key(mac1)}},
 		},
-		"Listed":     {reason: "No host is read again if the snapshot lists all hosts.", listed: before, want: map[kea.Target][]mirror.Key{}},
-		"OtherPlace": {reason: "A host that the database listing lacks is read again even if the memory listing contains it.", listed: content{subnets: before.subnets, memory: before.memory}, want: map[kea.Target][]mirror.Key{kea.TargetDatabase: {key(mac1)}}},
+		"Listed":     {reason: "No host is read again if the snapshot lists all hosts.", listed: before, want: map[kea.OperationTarget][]mirror.Key{}},
+		"OtherPlace": {reason: "A host that the database listing lacks is read again even if the memory listing contains it.", listed: content{subnets: before.subnets, memory: before.memory}, want: map[kea.OperationTarget][]mirror.Key{kea.TargetDatabase: {key(mac1)}}},
 		"Read": {
 			reason: "A host that was read individually during the snapshot is not read again.", listed: content{subnets: before.subnets, database: before.database},
 			put:  func(m *mirror.Mirror) { m.PutHost(memory, key(mac1), nil, "") },
-			want: map[kea.Target][]mirror.Key{},
+			want: map[kea.OperationTarget][]mirror.Key{},
 		},
-		"SubnetMissing": {reason: "The hosts of a missing subnet are not read again.", listed: content{subnets: []kea.Subnet{subnet2}}, want: map[kea.Target][]mirror.Key{}},
+		"SubnetMissing": {reason: "The hosts of a missing subnet are not read again.", listed: content{subnets: []kea.Subnet{subnet2}}, want: map[kea.OperationTarget][]mirror.Key{}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestDoubtful(t *testing.T) {
 				tc.put(m)
 			}
 			if diff := cmp.Diff(tc.want, m.PossiblyMissed(sc, false)); diff != "" {
-				t.Errorf("%s\nDoubtful(...): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("%s\nPossiblyMissed(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}

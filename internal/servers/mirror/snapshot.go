@@ -21,7 +21,7 @@ type Snapshot struct {
 	subnets []kea.Subnet
 	// ids contains the IDs of the subnets.
 	ids    map[uint32]struct{}
-	hosts  map[kea.Target]*hosts
+	hosts  map[kea.OperationTarget]*hosts
 	leases *leases
 	// listed counts the hosts that were added, repeated ones included.
 	listed int
@@ -42,7 +42,7 @@ func (m *Mirror) BeginSnapshot(name string, now time.Time) *Snapshot {
 	defer m.mu.Unlock()
 	snapshot := &Snapshot{
 		mirror: m, server: name, began: now, leases: newLeases(now, 0), stores: map[*store]int{},
-		hosts: map[kea.Target]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
+		hosts: map[kea.OperationTarget]*hosts{kea.TargetMemory: newHosts(0), kea.TargetDatabase: newHosts(0)},
 	}
 	if s, ok := m.servers[name]; ok {
 		s.putSubnets = map[uint32]*kea.Subnet{}
@@ -92,7 +92,7 @@ func (s *Snapshot) Subnets() []kea.Subnet { return s.subnets }
 
 // AddHosts adds a page of hosts from one place. Unchanged hosts share their entries with the
 // mirror.
-func (s *Snapshot) AddHosts(place kea.Target, page []kea.Host) {
+func (s *Snapshot) AddHosts(place kea.OperationTarget, page []kea.Host) {
 	for i, e := range s.mirror.unchanged(kea.Store{Server: s.server, Place: place}, page) {
 		if e == nil {
 			e = s.mirror.newEntry(page[i])
@@ -133,7 +133,7 @@ func (m *Mirror) SkipDatabase(snapshot *Snapshot) {
 
 // Count returns the number of hosts that were added for a place, or the number of known hosts if
 // the place is not read.
-func (s *Snapshot) Count(place kea.Target) int {
+func (s *Snapshot) Count(place kea.OperationTarget) int {
 	if h, ok := s.hosts[place]; ok {
 		return len(h.byKey)
 	}
@@ -141,10 +141,12 @@ func (s *Snapshot) Count(place kea.Target) int {
 }
 
 // Lists reports whether a host of a place has been added.
-func (s *Snapshot) Lists(place kea.Target, k Key) bool { return s.hosts[place].byKey[k] != nil }
+func (s *Snapshot) Lists(place kea.OperationTarget, k Key) bool {
+	return s.hosts[place].byKey[k] != nil
+}
 
 // ListsWithoutHold reports whether a host of a place has been added, and has no hold.
-func (s *Snapshot) ListsWithoutHold(place kea.Target, k Key) bool {
+func (s *Snapshot) ListsWithoutHold(place kea.OperationTarget, k Key) bool {
 	e := s.hosts[place].byKey[k]
 	return e != nil && e.hold == nil
 }
@@ -187,14 +189,14 @@ func (s *Snapshot) BeginLeases(now time.Time) *LeaseListing {
 // be incomplete, so the caller must read each of them before Commit. Hosts in subnets that the
 // snapshot lacks are excluded. unreadable means that database rows were skipped, which may belong
 // to any host, so hosts of other owners are included too.
-func (m *Mirror) PossiblyMissed(snapshot *Snapshot, unreadable bool) map[kea.Target][]Key {
+func (m *Mirror) PossiblyMissed(snapshot *Snapshot, unreadable bool) map[kea.OperationTarget][]Key {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s, ok := m.servers[snapshot.server]
 	if !ok {
 		return nil
 	}
-	out := map[kea.Target][]Key{}
+	out := map[kea.OperationTarget][]Key{}
 	for place, h := range snapshot.hosts {
 		st, ok := s.stores[place]
 		if !ok {
@@ -232,7 +234,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	snapshot.SetSubnets(last.withPut(snapshot.subnets))
 	next := &server{
 		settings: settings, subnets: last.subnets, missing: last.missing, options: last.options, layouts: last.layouts,
-		stores: map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began,
+		stores: map[kea.OperationTarget]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began,
 		maxSize: max(last.maxSize, snapshot.Memory()),
 	}
 	maps.DeleteFunc(next.options, func(id uint32, _ kea.SubnetOptions) bool {
@@ -255,7 +257,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 		next.leases.takeNewer(last.leases)
 		compareLeases(&c, last.leases, next.leases)
 	}
-	before := map[kea.Target]*hosts{}
+	before := map[kea.OperationTarget]*hosts{}
 	for place, st := range last.stores {
 		before[place] = st.hosts
 	}
@@ -266,7 +268,7 @@ func (m *Mirror) Commit(snapshot *Snapshot, settings Settings, now time.Time) Ch
 	next.findReservedOutside()
 	compareConfigurations(&c, last, next)
 	m.servers[snapshot.server] = next
-	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+	for _, place := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		had, has := newHosts(0), newHosts(0)
 		if h, ok := before[place]; ok {
 			had = h
@@ -290,7 +292,7 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 	s := &server{
 		settings: settings, subnets: snapshot.subnets, index: indexOf(snapshot.subnets), missing: map[kea.Subnet]time.Time{}, options: map[uint32]kea.SubnetOptions{},
 		layouts: map[uint32]layout{},
-		stores:  map[kea.Target]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
+		stores:  map[kea.OperationTarget]*store{}, leases: snapshot.leases, lastSnapshot: snapshot.began, maxSize: snapshot.Memory(),
 	}
 	for _, place := range settings.places() {
 		s.stores[place] = m.commitStore(snapshot, place, nil, s)
@@ -301,7 +303,7 @@ func (m *Mirror) firstServer(snapshot *Snapshot, settings Settings) *server {
 
 // commitStore merges the hosts of a snapshot into a server's store at a place, and returns the
 // store. last is nil if the server had no such store. The caller must hold the lock.
-func (m *Mirror) commitStore(snapshot *Snapshot, place kea.Target, last *store, s *server) *store {
+func (m *Mirror) commitStore(snapshot *Snapshot, place kea.OperationTarget, last *store, s *server) *store {
 	read, isRead := snapshot.hosts[place]
 	shared := place == kea.TargetDatabase && s.settings.Shared
 	st := last

@@ -49,7 +49,7 @@ func (m *Mirror) lostAddresses(name string, subnetID uint32) map[netip.Addr]bool
 
 // reserves reports whether a host of a subnet, or a global host, has an address.
 func (s *server) reserves(subnetID uint32, a netip.Addr) bool {
-	for _, place := range [...]kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+	for _, place := range [...]kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		st := s.stores[place]
 		if st != nil && st.byAddress.count(addressKey{subnetID, a})+st.byAddress.count(addressKey{GlobalSubnetID, a}) > 0 {
 			return true

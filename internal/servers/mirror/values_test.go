@@ -91,7 +91,7 @@ type content struct {
 // fill reads the content of a server into a snapshot. The leases are asked for at the same time.
 func fill(snapshot *mirror.Snapshot, c content, at time.Time) {
 	snapshot.SetSubnets(c.subnets)
-	for place, hosts := range map[kea.Target][]kea.Reservation{kea.TargetMemory: c.memory, kea.TargetDatabase: c.database} {
+	for place, hosts := range map[kea.OperationTarget][]kea.Reservation{kea.TargetMemory: c.memory, kea.TargetDatabase: c.database} {
 		snapshot.AddHosts(place, pageOf(hosts))
 	}
 	snapshot.BeginLeases(at).Add(c.leases)

@@ -15,9 +15,9 @@ import (
 // incomplete, and a Kea that has lost its database lists the database as empty. After a restart,
 // reservations in memory need no confirmation.
 func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings mirror.Settings) error {
-	doubtful := r.mirror.PossiblyMissed(draft, len(r.unreadableRows) > 0)
+	unconfirmed := r.mirror.PossiblyMissed(draft, len(r.unreadableRows) > 0)
 	if r.memoryLost {
-		delete(doubtful, kea.TargetMemory)
+		delete(unconfirmed, kea.TargetMemory)
 	}
 	database := kea.Store{Server: r.name, Place: kea.TargetDatabase}
 	_, had := r.mirror.Canary(database, mirror.Key{})
@@ -26,13 +26,13 @@ func (r *Reader) confirm(ctx context.Context, draft *mirror.Snapshot, settings m
 			return err
 		}
 		if len(r.unreadableRows) == 0 {
-			delete(doubtful, kea.TargetDatabase)
+			delete(unconfirmed, kea.TargetDatabase)
 		}
 	}
 	if !settings.Database && (had || r.DatabaseLost()) && r.databaseRemoved(ctx) {
-		delete(doubtful, kea.TargetDatabase)
+		delete(unconfirmed, kea.TargetDatabase)
 	}
-	for place, keys := range doubtful {
+	for place, keys := range unconfirmed {
 		for _, k := range keys {
 			if err := r.confirmGone(ctx, kea.Store{Server: r.name, Place: place}, k); err != nil {
 				return err

@@ -55,7 +55,7 @@ func TestStorageWithoutConfiguration(t *testing.T) {
 	for name, tc := range map[string]struct {
 		options Options
 		rows    bool
-		want    kea.Target
+		want    kea.OperationTarget
 		unknown bool
 	}{
 		"Rows":      {rows: true, want: kea.TargetDatabase},

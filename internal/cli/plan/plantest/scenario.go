@@ -203,7 +203,7 @@ func typeMeta(kind string) metav1.TypeMeta {
 }
 
 // Fill adds the subnets and reservations to Kea. The caller adds the leases.
-func (s *Scenario) Fill(tb testing.TB, c *kea.Client, store kea.Target) {
+func (s *Scenario) Fill(tb testing.TB, c *kea.Client, store kea.OperationTarget) {
 	tb.Helper()
 	for _, subnet := range s.Subnets {
 		if err := c.AddSubnet(tb.Context(), subnet); err != nil {

@@ -28,7 +28,7 @@ type allocator struct {
 	*fixture
 
 	desired decide.Desired
-	place   kea.Target
+	place   kea.OperationTarget
 	// rival gives the first added address to another device. It is nil if there is no race.
 	rival func(a *allocator, address netip.Addr)
 	// fault applies to the commands from the number first to the number last, counted from 1.

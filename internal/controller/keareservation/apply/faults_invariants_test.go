@@ -144,7 +144,7 @@ func (fx *fixture) holdings() []string {
 // hostsOf returns what is in the stores of a server.
 func (fx *fixture) hostsOf(server int) []stored {
 	var out []stored
-	for _, store := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+	for _, store := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		if store == kea.TargetDatabase && fx.options.Database == nil {
 			continue
 		}
@@ -188,8 +188,8 @@ func (s script) check(got result, on setup) []string {
 	return out
 }
 
-// judge returns what is wrong with a run that a fault met, compared with the one without a fault.
-func (got result) judge(want result) []string {
+// violations returns what is wrong with a run that a fault met, compared with the one without a fault.
+func (got result) violations(want result) []string {
 	out := got.wrong
 	if diff := cmp.Diff(want.kea, got.kea); diff != "" {
 		out = append(out, "Kea, -without the fault +with it:\n"+diff)

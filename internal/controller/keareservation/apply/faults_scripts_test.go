@@ -14,7 +14,7 @@ type setup struct {
 	name, what string
 	// config is what the step `config` takes, and store is where the servers keep reservations.
 	config string
-	store  kea.Target
+	store  kea.OperationTarget
 	// bare means that the database has no reservations of others, by which one that is lost could be
 	// told from an empty one.
 	bare bool
@@ -200,7 +200,7 @@ func (fx *fixture) take(on setup, steps []string) {
 
 // stored is a reservation in a store.
 type stored struct {
-	store kea.Target
+	store kea.OperationTarget
 	host  kea.Reservation
 }
 

@@ -106,7 +106,7 @@ func (w *walk) cell(t *testing.T, on setup, f *fault, at place, want result) {
 	if !got.met {
 		w.missed++ // Two servers, and the loop of each, do not send everything in the same order each time.
 	}
-	for _, wrong := range got.judge(want) {
+	for _, wrong := range got.violations(want) {
 		t.Errorf("%s: %s at %s %d of kea%d: %s\n%s", on.name, f.name, at.command, at.nth, at.server, wrong, strings.Join(got.sent, "\n"))
 	}
 }

@@ -407,7 +407,7 @@ func (fx *fixture) printf(format string, args ...any) {
 }
 
 // hosts returns what a store holds, a line each.
-func (fx *fixture) hosts(server int, place kea.Target) []string {
+func (fx *fixture) hosts(server int, place kea.OperationTarget) []string {
 	if place == kea.TargetDatabase && (fx.options.Database == nil || server > 0 && fx.memory2) {
 		return nil
 	}

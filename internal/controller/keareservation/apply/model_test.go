@@ -97,7 +97,7 @@ func operation(database bool, servers int) *rapid.Generator[string] {
 type model struct {
 	*fixture
 
-	store kea.Target
+	store kea.OperationTarget
 	errs  []string
 	// foreign are, by server, the reservations of devices that no resource wants, as they were last
 	// put.

@@ -71,7 +71,7 @@ func (fx *fixture) reportServer(i int, server *keatest.Server) []string {
 		out = append(out, sent+l)
 	}
 	server.ResetLog()
-	for _, place := range []kea.Target{kea.TargetMemory, kea.TargetDatabase} {
+	for _, place := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 		store := kea.Store{Server: fmt.Sprintf("kea%d", i+1), Place: place}
 		now := fx.hosts(i, place)
 		for _, h := range fx.observed[store] {
@@ -397,18 +397,18 @@ func (fx *fixture) stepKea(k *keatest.Server, words []string) {
 		k.Configure(func(o *keatest.Options) { o.MissingHooks = nil })
 		k.Restart()
 	case "put":
-		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+		k.PutReservation(kea.OperationTarget(rest[0]), fx.host(rest[1:]))
 	case "save":
 		k.KeepInFile()
 	case "keep": // The reservation survives a restart.
-		k.PutReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+		k.PutReservation(kea.OperationTarget(rest[0]), fx.host(rest[1:]))
 		k.KeepInFile()
 	case "refuse":
 		k.PutRefused(fx.host(rest))
 	case "garble":
-		k.PutUnreadable(kea.Target(rest[0]), fx.host(rest[1:]))
+		k.PutUnreadable(kea.OperationTarget(rest[0]), fx.host(rest[1:]))
 	case "del":
-		k.DropReservation(kea.Target(rest[0]), fx.host(rest[1:]))
+		k.DropReservation(kea.OperationTarget(rest[0]), fx.host(rest[1:]))
 	case "lease":
 		l := fx.lease(rest)
 		l.CLTT = l.CLTT.Add(time.Until(k.Now()))

@@ -14,7 +14,7 @@ import (
 func (s *situation) verdict(r *kea.Reservation) ownership.Verdict {
 	d := &s.desired
 	return ownership.Claimant{
-		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Spare: d.Spare, Held: d.WasReserved,
+		Owner: s.owner, Grant: d.Grant, Takeover: s.takeover, Adopt: d.Adopt, Protected: d.Protected, Held: d.WasReserved,
 	}.Decide(r.UserContext)
 }
 

@@ -15,7 +15,7 @@ func TestDecideTakeover(t *testing.T) {
 	t.Parallel()
 	wasReserved := func(i *decide.Desired) { i.WasReserved = true }
 	lateInitialized := func(i *decide.Desired) { i.LateInitialized = true }
-	spare := func(i *decide.Desired) { i.Spare = []string{vm02.Resource} }
+	protected := func(i *decide.Desired) { i.Protected = []string{vm02.Resource} }
 	never, unmarked := limit(inside(ownership.TakeNothing)), limit(inside(ownership.TakeUnmarked))
 	one := func(r *kea.Reservation) []decide.View { return []decide.View{view("memory@kea1", has(r))} }
 	blocked := func(state decide.State, message string) plan {
@@ -89,10 +89,10 @@ func TestDecideTakeover(t *testing.T) {
 		},
 		"AnyOthers":      {reason: "Even if any takeover is allowed, taking over another resource's reservation requires the adopt annotation.", views: one(host(ip(50), ownedBy(vm02))), desired: in(ip(50), limit(inside(ownership.TakeAny))), want: blocked(decide.OwnedByAnother, other)},
 		"AnyOthersAdopt": {reason: "If any takeover is allowed, the adopt annotation takes over another resource's reservation and changes its address.", views: one(host(ip(51), ownedBy(vm02))), desired: in(ip(50), limit(inside(ownership.TakeAny)), adopt), want: update(moved)},
-		"Spared":         {reason: "The adopt annotation does not take over the reservation of a resource that has precedence.", views: one(host(ip(50), ownedBy(vm02))), desired: in(ip(50), adopt, spare), want: blocked(decide.OwnedByAnother, other)},
-		"SparedCluster": {
+		"Protected":      {reason: "The adopt annotation does not take over the reservation of a resource that has precedence.", views: one(host(ip(50), ownedBy(vm02))), desired: in(ip(50), adopt, protected), want: blocked(decide.OwnedByAnother, other)},
+		"ProtectedCluster": {
 			reason: "A resource's precedence does not protect a resource with the same name in another cluster.", views: one(host(ip(50), ownedBy(ownership.Owner{Cluster: "c2", Resource: vm02.Resource}))),
-			desired: in(ip(50), adopt, spare), want: update(mark),
+			desired: in(ip(50), adopt, protected), want: update(mark),
 		},
 		"ForeignTombstone": {
 			reason: "Another resource's lost reservation is not restored if it may not be taken over.",

@@ -81,8 +81,8 @@ type Desired struct {
 	// Adopt permits taking over a reservation that another resource owns, and changing the address
 	// of an unmarked reservation, as far as Grant allows.
 	Adopt bool
-	// Spare names resources of this cluster, as "namespace/name", from which Adopt takes nothing.
-	Spare []string
+	// Protected names resources of this cluster, as "namespace/name", from which Adopt takes nothing.
+	Protected []string
 	// WasReserved means that Kea had the resource's reservation at the last observation. An
 	// unmarked reservation then belongs to this resource.
 	WasReserved bool

@@ -16,9 +16,9 @@ type Copy struct {
 	// Primary reports whether the server's reservations are written to this store.
 	Primary bool
 	Host    kea.Reservation
-	// Spared means that the host is unmarked and may also contain data of the other family, so the
+	// MayHaveOtherFamily means that the host is unmarked and may also contain data of the other family, so the
 	// resource must not remove it.
-	Spared bool
+	MayHaveOtherFamily bool
 	// Unreadable means that Host is only the last known content of a host that Kea can no longer read.
 	Unreadable bool
 }
@@ -34,7 +34,7 @@ func Remains(copies []Copy, owner ownership.Owner, g ownership.Grant, wasReserve
 		marked, ok := ownership.OwnerOf(&c.Host)
 		written := c.Primary || c.Store.Place == kea.TargetMemory
 		onlyPrefixes := !c.Host.IPAddress.IsValid() && len(c.Host.DelegatedPrefixes()) > 0
-		if (ok && g.IsOwn(marked, owner)) || (!ok && wasReserved && written && !c.Spared && !onlyPrefixes) {
+		if (ok && g.IsOwn(marked, owner)) || (!ok && wasReserved && written && !c.MayHaveOtherFamily && !onlyPrefixes) {
 			out = append(out, c)
 		}
 	}

@@ -109,7 +109,7 @@ func formerly(clusters ...string) func(*decide.Desired) {
 // store reads a store as Store.String writes it.
 func store(name string) kea.Store {
 	place, server, _ := strings.Cut(name, "@")
-	return kea.Store{Server: server, Place: kea.Target(place)}
+	return kea.Store{Server: server, Place: kea.OperationTarget(place)}
 }
 
 // view returns the view of a primary store that has the subnet and no host.

@@ -45,11 +45,11 @@ type Desired struct {
 
 	// Resource is the resource's "namespace/name".
 	Resource string
-	// Grant, Adopt, Spare and Held are described in ownership.Claimant.
-	Grant ownership.Grant
-	Adopt bool
-	Spare []string
-	Held  bool
+	// Grant, Adopt, Protected and Held are described in ownership.Claimant.
+	Grant     ownership.Grant
+	Adopt     bool
+	Protected []string
+	Held      bool
 	// IsGone reports whether another resource of the namespace, given as "namespace/name", has given up
 	// the subnet, so that this resource inherits it. nil means that none has.
 	IsGone func(resource string) bool

@@ -87,8 +87,9 @@ var dhcpv6Scripts = []script{
 		name: "RefusedUpdate", what: "DHCPv6 only: another client reserves a new address just before the update of a host with a delegated prefix.", on: onOneDHCPv6Server,
 		file:   []string{mac + " 10.64.0.50 10.64.0.60 prefix=2001:db8:9000::/56"},
 		before: []string{"want vm01 " + mac + " 10.64.0.50 10.64.0.60 adopt", "kea save"},
-		act:    []string{"meanwhile reservation-update kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
-		hosts:  []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{conflict51},
+		// If the lookup before an update fails, the provider deletes and adds the host instead.
+		act:   []string{"meanwhile reservation-update|reservation-del kea keep STORE " + mac3 + " 10.64.0.51", "want vm01 " + mac + " 10.64.0.50 10.64.0.51 adopt"},
+		hosts: []string{mac + " 10.64.0.50 10.64.0.60 2001:db8:9000::/56 owner ns/vm01", mac3 + " 10.64.0.51"}, resources: []string{conflict51},
 	},
 	{
 		name: "DeleteWithPrefix", what: "DHCPv6 only: the resource of an adopted host with a delegated prefix is deleted.", on: func(s setup) bool { return s.dhcpv6 },

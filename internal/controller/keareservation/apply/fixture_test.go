@@ -496,8 +496,13 @@ func (p *pipe) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	fx.mu.Lock()
-	step := fx.meanwhile[command]
-	delete(fx.meanwhile, command)
+	var step []string
+	for commands, words := range fx.meanwhile {
+		if slices.Contains(strings.Split(commands, "|"), command) {
+			step = words
+			delete(fx.meanwhile, commands)
+		}
+	}
 	fx.mu.Unlock()
 	if step != nil {
 		fx.stepKea(p.kea, step)

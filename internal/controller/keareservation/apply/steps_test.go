@@ -146,6 +146,7 @@ func (fx *fixture) stepRoutine([]string) {
 }
 
 // stepMeanwhile: `meanwhile COMMAND kea …` does that just before Kea gets the next such command.
+// COMMAND can list alternatives, separated by |.
 func (fx *fixture) stepMeanwhile(words []string) { fx.meanwhile[words[0]] = words[2:] }
 
 // stepConfig: `config database readonly second persist storage=Memory interval=10s host-cache

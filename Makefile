@@ -21,6 +21,8 @@ MODULES := . hack/xpkg hack/cluster-module test/functions test/e2e
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 OUTPUT := _output
 ARCHS ?= amd64 arm64
+# The systems for which make release builds the command line.
+PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 
 # The release that the manifests in cluster/ name; make generate writes it there. The registry is a
 # placeholder.
@@ -193,13 +195,12 @@ generate: ## Regenerate deep-copy code, CRDs, manifests, chart files and the tab
 build: ## Build the provider as _output/provider.
 	CGO_ENABLED=0 go build -trimpath -ldflags '-X main.version=$(VERSION)' -o $(OUTPUT)/provider ./cmd/provider
 
+# The same commit, VERSION and Go version produce the same program in any directory and on any machine.
+RELEASE_BUILD = CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false -ldflags '-s -w -X main.version=$(VERSION)'
+
 .PHONY: xpkg
 xpkg: ## Build the Crossplane package in _output/xpkg (ARCHS="amd64 arm64", VERSION from git).
-	@# The same commit, VERSION and Go version produce the same package in any directory and on any machine.
-	for arch in $(ARCHS); do \
-	  GOOS=linux GOARCH=$$arch CGO_ENABLED=0 GOFLAGS= GOEXPERIMENT= GOFIPS140=off GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false \
-	    -ldflags '-s -w -X main.version=$(VERSION)' -o $(OUTPUT)/xpkg/provider-linux-$$arch ./cmd/provider; \
-	done
+	for arch in $(ARCHS); do GOOS=linux GOARCH=$$arch $(RELEASE_BUILD) -o $(OUTPUT)/xpkg/provider-linux-$$arch ./cmd/provider; done
 	$(XPKG) build ../.. '$(VERSION)' '$(shell git rev-parse HEAD 2>/dev/null)' $(ARCHS)
 
 .PHONY: push
@@ -215,6 +216,11 @@ release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/r
 	rm -rf $(OUTPUT)/release && mkdir $(OUTPUT)/release
 	cp $(ARCHS:%=$(OUTPUT)/xpkg/provider-kea-linux-%.xpkg) $(OUTPUT)/release
 	$(XPKG) chart ../.. '$(VERSION)' ../../$(OUTPUT)/release
+	for platform in $(PLATFORMS); do \
+	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(RELEASE_BUILD) -o $(OUTPUT)/programs/$$platform ./cmd/provider; \
+	  format=tar.gz; [[ $$platform != windows-* ]] || format=zip; \
+	  $(XPKG) archive ../.. ../../$(OUTPUT)/programs/$$platform ../../$(OUTPUT)/release/provider-kea-$$platform.$$format; \
+	done
 	$(SBOM) -version '$(VERSION)' $(OUTPUT)/xpkg/provider-linux-$(firstword $(ARCHS)) | \
 	  sed '/^    "tools": /,/^    ]/d' >$(OUTPUT)/release/provider-kea.cdx.json
 	@$(call install,$(or $(REGISTRY),$(PLACEHOLDER)),$(VERSION)) >$(OUTPUT)/release/install.yaml

@@ -7,6 +7,7 @@
 //	xpkg push TREE REF                         push the built packages and print REF with its digest
 //	xpkg chart TREE VERSION FOLDER             pack TREE's chart into FOLDER
 //	xpkg push-chart TREE VERSION REPOSITORY    push the chart and print its reference and digest
+//	xpkg archive TREE PROGRAM ARCHIVE          pack a program for download as a .tar.gz or .zip file
 package main
 
 import (
@@ -41,6 +42,8 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		}
 		_, err = fmt.Fprintln(out, ref)
 		return err
+	case len(args) == 4 && args[0] == "archive":
+		return writeArchive(args[1], args[2], args[3])
 	case len(args) == 4 && args[0] == "chart":
 		c, err := packChart(chartIn(args[1]), args[2])
 		if err != nil {
@@ -59,7 +62,8 @@ func run(ctx context.Context, out io.Writer, args []string) error {
 		_, err = fmt.Fprintln(out, ref)
 		return err
 	}
-	return errors.New("usage: xpkg build TREE VERSION REVISION ARCH..., xpkg push TREE REF, xpkg chart TREE VERSION FOLDER, or xpkg push-chart TREE VERSION REPOSITORY")
+	return errors.New("usage: xpkg build TREE VERSION REVISION ARCH..., xpkg push TREE REF, xpkg chart TREE VERSION FOLDER, " +
+		"xpkg push-chart TREE VERSION REPOSITORY, or xpkg archive TREE PROGRAM ARCHIVE")
 }
 
 func outputIn(tree string) string   { return filepath.Join(tree, "_output", "xpkg") }
@@ -71,7 +75,7 @@ func chartIn(tree string) fs.FS     { return os.DirFS(filepath.Join(tree, "chart
 func labels(version, revision string) map[string]string {
 	return map[string]string{
 		"org.opencontainers.image.title":       "provider-kea",
-		"org.opencontainers.image.description": "A Crossplane provider for DHCPv4 host reservations in ISC Kea",
+		"org.opencontainers.image.description": "A Crossplane provider for host reservations and subnets in ISC Kea",
 		"org.opencontainers.image.source":      "https://github.com/vitistack/provider-kea",
 		"org.opencontainers.image.licenses":    "Apache-2.0",
 		"org.opencontainers.image.version":     version,

@@ -3,14 +3,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -20,37 +23,59 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 	"github.com/vitistack/provider-kea/internal/testenv"
+	"github.com/vitistack/provider-kea/internal/testenv/relay6"
 )
 
-const doctorArguments = "TEST_DOCTOR_ARGUMENTS"
+const commandArguments = "TEST_COMMAND_ARGUMENTS"
 
-// TestDoctorProcess is the program that runDoctor starts. Reusing the test binary saves a build.
-func TestDoctorProcess(t *testing.T) {
-	arguments, ok := os.LookupEnv(doctorArguments)
+// TestCommandProcess is the program that runCommand starts. Reusing the test binary saves a build.
+func TestCommandProcess(t *testing.T) {
+	arguments, ok := os.LookupEnv(commandArguments)
 	if !ok {
-		t.Skip("only runDoctor runs this test")
+		t.Skip("only runCommand runs this test")
 	}
-	os.Args = append([]string{"provider", "doctor"}, strings.Split(arguments, "\n")...)
+	os.Args = append([]string{"provider"}, strings.Split(arguments, "\n")...)
 	main()
 	os.Exit(0)
 }
 
-// runDoctor runs the command, checks its exit status, and returns its standard output and error.
-func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
+// runCommand runs a command, checks its exit status, and returns its standard output and error.
+func runCommand(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
 	t.Helper()
 	program, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out, notes strings.Builder
-	cmd := exec.Command(program, "-test.run=^TestDoctorProcess$")
+	cmd := exec.Command(program, "-test.run=^TestCommandProcess$")
 	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), &out, &notes
-	cmd.Env = []string{"HOME=" + cmd.Dir, doctorArguments + "=" + strings.Join(arguments, "\n")}
+	cmd.Env = []string{"HOME=" + cmd.Dir, commandArguments + "=" + strings.Join(arguments, "\n")}
 	if err := cmd.Run(); cmd.ProcessState.ExitCode() != status {
-		t.Fatalf("doctor %q: want exit status %d, got %v\n%s%s", arguments, status, err, &out, &notes)
+		t.Fatalf("%q: want exit status %d, got %v\n%s%s", arguments, status, err, &out, &notes)
 	}
-	t.Logf("doctor %q:\n%s%s", arguments, &out, &notes)
+	t.Logf("%q:\n%s%s", arguments, &out, &notes)
 	return out.String(), notes.String()
+}
+
+func runDoctor(t *testing.T, status int, arguments ...string) (stdout, stderr string) {
+	t.Helper()
+	return runCommand(t, status, append([]string{"doctor"}, arguments...)...)
+}
+
+// serving returns the options of a Kea that listens for DHCP requests.
+func serving(t *testing.T, o testenv.KeaOptions) testenv.KeaOptions {
+	t.Helper()
+	if o.DHCPv6 {
+		relay6.New(t, &o)
+	} else {
+		testenv.NewRelay(t, 1).Configure(0, &o)
+	}
+	return o
+}
+
+func startServing(t *testing.T, o testenv.KeaOptions) *testenv.Kea {
+	t.Helper()
+	return testenv.StartKea(t, serving(t, o))
 }
 
 // doctorFinds runs the command with -o json, and checks the codes of its errors. It returns the
@@ -96,7 +121,7 @@ func TestDoctorMistakes(t *testing.T) {
 	database := testenv.StartPostgres(t)
 	database.Exec(t, "INSERT INTO hosts (dhcp_identifier, dhcp_identifier_type, dhcp4_subnet_id, ipv4_address) VALUES "+
 		"(decode('020000000001', 'hex'), 0, 1, '10.1.0.50'::inet - '0.0.0.0'), (decode('020000000002', 'hex'), 0, 1, '10.1.0.50'::inet - '0.0.0.0')")
-	server := testenv.StartKea(t, testenv.KeaOptions{
+	server := startServing(t, testenv.KeaOptions{
 		Postgres: database,
 		Extra:    map[string]any{"match-client-id": false, "client-classes": []any{map[string]any{"name": "phones"}}},
 		Subnets: []testenv.Subnet{
@@ -127,13 +152,123 @@ func TestDoctorMistakes(t *testing.T) {
 	}
 }
 
+// TestDoctorWithoutHooks checks a Kea with only a Unix socket and no hook library, and then applies the printed setup.
 func TestDoctorWithoutHooks(t *testing.T) {
 	t.Parallel()
-	server := testenv.StartKea(t, testenv.KeaOptions{Hooks: []string{}, Subnets: []testenv.Subnet{{ID: 1, Prefix: "10.0.0.0/8"}, {ID: 2, Prefix: "10.1.0.0/24"}}})
-	found := doctorFinds(t, 1, "hooks overlapping-subnets", "--kea-url", server.URL)
+	server := startServing(t, testenv.KeaOptions{SocketOnly: true, Hooks: []string{}, Subnets: []testenv.Subnet{
+		{ID: 1, Prefix: "10.1.0.0/24", Reservations: []object{{"duid": "01:02:03", "ip-address": "10.1.0.5"}}},
+	}, Extra: object{"host-reservation-identifiers": []string{"client-id"}}})
+	found := doctorFinds(t, 1, "control-sockets hooks reservation-settings ignored-reservations", "--kea-url", server.URL)
 	expectFinding(t, found["hooks"], findings.Error, testenv.HookHostCmds, testenv.HookSubnetCmds, testenv.HookLeaseCmds)
-	expectFinding(t, found["duplicate-addresses"], findings.Skipped, testenv.HookHostCmds)
+	expectFinding(t, found["snapshot"], findings.OK, "1 subnet, 1 reservation")
+	expectFinding(t, found["ignored-reservations"], findings.Error, "10.1.0.5")
+	expectFinding(t, found["full-pools"], findings.Skipped, testenv.HookLeaseCmds)
 	expectFinding(t, found["match-client-id"], findings.Warning)
+
+	text, _ := runDoctor(t, 1, "--kea-url", server.URL)
+	_, block, _ := strings.Cut(text, "restart Kea\n")
+	block, _, _ = strings.Cut(block, "Result:")
+	var file struct{ Dhcp4 object }
+	raw, err := os.ReadFile(server.Config)
+	if err := cmp.Or(err, json.Unmarshal(raw, &file)); err != nil {
+		t.Fatal(err)
+	}
+	maps.DeleteFunc(file.Dhcp4, func(name string, _ any) bool { return strings.Contains(block, `"`+name+`":`) })
+	rest, _ := json.Marshal(file.Dhcp4)
+	block = strings.NewReplacer("/etc/kea", server.Dir, "0.0.0.0", "127.0.0.1", "8000", strconv.Itoa(server.Port)).Replace(block)
+	for name, content := range map[string]string{filepath.Base(server.Config): `{"Dhcp4": {` + block + string(rest[1:]) + "}", "crossplane-user": "u", "crossplane-password": "p"} {
+		if err := os.WriteFile(filepath.Join(server.Dir, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	server.Stop()
+	server.Start(t)
+	for _, arguments := range [][]string{
+		{"--kea-url", server.URL},
+		{"--kea-url", "http://127.0.0.1:" + strconv.Itoa(server.Port), "--username", "u", "--password-file", filepath.Join(server.Dir, "crossplane-password")},
+	} {
+		expectFinding(t, doctorFinds(t, 1, "ignored-reservations", arguments...)["control-sockets"], findings.OK)
+	}
+	expectFinding(t, doctorFinds(t, 2, "connection", "--kea-url", server.URL+"x")["connection"], findings.Error, "the socket does not exist", "socat")
+}
+
+type object = map[string]any
+
+func TestDoctorFindsWhatResourcesReport(t *testing.T) {
+	t.Parallel()
+	subnet := func(extra object, hosts ...object) []testenv.Subnet {
+		s := testenv.DefaultSubnet()
+		s.Extra, s.Reservations = extra, hosts
+		return []testenv.Subnet{s}
+	}
+	options := func(name, data string) object { return object{"option-data": []object{{"name": name, "data": data}}} }
+	host := func(n int, address string) object {
+		return object{"hw-address": fmt.Sprintf("02:00:00:00:00:%02x", n), "ip-address": address}
+	}
+	for name, tc := range map[string]struct {
+		subnets  []testenv.Subnet
+		global   object
+		code     string
+		severity findings.Severity
+		text     string
+	}{
+		"RouterInPool":       {subnet(options("routers", "10.123.0.100")), nil, "subnet-problems", findings.Error, "inside pool"},
+		"GlobalRouterInPool": {nil, options("routers", "10.123.0.100"), "subnet-problems", findings.Error, "inside pool"},
+		"RouterOutside":      {subnet(options("routers", "10.9.0.1")), nil, "subnet-problems", findings.Error, "outside 10.123.0.0/24"},
+		"ReservedRouter":     {subnet(options("routers", "10.123.0.100"), host(1, "10.123.0.100")), nil, "reservation-problems", findings.Warning, "router"},
+		"BroadcastInPool":    {[]testenv.Subnet{{ID: 1, Prefix: "10.1.0.0/24", Pools: []string{"10.1.0.128/25"}}}, nil, "subnet-problems", findings.Warning, "broadcast"},
+		"ReservedBroadcast":  {subnet(nil, host(1, "10.123.0.255")), nil, "reservation-problems", findings.Error, "broadcast"},
+		"TwoDomains":         {subnet(options("domain-name", "a, b")), nil, "options", findings.Error, "takes one domain"},
+		"GlobalTwoDomains":   {nil, options("domain-name", "a, b"), "options", findings.Error, "the global level"},
+		"GlobalAndSubnet": {
+			subnet(nil, host(1, "10.123.0.5")), object{"reservations-global": true, "reservations": []object{host(2, "10.123.0.5")}},
+			"duplicate-addresses", findings.Error, "both globally and in a subnet",
+		},
+		"Timers": {subnet(object{"valid-lifetime": 600, "renew-timer": 900}), nil, "subnet-problems", findings.Warning, "renew-timer"},
+		"ReservedTwiceInNetwork": {
+			[]testenv.Subnet{
+				{ID: 1, Prefix: "10.1.0.0/24", SharedNetwork: "n", Reservations: []object{host(1, "10.1.0.5")}},
+				{ID: 2, Prefix: "10.2.0.0/24", SharedNetwork: "n", Reservations: []object{host(1, "10.2.0.5")}},
+			}, nil, "reservation-problems", findings.Warning, "can prefer another reservation",
+		},
+		"NoSubnets":      {[]testenv.Subnet{}, nil, "snapshot", findings.Info, "0 subnets"},
+		"NoReservations": {nil, nil, "match-client-id", findings.Info, "10.123.0.0/24"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server := startServing(t, testenv.KeaOptions{Subnets: tc.subnets, Extra: tc.global})
+			status, errors := 0, ""
+			if tc.severity == findings.Error {
+				status, errors = 1, tc.code
+			}
+			expectFinding(t, doctorFinds(t, status, errors, "--kea-url", server.URL)[tc.code], tc.severity, tc.text)
+		})
+	}
+}
+
+func TestDoctorNotServing(t *testing.T) {
+	t.Parallel()
+	expectFinding(t, doctorFinds(t, 1, "serving", "--kea-url", testenv.StartKea(t, testenv.KeaOptions{}).URL)["serving"], findings.Error, "no interface")
+	server := startServing(t, testenv.KeaOptions{})
+	if out, err := exec.Command("curl", "-H", "Content-Type: application/json", "-d", `{"command": "dhcp-disable"}`, server.URL).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if out, err := exec.Command("sh", "-c", doctorFinds(t, 1, "serving", "--kea-url", server.URL)["serving"].Paste).CombinedOutput(); err != nil {
+		t.Fatalf("the remedy failed: %v\n%s", err, out)
+	}
+	doctorFinds(t, 0, "", "--kea-url", server.URL)
+}
+
+// TestDatabaseWithoutHook checks that the commands say that they cannot see the hosts-database.
+func TestDatabaseWithoutHook(t *testing.T) {
+	t.Parallel()
+	server := startServing(t, testenv.KeaOptions{Hooks: []string{}, Postgres: testenv.StartPostgres(t)})
+	const unseen = "hosts-database cannot be read without " + testenv.HookHostCmds
+	expectFinding(t, doctorFinds(t, 1, "hooks", "--kea-url", server.URL)["duplicate-addresses"], findings.Skipped, unseen)
+	for _, command := range [][]string{{"import"}, {"explain", "10.123.0.5"}} {
+		if _, notes := runCommand(t, 2, append(command, "--kea-url", server.URL)...); !strings.Contains(notes, unseen) {
+			t.Errorf("%s does not mention the database", command[0])
+		}
+	}
 }
 
 func TestDoctorConnection(t *testing.T) {
@@ -142,7 +277,7 @@ func TestDoctorConnection(t *testing.T) {
 	for i := range 7 {
 		subnets = append(subnets, testenv.Subnet{ID: i + 1, Prefix: fmt.Sprintf("10.%d.0.0/24", i)})
 	}
-	server := testenv.StartKea(t, testenv.KeaOptions{Username: "admin", Password: "right-s3cret", Subnets: subnets})
+	server := startServing(t, testenv.KeaOptions{Username: "admin", Password: "right-s3cret", Subnets: subnets})
 	login := func(password string, urls ...string) []string {
 		file := filepath.Join(t.TempDir(), "password")
 		if err := os.WriteFile(file, []byte(password), 0o600); err != nil {
@@ -212,7 +347,7 @@ func TestDoctorControlSockets(t *testing.T) {
 			if name != "None" {
 				socket["authentication"] = json.RawMessage(strings.Replace(tc.authentication, "/etc/kea", dir, 1))
 			}
-			server := testenv.StartKea(t, testenv.KeaOptions{Port: port, Extra: map[string]any{"control-sockets": []any{socket}}})
+			server := startServing(t, testenv.KeaOptions{Port: port, Extra: map[string]any{"control-sockets": []any{socket}}})
 			found := doctorFinds(t, 0, "", "--kea-url", server.URL, "--username", user, "--password-file", filepath.Join(dir, "crossplane-password"))
 			expectFinding(t, found["control-sockets"], tc.severity, tc.message)
 			if strings.Contains(fmt.Sprint(found), "s3cret") {
@@ -227,8 +362,8 @@ func TestDoctorPair(t *testing.T) {
 	reserved := testenv.DefaultSubnet()
 	reserved.Reservations = []map[string]any{{"hw-address": "02:00:00:00:00:01", "ip-address": "10.123.0.50"}}
 	pair := testenv.StartKeaPair(t, testenv.HotStandby,
-		testenv.KeaOptions{Subnets: []testenv.Subnet{reserved, {ID: 2, Prefix: "10.2.0.0/24"}, {ID: 3, Prefix: "10.3.0.0/24"}}},
-		testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}})
+		serving(t, testenv.KeaOptions{Subnets: []testenv.Subnet{reserved, {ID: 2, Prefix: "10.2.0.0/24"}, {ID: 3, Prefix: "10.3.0.0/24"}}}),
+		serving(t, testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 20, Prefix: "10.2.0.0/24"}}}))
 	both := []string{"--kea-url", pair[0].URL, "--kea-url", pair[1].URL}
 	found := doctorFinds(t, 1, "subnets-differ subnet-ids-differ reservations-differ", both...)
 	for code, want := range map[string]string{"subnets-differ": "10.3.0.0/24", "reservations-differ": "10.123.0.50"} {
@@ -248,8 +383,8 @@ func TestDoctorDHCPv6(t *testing.T) {
 	t.Parallel()
 	subnet := testenv.DefaultSubnet6()
 	subnet.Reservations = []map[string]any{{"duid": "00:03:00:01:02:00:00:00:00:01", "ip-addresses": []string{"2001:db8:123::10"}}}
-	dhcp4 := testenv.StartKea(t, testenv.KeaOptions{})
-	dhcp6 := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}, Extra: map[string]any{
+	dhcp4 := startServing(t, testenv.KeaOptions{})
+	dhcp6 := startServing(t, testenv.KeaOptions{DHCPv6: true, Subnets: []testenv.Subnet{subnet}, Extra: map[string]any{
 		"host-reservation-identifiers": []string{"hw-address"}, "mac-sources": []string{"rfc6939"},
 	}})
 	found := doctorFinds(t, 1, "ignored-reservations", "--kea-url", dhcp4.URL, "--kea-dhcp6-url", dhcp6.URL)
@@ -267,7 +402,7 @@ func TestDoctorDHCPv6(t *testing.T) {
 
 func TestDoctorCluster(t *testing.T) {
 	t.Parallel()
-	plane, server := testenv.StartControlPlane(t), testenv.StartKea(t, testenv.KeaOptions{})
+	plane, server := testenv.StartControlPlane(t), startServing(t, testenv.KeaOptions{})
 	addUser := func(user envtest.User) (*envtest.AuthenticatedUser, []string) {
 		added, err := plane.Env.AddUser(user, nil)
 		if err != nil {

@@ -6,7 +6,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/alecthomas/kong"
 	"github.com/joho/godotenv"
@@ -17,32 +21,46 @@ import (
 // dotEnvFile is read from the working directory, as in kea-operator.
 const dotEnvFile = ".env"
 
-// prepareEnvironment adds the variables of a .env file that are not set yet. It must run before the
-// flags are parsed.
-func prepareEnvironment() error {
+// prepareEnvironment adds the variables of a .env file that are not set yet, and returns their names. It must
+// run before the flags are parsed.
+func prepareEnvironment() (fromFile []string, _ error) {
 	if hasDotEnv() {
 		text, err := os.ReadFile(dotEnvFile)
 		if err != nil {
-			return fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
+			return nil, fmt.Errorf("cannot read the file %s: %w", dotEnvFile, err)
 		}
 		values, err := godotenv.UnmarshalBytes(bytes.TrimPrefix(text, []byte("\uFEFF")))
 		if err != nil { // The parser's error quotes the file, which may contain a password.
-			return errors.New("cannot parse the file " + dotEnvFile + ": every line must have the form NAME=value, with matching quotes")
+			return nil, errors.New("cannot parse the file " + dotEnvFile + ": every line must have the form NAME=value, with matching quotes")
 		}
-		for name, value := range values {
+		for _, name := range slices.Sorted(maps.Keys(values)) {
 			if _, set := os.LookupEnv(name); set {
 				continue
 			}
-			if err := os.Setenv(name, value); err != nil {
-				return fmt.Errorf("cannot use the file %s: %w", dotEnvFile, err)
+			if err := os.Setenv(name, values[name]); err != nil {
+				return nil, fmt.Errorf("cannot use the file %s: %w", dotEnvFile, err)
 			}
+			fromFile = append(fromFile, name)
 		}
 	}
 	// kea-operator treats an empty variable as unset, but kong would reject it as a number.
 	if os.Getenv("MAX_CONCURRENT_RECONCILES") == "" {
-		return os.Unsetenv("MAX_CONCURRENT_RECONCILES")
+		return fromFile, os.Unsetenv("MAX_CONCURRENT_RECONCILES")
 	}
-	return nil
+	return fromFile, nil
+}
+
+// withDotEnvHint names the .env file in an error that mentions one of its variables.
+func withDotEnvHint(err error, fromFile []string) error {
+	if err == nil {
+		return nil
+	}
+	words := regexp.MustCompile(`\w+`).FindAllString(err.Error(), -1)
+	mentioned := slices.DeleteFunc(fromFile, func(name string) bool { return !slices.Contains(words, name) || name != strings.ToUpper(name) })
+	if len(mentioned) == 0 {
+		return err
+	}
+	return fmt.Errorf("%w (the file %s in the current directory sets %s)", err, dotEnvFile, strings.Join(mentioned, ", "))
 }
 
 func hasDotEnv() bool {

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+	kongcompletion "github.com/jotaen/kong-completion"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/vitistack/provider-kea/internal/cli"
@@ -24,12 +25,15 @@ type commandLine struct {
 	Kubeconfig  cli.KubeconfigFlag `placeholder:"FILE" help:"Path of the kubeconfig file. The default is KUBECONFIG, then the pod's service account, then ~/.kube/config."`
 	ShowVersion kong.VersionFlag   `name:"version" help:"Print the version and exit."`
 
-	Start   startCommand       `cmd:"" default:"withargs" help:"Run the controllers (the default)."`
-	Doctor  cli.DoctorCommand  `cmd:"" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
-	Import  cli.ImportCommand  `cmd:"" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
-	Plan    cli.PlanCommand    `cmd:"" help:"Show what the provider would create, adopt or change in Kea. Changes nothing."`
-	Orphans cli.OrphansCommand `cmd:"" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
-	Version versionCommand     `cmd:"" help:"Print the version and exit."`
+	Start   startCommand       `cmd:"" default:"withargs" example:"start --leader-election" help:"Run the controllers (the default)."`
+	Doctor  cli.DoctorCommand  `cmd:"" example:"doctor --kea-url unix:///run/kea/kea4-ctrl-socket" help:"Check whether the provider will work with Kea servers, and find mistakes in their configuration. Changes nothing."`
+	Explain cli.ExplainCommand `cmd:"" example:"explain 52:54:00:12:34:56 --kea-url http://kea1.example.com:8000" help:"Show why a machine gets its address. Changes nothing."`
+	Import  cli.ImportCommand  `cmd:"" example:"import --kea-url http://kea1.example.com:8000 --namespace dhcp" help:"Print manifests for the subnets and reservations in Kea. Changes nothing."`
+	Plan    cli.PlanCommand    `cmd:"" example:"plan --kea-url http://kea1.example.com:8000 -f kea.yaml --prune" help:"Show what the provider would create, adopt, change or delete in Kea. Changes nothing."`
+	Orphans cli.OrphansCommand `cmd:"" example:"orphans --provider-config ClusterProviderConfig/default" help:"List the reservations or subnets in Kea whose owning resource no longer exists. Changes nothing."`
+	Version versionCommand     `cmd:"" example:"version" help:"Print the version and exit."`
+
+	Completion kongcompletion.Completion `cmd:"" example:"completion bash" help:"Show how to enable tab completion in bash, zsh or fish."`
 
 	Helm cli.HelmCommands `embed:""`
 }
@@ -44,17 +48,26 @@ func (versionCommand) Run() error {
 
 func versionLine() string { return "provider-kea " + programVersion() + " " + runtime.Version() }
 
-func main() {
-	environmentErr := prepareEnvironment()
+func newParser() *kong.Kong {
 	parser := kong.Must(&commandLine{},
 		kong.Vars{"version": versionLine()},
-		kong.Name("provider"),
+		kong.Name(cli.ProgramName()),
 		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and DHCPv4 subnets in ISC Kea.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
 		kong.Bind(controller.Kinds),
 	)
+	for _, command := range parser.Model.Children {
+		command.Detail = "Example:\n\n\t" + parser.Model.Name + " " + command.Tag.Get("example")
+	}
+	return parser
+}
+
+func main() {
+	parser := newParser()
+	kongcompletion.Register(parser) // It exits if a shell has asked for completions.
+	fromFile, environmentErr := prepareEnvironment()
 	ctx, err := parser.Parse(os.Args[1:])
 	if parseErr, ok := errors.AsType[*kong.ParseError](err); ok {
 		ctx = parseErr.Context
@@ -68,14 +81,15 @@ func main() {
 			err = ctx.Run()
 		}
 	}
+	err = withDotEnvHint(err, fromFile)
 	if err != nil && reportsByStatus(ctx) {
 		os.Exit(cli.ExitStatusOf(os.Stderr, err))
 	}
 	parser.FatalIfErrorf(err)
 }
 
-// withArgumentHint adds the probable remedy to the error for a positional argument, which no command
-// accepts. A misspelled command is parsed as an argument of start.
+// withArgumentHint adds the probable remedy to the error for an unexpected positional argument.
+// A misspelled command is parsed as an argument of start.
 func withArgumentHint(ctx *kong.Context, err error) error {
 	if ctx == nil || ctx.Selected() == nil || !strings.HasPrefix(err.Error(), "unexpected argument") {
 		return err
@@ -83,16 +97,16 @@ func withArgumentHint(ctx *kong.Context, err error) error {
 	switch ctx.Selected().Name {
 	case "plan":
 		return fmt.Errorf("%w: name a file with -f, and a server with --kea-url", err)
-	case "doctor", "import":
+	case "doctor", "explain", "import":
 		return fmt.Errorf("%w: name a server with --kea-url", err)
 	default:
-		return fmt.Errorf("%w: provider --help lists the commands", err)
+		return fmt.Errorf("%w: %s --help lists the commands", err, cli.ProgramName())
 	}
 }
 
 // reportsByStatus reports whether the selected command reserves exit status 1 for its findings.
 func reportsByStatus(ctx *kong.Context) bool {
-	return ctx != nil && ctx.Selected() != nil && slices.Contains([]string{"doctor", "import", "plan"}, ctx.Selected().Name)
+	return ctx != nil && ctx.Selected() != nil && slices.Contains([]string{"doctor", "explain", "import", "plan"}, ctx.Selected().Name)
 }
 
 // version is set by the linker in release builds. Use programVersion, which works in every build.

@@ -40,7 +40,13 @@ func TestProgramOutput(t *testing.T) {
 		"ZeroInterval":       {args: "--poll-state-metric=0", want: "POLL_STATE_METRIC or --poll-state-metric is 0s, but must be at least 100ms"},
 		"InvalidTimeout":     {env: "KEA_URL=http://kea KEA_TIMEOUT_SECONDS=soon", want: `KEA_TIMEOUT_SECONDS is "soon"`},
 		"MissingCAFile":      {env: "KEA_URL=https://kea KEA_TLS_ENABLED=true KEA_TLS_CA_FILE=ca.crt", want: `KEA_TLS_CA_FILE "ca.crt"`},
-		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none"`},
+		"DotEnv":             {dotEnv: "\uFEFFKEA_URL=http://kea\r\n# port\r\nKEA_PORT=none\r\n", want: `KEA_PORT is "none", but must be a whole number from 1 to 65535 (the file .env in the current directory sets KEA_PORT)`},
+		"SocketInProvider":   {env: "KEA_URL=unix:///run/kea/socket", want: "only the commands doctor, explain, import and plan can use a Unix socket"},
+		"SocketWithLogin":    {args: "doctor --kea-url unix:///missing --username u", want: "--username has no effect because a Unix socket has no login", status: 2},
+		"SocketPath":         {args: "doctor --kea-url /missing", want: "as in unix:///run/kea/kea4-ctrl-socket", status: 2},
+		"ExplainName":        {args: "explain printer", want: "write a MAC address, an IP address, or an identifier", status: 2},
+		"PruneWithoutFiles":  {args: "plan --prune", want: "cannot use --prune without -f", status: 2},
+		"Completion":         {args: "completion -c bash", want: "complete -o default", succeeds: true},
 		"DotEnvOverridden":   {dotEnv: "KEA_URL=http://kea\nKEA_PORT=none\n", env: "KEA_PORT=8000", want: noCluster},
 		"DoctorUnknownFlag":  {args: "doctor --password=s3cret", want: "unknown flag --password", status: 2},
 		"DoctorArgument":     {args: "doctor kea1", want: "name a server with --kea-url", status: 2},
@@ -70,5 +76,34 @@ func TestProgramOutput(t *testing.T) {
 				t.Errorf("want one line with %q, got the result %v and the output:\n%s", tc.want, err, out)
 			}
 		})
+	}
+}
+
+// TestHelp checks that the help of each command uses the program's name, and has an example that is valid.
+func TestHelp(t *testing.T) {
+	built, err := testenv.BuildProvider(t.TempDir(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := built + "-kea"
+	if err := os.Rename(built, program); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range newParser().Model.Children {
+		out, _ := exec.Command(program, command.Name, "--help").Output()
+		_, example, _ := strings.Cut(string(out), "Example:\n\n")
+		example, _, _ = strings.Cut(example, "\n")
+		words := strings.Fields(example)
+		if !strings.HasPrefix(string(out), "Usage: provider-kea "+command.Name) || len(words) < 2 || words[0] != "provider-kea" || words[1] != command.Name {
+			t.Fatalf("the help lacks the name or an example:\n%s", out)
+		}
+		if _, err := newParser().Parse(words[1:]); err != nil {
+			t.Errorf("%s: %v", example, err)
+		}
+	}
+	cmd := exec.Command(program)
+	cmd.Env = []string{"COMP_LINE=provider-kea plan --pru"}
+	if out, err := cmd.Output(); string(out) != "--prune\n" {
+		t.Errorf("want the completion --prune, got %q: %v", out, err)
 	}
 }

@@ -140,8 +140,9 @@ func TestCommandsSendNoWrites(t *testing.T) {
 			for _, args := range []string{
 				"orphans" + stored, "orphans --subnets" + stored,
 				"doctor" + direct, "doctor" + stored,
+				"explain 02:00:00:00:00:01 --subnet 1 -o json" + direct, "plan --prune -f kea.yaml" + direct,
 				"plan -f kea.yaml" + direct, "plan -f kea.yaml" + stored, "plan" + stored,
-				"import" + direct, "import --manage -o json" + stored,
+				"import" + direct, "import --manage --include-managed -o json" + stored,
 			} {
 				cmd := exec.Command(program, strings.Fields(args)...)
 				cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir}

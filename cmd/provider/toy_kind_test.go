@@ -77,8 +77,13 @@ func (toyKind) Describe(r lifecycle.Resource) lifecycle.Object {
 	return lifecycle.Object{Subnet: kea.SubnetRef{ID: 1}, SubnetID: 1, Device: kea.HWAddress(r.(*KeaToy).Spec.ForProvider.HWAddress)}
 }
 
-func (toyKind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
-	r.(*KeaToy).Spec.ForProvider.HWAddress = m.Device.Value
+func (k toyKind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
+	if k.Describe(r).Device == m.Device {
+		return nil
+	}
+	stored := &KeaToy{}
+	stored.Spec.ForProvider.HWAddress = m.Device.Value
+	return stored
 }
 
 // toyHosts returns the hosts without an address on the first server.
@@ -91,7 +96,7 @@ func toyHosts(set *servers.Set) (out []kea.Reservation) {
 	return out
 }
 
-func (k toyKind) Marked(_ context.Context, set *servers.Set, _ []lifecycle.Resource) (out []lifecycle.Marked, _ error) {
+func (k toyKind) Marked(_ context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
 	for _, h := range toyHosts(set) {
 		if owner, _ := ownership.OwnerOf(&h); owner.Kind == toyInfo.Name {
 			out = append(out, lifecycle.Marked{Object: lifecycle.Object{SubnetID: h.SubnetID, Device: h.Identifier}, Owner: owner})
@@ -101,7 +106,7 @@ func (k toyKind) Marked(_ context.Context, set *servers.Set, _ []lifecycle.Resou
 }
 
 func (k toyKind) Orphans(ctx context.Context, set *servers.Set, exists lifecycle.Exists) (out []lifecycle.Orphan, _ error) {
-	marked, _ := k.Marked(ctx, set, nil)
+	marked, _ := k.Marked(ctx, set)
 	for _, m := range marked {
 		if found, err := exists(m.Owner.Resource, m.Object); err != nil {
 			return nil, err

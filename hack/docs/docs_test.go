@@ -134,7 +134,7 @@ func TestNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	var flags []string
-	for _, command := range []string{"commandLine", "startCommand", "OrphansCommand", "removeFinalizersCommand", "DoctorCommand", "ImportCommand", "PlanCommand"} {
+	for _, command := range []string{"commandLine", "startCommand", "OrphansCommand", "removeFinalizersCommand", "DoctorCommand", "ExplainCommand", "ImportCommand", "PlanCommand"} {
 		for _, row := range s.flags(command) {
 			flags = append(flags, strings.Trim(row[0], "`"))
 		}

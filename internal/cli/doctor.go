@@ -17,6 +17,7 @@ import (
 
 	"github.com/vitistack/provider-kea/internal/cli/doctor"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
@@ -44,19 +45,21 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	set, err := readTarget(ctx, t)
-	if err != nil {
-		return err
-	}
-	defer set.Close()
-	var dhcp6 []*findings.Server
-	if t.DHCP6 != nil {
-		set6, err := readTarget(ctx, t.DHCP6)
+	var daemons []doctor.Daemon
+	var usage doctor.Usage
+	for _, target := range t.Daemons() {
+		set, err := readAnyKea(ctx, target)
 		if err != nil {
 			return err
 		}
-		defer set6.Close()
-		dhcp6 = doctor.Servers(t.DHCP6, set6)
+		defer set.Close()
+		d := doctor.NewDaemon(doctor.Servers(target, set))
+		if target.Family == kea.DHCPv4 {
+			usage = doctor.UsageOf(set)
+			d.Findings = append(d.Findings, usage.Check(d.Servers)...)
+		}
+		d.Findings = append(d.Findings, doctor.CheckObjects(ctx, kinds, set, d.Findings)...)
+		daemons = append(daemons, d)
 	}
 	var cluster []findings.Finding
 	if t.Kube != nil {
@@ -64,7 +67,7 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 			return err
 		}
 	}
-	report := doctor.NewReport(doctor.Servers(t, set), doctor.UsageOf(set), dhcp6, cluster)
+	report := doctor.NewReport(daemons, usage, cluster)
 	if c.Output.isJSON() {
 		err = printJSON(os.Stdout, report)
 	} else if err = report.Print(os.Stdout); t.Kube == nil {

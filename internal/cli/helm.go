@@ -36,8 +36,8 @@ import (
 
 // HelmCommands are the commands that the Helm chart runs.
 type HelmCommands struct {
-	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
-	RemoveFinalizers removeFinalizersCommand `cmd:"" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
+	ApplyCRDs        applyCRDsCommand        `cmd:"" name:"apply-crds" example:"apply-crds" help:"Apply this version's CustomResourceDefinitions and exit. The Helm chart runs this command before an upgrade."`
+	RemoveFinalizers removeFinalizersCommand `cmd:"" example:"remove-finalizers --namespace provider-kea" help:"Wait for the provider's pods to exit, then remove its finalizers from all managed resources and provider configurations. Does not contact Kea, and does nothing while the provider's Deployment exists. The Helm chart runs this command after uninstallation. Run it yourself after a Crossplane Provider was deleted by mistake."`
 }
 
 // applyCRDsCommand is the chart's pre-upgrade hook. It is needed because Helm never upgrades a CRD.

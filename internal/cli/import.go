@@ -26,8 +26,12 @@ type ImportCommand struct {
 	Subnet    []string `placeholder:"PREFIX|ID" help:"Import only this subnet and its reservations. Repeat the flag for several subnets."`
 	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the resources. The default is the namespace of a ProviderConfig, or else none."`
 	Manage    bool     `help:"Let the provider change and delete the imported objects. Without this flag, the resources only observe Kea."`
-	ConfigRef string   `placeholder:"KIND/NAME" help:"Provider configuration that the resources refer to. The default is --provider-config, or else ClusterProviderConfig/default."`
-	Output    string   `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml, or json for a List."`
+
+	SelfContained  bool `help:"Copy inherited options, lifetimes and other settings into each subnet's manifest, for use with another Kea."`
+	IncludeManaged bool `help:"Also export the objects that the provider manages, under the names of their resources. Use this for a backup."`
+
+	ConfigRef string `placeholder:"KIND/NAME" help:"Provider configuration that the resources refer to. The default is --provider-config, or else ClusterProviderConfig/default."`
+	Output    string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml, or json for a List."`
 
 	Target targetFlags `embed:""`
 }
@@ -42,7 +46,7 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	if err != nil {
 		return err
 	}
-	options.Kinds = kinds
+	options.Kinds, options.SelfContained, options.IncludeManaged = kinds, c.SelfContained, c.IncludeManaged
 	if target.DHCP6 == nil && slices.ContainsFunc(options.Subnets, func(ref kea.SubnetRef) bool { return ref.Prefix.Addr().Is6() }) {
 		return errors.New("cannot use an IPv6 prefix in --subnet without a kea-dhcp6 server: add --kea-dhcp6-url URL, or use a provider configuration with spec.dhcp6")
 	}
@@ -53,11 +57,11 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	}
 	var sets []*servers.Set
 	serverCount := 0
-	for _, t := range []*connection.CommandTarget{target, target.DHCP6} {
-		if t == nil || !options.Covers(t.Family) {
+	for _, t := range target.Daemons() {
+		if !options.Covers(t.Family) {
 			continue
 		}
-		set, err := readTarget(ctx, t)
+		set, err := readAnyKea(ctx, t)
 		if err != nil {
 			return err
 		}
@@ -76,17 +80,21 @@ func (c *ImportCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	case err != nil:
 		return err
 	case len(result.Unread) == serverCount:
-		return errors.New("nothing was imported, because no server could be read: run provider doctor with the same servers")
+		return fmt.Errorf("nothing was imported, because no server could be read: run %s doctor with the same servers", ProgramName())
 	case c.Output == "json":
 		err = result.WriteJSON(os.Stdout)
 	default:
 		err = result.WriteYAML(os.Stdout)
 	}
-	if err = errors.Join(err, result.WriteNotes(os.Stderr)); err != nil || len(result.Unread) == 0 {
+	switch err = errors.Join(err, result.WriteNotes(os.Stderr)); {
+	case err == nil && len(result.Unread) > 0:
+		return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run %s doctor with the same servers",
+			len(result.Unread), serverCount, ProgramName())
+	case err == nil && result.Partial:
+		return errors.New("the import is incomplete, because the hosts-database could not be read: load " + kea.HookHostCmds + " in Kea")
+	default:
 		return err
 	}
-	return fmt.Errorf("the import is incomplete, because %d of %d servers could not be read: run provider doctor with the same servers",
-		len(result.Unread), serverCount)
 }
 
 // existingResources returns the cluster's resources that use the provider configuration that is read,

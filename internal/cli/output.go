@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -24,7 +25,7 @@ import (
 // returns it after it has printed its results.
 type exitStatus int
 
-// Exit statuses of doctor, import and plan, besides 0. Any other error of these commands is printed,
+// Exit statuses of doctor, explain, import and plan, besides 0. Any other error of these commands is printed,
 // and ends the program with statusIncomplete.
 const (
 	// statusFindings means that errors were found or that changes are pending.
@@ -36,15 +37,18 @@ const (
 // Error implements error.
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
 
-// ExitStatusOf returns the status with which doctor, import or plan ends after an error, and prints
+// ExitStatusOf returns the status with which doctor, explain, import or plan ends after an error, and prints
 // the error unless it is an exitStatus.
 func ExitStatusOf(stderr io.Writer, err error) int {
 	if status, ok := errors.AsType[exitStatus](err); ok {
 		return int(status)
 	}
-	_, _ = fmt.Fprintln(stderr, "provider: error:", err) // There is nowhere to report a failure.
+	_, _ = fmt.Fprintln(stderr, ProgramName()+": error:", err) // There is nowhere to report a failure.
 	return int(statusIncomplete)
 }
+
+// ProgramName returns the name by which the program was called.
+func ProgramName() string { return strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") }
 
 // outputFlags select the format of a command's results.
 type outputFlags struct {
@@ -75,6 +79,12 @@ func readTarget(ctx context.Context, t *connection.CommandTarget) (*servers.Set,
 	defer line.clear()
 	line.show("Connecting to Kea")
 	return t.Read(ctx, line.reading)
+}
+
+// readAnyKea is like readTarget, but also reads servers that lack the hook libraries.
+func readAnyKea(ctx context.Context, t *connection.CommandTarget) (*servers.Set, error) {
+	t.Servers.WithoutHooks = true
+	return readTarget(ctx, t)
 }
 
 // progressLine is a line on a terminal that each update overwrites. It is safe for concurrent use.

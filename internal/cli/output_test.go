@@ -17,7 +17,7 @@ func TestExitStatusOf(t *testing.T) {
 	}{
 		{statusFindings, 1, ""},
 		{statusIncomplete, 2, ""},
-		{errors.New("cannot read a.yaml"), 2, "provider: error: cannot read a.yaml\n"},
+		{errors.New("cannot read a.yaml"), 2, ProgramName() + ": error: cannot read a.yaml\n"},
 	} {
 		var stderr strings.Builder
 		if status := ExitStatusOf(&stderr, tc.err); status != tc.status || stderr.String() != tc.printed {

@@ -22,6 +22,9 @@ type PlanCommand struct {
 	Recursive bool     `short:"R" help:"Also read the subdirectories of a directory."`
 	Namespace string   `short:"n" placeholder:"NAME" help:"Namespace of the manifests that do not set one. The default is the namespace of the kubeconfig context if a cluster is used, and otherwise default. Without -f, only this namespace is shown."`
 
+	Prune  bool   `help:"Also plan the deletion of the managed resources that the files do not mention, in --namespace or else in all namespaces."`
+	FailOn string `enum:"changes,blocked" default:"changes" help:"What causes exit status 1: changes for any pending change, or blocked for blocked resources only."`
+
 	EnableManagementPolicies bool `default:"true" negatable:"" env:"ENABLE_MANAGEMENT_POLICIES" help:"Honor spec.managementPolicies."`
 
 	Composition CompositionFlags `embed:""`
@@ -37,12 +40,15 @@ func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		if c.Recursive {
 			return errors.New("cannot use -R without -f: add -f DIR")
 		}
+		if c.Prune {
+			return errors.New("cannot use --prune without -f: name all your manifests with -f")
+		}
 	}
 	t, err := c.Target.resolve(ctx, use)
 	if err != nil {
 		return err
 	}
-	o := plan.Options{Kinds: kinds, Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies}
+	o := plan.Options{Kinds: kinds, Config: t.Ref, ManagementPolicies: c.EnableManagementPolicies, Prune: c.Prune, Namespace: c.Namespace}
 	if t.Kube != nil {
 		LimitGarbage()
 		if o.Cluster, err = plan.ReadCluster(ctx, t, kinds); err != nil {
@@ -50,6 +56,11 @@ func (c *PlanCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 		}
 	}
 	report, err := makePlan(ctx, t, o)
+	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
+		for _, p := range invalid.Problems[:min(len(invalid.Problems), maxProblems)] {
+			notef("%s", kea.Printable(p.String(), kea.MaxMessage))
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -62,7 +73,7 @@ func (c *PlanCommand) planFiles(ctx context.Context, t *connection.CommandTarget
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(manifests.Objects, func(m manifest.Object) bool { return o.Kinds.Of(m.Resource).Info().Family == kea.DHCPv6 }) {
+	if !c.Prune && !slices.ContainsFunc(manifests.Objects, func(m manifest.Object) bool { return o.Kinds.Of(m.Resource).Info().Family == kea.DHCPv6 }) {
 		t.DHCP6 = nil // The plan must not depend on servers that it does not need.
 	}
 	return withServers(ctx, t, o, func(o plan.Options) (*plan.Report, error) { return plan.Files(ctx, o, manifests) })
@@ -108,7 +119,6 @@ func withServers(ctx context.Context, t *connection.CommandTarget, o plan.Option
 // in every document.
 const maxProblems = 50
 
-// readFiles reads the manifests, and prints their problems.
 func (c *PlanCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (manifests manifest.Manifests, err error) {
 	o := manifest.Options{Kinds: kinds, Recursive: c.Recursive, Stdin: os.Stdin, Namespace: c.Namespace, EnforceNamespace: c.Namespace != ""}
 	if cluster != nil {
@@ -118,15 +128,9 @@ func (c *PlanCommand) readFiles(kinds lifecycle.Kinds, cluster *plan.Cluster) (m
 		}
 	}
 	line := newProgressLine()
+	defer line.clear()
 	line.show("Reading the manifests")
-	manifests, err = manifest.Read(c.Filename, o)
-	line.clear()
-	if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
-		for _, p := range invalid.Problems[:min(len(invalid.Problems), maxProblems)] {
-			notef("%s", kea.Printable(p.String(), kea.MaxMessage))
-		}
-	}
-	return manifests, err
+	return manifest.Read(c.Filename, o)
 }
 
 func (c *PlanCommand) print(report *plan.Report) (err error) {
@@ -143,7 +147,7 @@ func (c *PlanCommand) print(report *plan.Report) (err error) {
 		return err
 	case !report.Complete:
 		return statusIncomplete
-	case report.HasChanges():
+	case c.FailOn == "changes" && report.HasChanges(), report.Summary[plan.Blocked] > 0:
 		return statusFindings
 	default:
 		return nil

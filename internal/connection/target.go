@@ -72,3 +72,11 @@ func (t *CommandTarget) Of(family kea.Family) *CommandTarget {
 	}
 	return t
 }
+
+// Daemons returns the targets of the DHCP versions that have servers, starting with t.
+func (t *CommandTarget) Daemons() []*CommandTarget {
+	if t.DHCP6 == nil {
+		return []*CommandTarget{t}
+	}
+	return []*CommandTarget{t, t.DHCP6}
+}

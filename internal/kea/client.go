@@ -32,7 +32,7 @@ const (
 // Config describes how to connect to one Kea server.
 type Config struct {
 	// URL is the http or https URL of the daemon's control socket, or of a Control Agent in front of
-	// it.
+	// it. With ReadOnly, it can also name a Unix control socket; see SocketPath.
 	URL string
 	// Family is the version of DHCP that the server serves.
 	Family Family
@@ -121,6 +121,9 @@ type Client struct {
 // NewClient returns a client without contacting the server. It returns an error if the URL is not
 // http or https, has no host, or contains credentials.
 func NewClient(cfg Config) (*Client, error) {
+	if path, isSocket := SocketPath(cfg.URL); isSocket && cfg.ReadOnly {
+		cfg.URL, cfg.Transport = "http://socket:1", socketTransport{path} // The transport ignores the URL.
+	}
 	u, err := parseURL(cfg.URL)
 	if err != nil {
 		return nil, err

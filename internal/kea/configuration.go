@@ -46,6 +46,8 @@ type Configuration struct {
 	Globals         Globals
 	// Subnets contains every subnet by ID, with the settings that it inherits.
 	Subnets map[uint32]SubnetPolicy
+	// SameHAServerNames is true if there are several subnets, and all have the same HAServerName.
+	SameHAServerNames bool
 	// Outlines contains the outline of every subnet by ID.
 	Outlines map[uint32]Outline
 	// NetworkClasses contains the client classes of every shared network by name.
@@ -62,6 +64,8 @@ type Configuration struct {
 	// OpaqueOptions lists the first thousand options, including those of reservations in memory,
 	// whose content Kea does not return (see OptionData.Opaque). config-write would empty them.
 	OpaqueOptions []ConfiguredOption
+	// Document is nil unless DetailedConfiguration has read the configuration.
+	Document *Document
 }
 
 // MixesHAServerNames reports whether some subnets have an ha-server-name and others do not.
@@ -162,27 +166,34 @@ type ConfiguredOption struct {
 // client while it builds the answer: about 0.3 s for 10,000 reservations and 1.4 s for 50,000.
 // Some accounts may not send the command. An answer of an unexpected shape is a *MalformedError.
 func (c *Client) Configuration(ctx context.Context) (Configuration, error) {
-	var answer struct {
-		DHCP4 *wireConfiguration `json:"Dhcp4"`
-		DHCP6 *wireConfiguration `json:"Dhcp6"`
-	}
-	err := c.run(ctx, request{Command: commandConfigGet, limit: configAnswer, entries: configLimits(commandConfigGet)}, &answer)
+	w, err := getConfiguration[wireConfiguration](ctx, c)
 	if err != nil {
 		return Configuration{}, err
 	}
-	daemons := [...]*wireConfiguration{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}
-	daemon := daemons[c.family]
-	switch {
-	case daemon == nil && daemons[c.family.Other()] != nil:
-		return Configuration{}, c.otherDaemon(commandConfigGet)
-	case daemon == nil:
-		return Configuration{}, shapeError(commandConfigGet, errors.New("there is no "+c.family.Name("Dhcp4")))
-	}
-	cfg, err := daemon.configuration(c.family)
+	cfg, err := w.configuration(c.family)
 	if err != nil {
 		return Configuration{}, shapeError(commandConfigGet, err)
 	}
 	return cfg, nil
+}
+
+// getConfiguration sends config-get, and decodes the configuration of the client's family as a T.
+func getConfiguration[T any](ctx context.Context, c *Client) (*T, error) {
+	var answer struct {
+		DHCP4 *T `json:"Dhcp4"`
+		DHCP6 *T `json:"Dhcp6"`
+	}
+	err := c.run(ctx, request{Command: commandConfigGet, limit: configAnswer, entries: configLimits(commandConfigGet)}, &answer)
+	switch daemons := [...]*T{DHCPv4: answer.DHCP4, DHCPv6: answer.DHCP6}; {
+	case err != nil:
+		return nil, err
+	case daemons[c.family] != nil:
+		return daemons[c.family], nil
+	case daemons[c.family.Other()] != nil:
+		return nil, c.otherDaemon(commandConfigGet)
+	default:
+		return nil, shapeError(commandConfigGet, errors.New("there is no "+c.family.Name("Dhcp4")))
+	}
 }
 
 // configLimits bounds the number of entries in an answer that contains subnets.
@@ -418,7 +429,11 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 		out.Globals.Classes[c.Name] = c.class()
 		out.addOpaque("class "+c.Name, c.Options)
 	}
-	out.SubnetDigests = w.digests()
+	names := map[string]bool{}
+	for _, p := range out.Subnets {
+		names[p.HAServerName] = true
+	}
+	out.SubnetDigests, out.SameHAServerNames = w.digests(), len(out.Subnets) > 1 && len(names) == 1
 	out.addOutlines(w)
 	out.addLevel("the global level", &w.wireLevel)
 	return out, nil

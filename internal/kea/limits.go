@@ -54,6 +54,7 @@ const (
 	// high-availability relationships reported for a server.
 	maxOpaque        = 1000
 	maxRelationships = 64
+	maxSocketErrors  = 64
 )
 
 // LimitError means that a response or a listing exceeds the client's limits.

@@ -69,16 +69,23 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 		return SharedNetwork{}, shapeError(command, errors.New("expected exactly one shared network"))
 	}
 	w := &answer.Networks[0]
+	for i := range w.Subnets {
+		if err := w.Subnets[i].normalize(); err != nil {
+			return SharedNetwork{}, shapeError(command, err)
+		}
+	}
+	return w.sharedNetwork(name), nil
+}
+
+// sharedNetwork converts a network whose subnets are normalized.
+func (w *wireNetwork) sharedNetwork(name string) SharedNetwork {
 	out := SharedNetwork{
 		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.lists().Admitted,
 		HAServerName: w.Context.name(), Defaults: w.defaults(),
 	}
 	for i := range w.Subnets {
 		member := &w.Subnets[i]
-		if err := member.normalize(); err != nil {
-			return SharedNetwork{}, shapeError(command, err)
-		}
 		out.Members = append(out.Members, NetworkMember{ID: member.ID, Prefix: member.Prefix, Interface: member.Interface})
 	}
-	return out, nil
+	return out
 }

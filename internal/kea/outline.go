@@ -2,7 +2,10 @@
 
 package kea
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // ClosedClass is a client class that Kea does not define. The provider restricts a subnet to this
 // class while the subnet must not serve clients yet.
@@ -104,11 +107,12 @@ func (c *Configuration) NetworkOf(subnetID uint32) []uint32 {
 	return []uint32{subnetID}
 }
 
-// SubnetList returns the subnets as subnet4-list would, in no particular order.
+// SubnetList returns the subnets as subnet4-list would, sorted by ID.
 func (c *Configuration) SubnetList() []Subnet {
 	out := make([]Subnet, 0, len(c.Subnets))
 	for id, p := range c.Subnets {
 		out = append(out, Subnet{ID: id, Prefix: p.Prefix, SharedNetwork: c.Outlines[id].SharedNetwork})
 	}
+	slices.SortFunc(out, func(a, b Subnet) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }

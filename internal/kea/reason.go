@@ -17,7 +17,7 @@ import (
 // quotes net/http's errors, which contain ephemeral ports and addresses.
 func (c *Client) reason(err error) string {
 	for _, find := range []func(error) string{
-		c.redirectReason, proxyReason, dnsReason, c.certificateReason, c.tlsReason, c.timeoutReason, c.connectionReason,
+		c.socketReason, c.redirectReason, proxyReason, dnsReason, c.certificateReason, c.tlsReason, c.timeoutReason, c.connectionReason,
 	} {
 		if r := find(err); r != "" {
 			return r

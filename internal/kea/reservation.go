@@ -266,6 +266,9 @@ func (h *Host) UserContext() map[string]any {
 	return out.UserContext
 }
 
+// HasOptions reports whether the host may have options, without parsing it.
+func (h *Host) HasOptions() bool { return strings.Contains(h.json, memberOptionData) }
+
 // Memory estimates the bytes that the host uses, including its entries in the mirror's indexes.
 func (h *Host) Memory() int {
 	const besideJSON = 240 // measured in the tests of the mirror

@@ -19,7 +19,22 @@ type Status struct {
 	Reload time.Duration
 	// HA lists up to 64 high-availability relationships. It is empty without the HA hook.
 	HA []HAStatus
+	// Disabled is why Kea ignores all clients, or empty.
+	Disabled DisabledBy
+	// SocketErrors describe the first DHCP sockets that Kea could not open.
+	SocketErrors []string
 }
+
+// DisabledBy is the cause for which the DHCP service is disabled.
+type DisabledBy string
+
+// Causes in dhcp-state of status-get.
+const (
+	DisabledByUser     DisabledBy = "user"
+	DisabledByDatabase DisabledBy = "database"
+	// DisabledByProgram means high availability, or the provider while it adds subnets.
+	DisabledByProgram DisabledBy = "program"
+)
 
 // HAStatus is one high-availability relationship, seen from this server.
 type HAStatus struct {
@@ -101,6 +116,14 @@ type wireStatus struct {
 			} `json:"remote"`
 		} `json:"ha-servers"`
 	} `json:"high-availability"`
+	State struct {
+		Disabled   bool  `json:"globally-disabled"`
+		ByUser     bool  `json:"disabled-by-user"`
+		ByDatabase []int `json:"disabled-by-db-connection"`
+	} `json:"dhcp-state"`
+	Sockets struct {
+		Errors []string `json:"errors"`
+	} `json:"sockets"`
 }
 
 func (w wireStatus) status() Status {
@@ -108,6 +131,17 @@ func (w wireStatus) status() Status {
 		PID:    w.PID,
 		Uptime: time.Duration(w.Uptime) * time.Second,
 		Reload: time.Duration(w.Reload) * time.Second,
+	}
+	switch {
+	case w.State.ByUser:
+		s.Disabled = DisabledByUser
+	case len(w.State.ByDatabase) > 0:
+		s.Disabled = DisabledByDatabase
+	case w.State.Disabled:
+		s.Disabled = DisabledByProgram
+	}
+	for _, text := range w.Sockets.Errors[:min(len(w.Sockets.Errors), maxSocketErrors)] {
+		s.SocketErrors = append(s.SocketErrors, Printable(text, maxText))
 	}
 	name := func(s string) string { return Printable(s, maxName) }
 	for _, r := range w.HA[:min(len(w.HA), maxRelationships)] {

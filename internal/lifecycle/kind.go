@@ -52,12 +52,11 @@ type Kind interface {
 	// Orphans returns the objects whose ownership marker names a resource of this cluster that does not
 	// exist. After an error, the result is incomplete.
 	Orphans(context.Context, *servers.Set, Exists) ([]Orphan, error)
-	// Marked returns the objects with an ownership marker of any cluster. It may omit the objects that
-	// cannot affect the planned resources.
-	Marked(ctx context.Context, set *servers.Set, planned []Resource) ([]Marked, error)
-	// Assume modifies a resource that a marker names, where the cluster cannot be read: it adds what the
-	// stored resource is known to contain. The resource may be empty.
-	Assume(Resource, Marked)
+	// Marked returns the objects with an ownership marker of any cluster, once for each store.
+	Marked(context.Context, *servers.Set) ([]Marked, error)
+	// Stored returns a resource as the cluster must have stored it, if the resource owns a marked object. The result
+	// has only a spec. It is nil if the given resource, which may be empty, already identifies the object.
+	Stored(Resource, Marked) Resource
 	// Import returns the specs that describe the objects on some servers.
 	Import(context.Context, *imports.Source) (imports.Result, error)
 
@@ -79,6 +78,13 @@ type Hooks interface {
 	// KeepLateInitialized modifies a manifest as kubectl apply would: it copies the fields of the spec
 	// that the provider has set in the stored resource.
 	KeepLateInitialized(manifest, stored Resource)
+	// Assume modifies a manifest where the cluster cannot be read: it adds the status that a marked object implies.
+	Assume(Resource, Marked)
+	// PlanDeletion removes a resource's objects from the mirror of a dry run, or returns why they would stay.
+	PlanDeletion(*servers.Set, Resource, []Marked) error
+	// Check returns what resources would report about the objects on some servers, except for the problems that
+	// package findings reports.
+	Check(context.Context, *imports.Source) ([]imports.Problem, error)
 	// Maintain does the work that belongs to no resource, until the context ends. The leader calls it once
 	// the cache is filled.
 	Maintain(context.Context, Env, logging.Logger)
@@ -101,6 +107,15 @@ func (NoHooks) Pause(Resource, *servers.Set) {}
 
 // KeepLateInitialized implements Hooks.
 func (NoHooks) KeepLateInitialized(_, _ Resource) {}
+
+// Assume implements Hooks.
+func (NoHooks) Assume(Resource, Marked) {}
+
+// PlanDeletion implements Hooks.
+func (NoHooks) PlanDeletion(*servers.Set, Resource, []Marked) error { return nil }
+
+// Check implements Hooks.
+func (NoHooks) Check(context.Context, *imports.Source) ([]imports.Problem, error) { return nil, nil }
 
 // Maintain implements Hooks.
 func (NoHooks) Maintain(context.Context, Env, logging.Logger) {}

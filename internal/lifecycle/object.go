@@ -63,6 +63,8 @@ type Marked struct {
 	Object
 
 	Owner ownership.Owner
+	// Store has no Place for a subnet.
+	Store kea.Store
 	// Held means that the owner is known to be deleted.
 	Held bool
 }

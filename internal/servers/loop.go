@@ -41,6 +41,8 @@ type loop struct {
 	lastEnqueue time.Time
 	// refusalsTried is when refused changes were last retried because refusalsInterval had passed.
 	refusalsTried time.Time
+	// lastStatus is the answer to the latest heartbeat.
+	lastStatus kea.Status
 }
 
 func newLoop(s *Server) *loop {
@@ -265,6 +267,7 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 		return false, err
 	}
 	answered := time.Now()
+	l.lastStatus = st
 	l.watch.end()
 	l.snapshots.roundTrip = min(cmp.Or(l.snapshots.roundTrip, answered.Sub(asked)), answered.Sub(asked))
 	first := s.identity.process.asked.IsZero()

@@ -88,6 +88,7 @@ func (s *Server) configure(cfg ServerConfig, c Config) error {
 		persist: c.Persist && len(s.restorers) > 0, interval: c.Interval, err: cfg.Err,
 		reading: snapshot.Options{
 			Client: client, Storage: c.Storage, DHCP4Only: c.DHCP4Only, ProbeInterval: c.Interval,
+			Once: cfg.Kea.ReadOnly, WithoutHooks: cfg.Kea.ReadOnly && c.WithoutHooks,
 			Memory:             cmp.Or(c.Memory, snapshot.OwnMemory),
 			ConfigurationLimit: cmp.Or(c.ConfigurationLimit, snapshot.RoutineConfigurationLimit),
 		},

@@ -67,6 +67,8 @@ type Config struct {
 	// ConfigurationLimit is the maximum number of reservations in memory for which config-get is
 	// sent. 0 means snapshot.RoutineConfigurationLimit, or in ReadOnce snapshot.MaxConfigurationLimit.
 	ConfigurationLimit int
+	// WithoutHooks lets ReadOnce read a server that the provider could not use; see snapshot.Options.
+	WithoutHooks bool
 	// Cluster is the cluster UID in ownership markers.
 	Cluster string
 	// Restorers create the restorers of each server, in the order in which they are called. A set

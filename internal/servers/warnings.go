@@ -44,6 +44,7 @@ func (s *Server) forWarnings(storage kea.OperationTarget) *findings.Server {
 func (s *Server) ForChecks() *findings.Server {
 	status := s.currentStatus()
 	out := s.forWarnings(status.Storage)
+	out.Disabled, out.SocketErrors = s.loop.lastStatus.Disabled, s.loop.lastStatus.SocketErrors
 	if s.Result().DatabaseUnknown {
 		out.Storage = ""
 	}
@@ -54,6 +55,7 @@ func (s *Server) ForChecks() *findings.Server {
 		out.Subnets, out.Hosts = s.mirror.Subnets(s.Name), s.mirror.AllHosts(s.Name)
 		out.Leases, out.ReadAt = s.mirror.AllLeases(s.Name), status.LastRead
 		out.SubnetsErr, out.LeasesErr = s.lacking(kea.HookSubnetCmds), s.lacking(kea.HookLeaseCmds)
+		out.DatabaseErr = s.Result().DatabaseErr
 	case out.Capabilities.Version == "" || listedTwice || IsUnavailable(err):
 		out.Err = err
 	case s.Lacks(kea.HookHostCmds):

@@ -59,6 +59,12 @@ func NewKea(dir string, o KeaOptions) (*Kea, func(), error) {
 	if o.TLS != nil {
 		k.URL = "https://" + k.hostport()
 	}
+	if o.SocketOnly {
+		k.URL = "unix://" + filepath.Join(dir, socketFile)
+		if err := os.Chmod(dir, 0o750); err != nil { //nolint:gosec // Kea requires this mode.
+			return nil, nil, fmt.Errorf("cannot prepare the directory of Kea's socket: %w", err)
+		}
+	}
 	if err := writeKeaConfig(k.Config, o, k.Port); err != nil {
 		return nil, nil, err
 	}
@@ -155,6 +161,18 @@ func (k *Kea) start() error {
 // answers checks that the API responds. With TLS it only completes a handshake, because a request
 // may need a client certificate that only the test has.
 func (k *Kea) answers(ctx context.Context) error {
+	if k.options.SocketOnly {
+		conn, err := new(net.Dialer).DialContext(ctx, "unix", filepath.Join(k.Dir, socketFile))
+		if err != nil {
+			return fmt.Errorf("its socket does not answer: %w", err)
+		}
+		defer func() { _ = conn.Close() }()
+		// Kea opens the socket before its DHCP sockets, but answers only afterwards.
+		if _, err = io.WriteString(conn, `{"command": "version-get"}`); err == nil {
+			_, err = io.Copy(io.Discard, conn)
+		}
+		return err
+	}
 	if k.options.TLS != nil {
 		d := &tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true}}
 		conn, err := d.DialContext(ctx, "tcp", k.hostport())

@@ -72,6 +72,9 @@ type KeaOptions struct {
 	// Address is the listen address of the API. The default is 127.0.0.1.
 	Address string
 
+	// SocketOnly replaces the HTTP control socket with a Unix socket, whose URL is in Kea.URL.
+	SocketOnly bool
+
 	// Port of the API. Zero picks a free one.
 	Port int
 
@@ -97,7 +100,10 @@ type KeaTLS struct {
 	RequireClientCertificate bool
 }
 
-const hostsDatabase = "hosts-database"
+const (
+	hostsDatabase = "hosts-database"
+	socketFile    = "socket"
+)
 
 // hostsDatabaseOf returns a hosts-database configuration, with extra merged in.
 func hostsDatabaseOf(kind, host string, port int, name, user string, extra map[string]any) map[string]any {
@@ -167,6 +173,9 @@ func daemonConfig(o KeaOptions, dir string, port int) map[string]any {
 }
 
 func controlSocket(o KeaOptions, dir string, port int) map[string]any {
+	if o.SocketOnly {
+		return map[string]any{"socket-type": "unix", "socket-name": filepath.Join(dir, socketFile)}
+	}
 	out := map[string]any{"socket-type": "http", "socket-address": o.address(), "socket-port": port}
 	if o.Username != "" {
 		out["authentication"] = map[string]any{

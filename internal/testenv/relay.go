@@ -89,6 +89,8 @@ func (r *Relay) DetectSilence(subnet netip.Addr) { r.control = subnet }
 type DHCPAnswer struct {
 	Address  netip.Addr
 	BootFile string
+	// NextServer is the field siaddr.
+	NextServer netip.Addr
 	// Options by code.
 	Options map[byte][]byte
 }
@@ -219,6 +221,7 @@ func (r *Relay) read() {
 func read(answer []byte) (DHCPAnswer, error) {
 	out := DHCPAnswer{Address: netip.AddrFrom4([4]byte(answer[atOffered:])), Options: map[byte][]byte{}}
 	out.BootFile = string(bytes.TrimRight(answer[atFile:atCookie], "\x00"))
+	out.NextServer = netip.AddrFrom4([4]byte(answer[atOffered+4:]))
 	for rest := answer[atOptions:]; len(rest) > 1 && rest[0] != 255; rest = rest[2+rest[1]:] {
 		out.Options[rest[0]] = rest[2 : 2+rest[1]]
 	}

@@ -317,8 +317,11 @@ func TestImportFromDatabase(t *testing.T) {
 	checkImport(t, "database.txt", runFor(t, 0, "", command...))
 	contains(t, "the notes", runFor(t, 0, "", append(command, "--manage")...).stderr,
 		"skipped: reservation "+macOf(1)+" (10.123.0.1) in subnet-id 1: the provider would move it", "KeaReservations: 1,")
-	managed := fx.applyImport(t, "--kea-url", fx.kea.URL, "--manage", "--config-ref", "ClusterProviderConfig/"+fx.namespace)
-	equal(t, "the number of resources", len(managed), 1)
+	// The reservation works at once. As the import's caution says, the subnet needs the hook library.
+	managed := objectsIn(t, runFor(t, 0, "", "import", "--kea-url", fx.kea.URL, "--manage", "-n", fx.namespace, "--config-ref", "ClusterProviderConfig/"+fx.namespace).stdout)
+	equal(t, "the number of resources", len(managed), 2)
+	fx.create(&managed[1])
+	fx.await(fx.reservation(managed[1].GetName(), v1alpha1.KeaReservationParameters{}), isReady, isSynced)
 }
 
 // TestImportDualStack follows DHCPv6 reservations through import, plan, adoption and orphans.

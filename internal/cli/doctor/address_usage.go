@@ -47,12 +47,15 @@ func (u Usage) subnets() []SubnetUsage {
 	return out
 }
 
-// check reports the subnets that are nearly full. A full subnet is only a warning, because the check
+// Check reports the subnets that are nearly full. A full subnet is only a warning, because the check
 // full-pools reports the error if DHCP clients are affected.
-func (u Usage) check(read []*findings.Server) []findings.Finding {
+func (u Usage) Check(read []*findings.Server) []findings.Finding {
 	var out []findings.Finding
 	if i := slices.IndexFunc(read, func(s *findings.Server) bool { return s.Err != nil || s.HostsErr != nil }); i >= 0 {
 		out = append(out, findings.Finding{Severity: findings.Skipped, Message: read[i].Name + ": " + findings.NotRead})
+	}
+	if i := slices.IndexFunc(read, func(s *findings.Server) bool { return s.DatabaseErr != nil }); i >= 0 {
+		out = append(out, findings.Finding{Severity: findings.Skipped, Message: read[i].Name + ": " + read[i].DatabaseErr.Error()})
 	}
 	if unknown := findings.SortedPrefixes(u.unknown); len(unknown) > 0 {
 		out = append(out, findings.Finding{

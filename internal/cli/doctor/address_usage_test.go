@@ -36,7 +36,7 @@ func TestUsageFindings(t *testing.T) {
 		"UnknownPools": {usage: Usage{unknown: []netip.Prefix{subnet}}, want: findings.Skipped, text: "10.0.0.0/24"},
 		"UnreadServer": {usage: usageWith(100, 0, 0), server: findings.Server{Name: "kea2", Err: errors.New("down")}, want: findings.Skipped, text: "kea2"},
 	} {
-		got := tc.usage.check([]*findings.Server{&tc.server})
+		got := tc.usage.Check([]*findings.Server{&tc.server})
 		if len(got) != 1 || got[0].Severity != tc.want || !strings.Contains(fmt.Sprint(got[0].Message, got[0].Items), tc.text) {
 			t.Errorf("%s: want %s with %q, got %#v", name, tc.want, tc.text, got)
 		}
@@ -45,7 +45,7 @@ func TestUsageFindings(t *testing.T) {
 
 // TestUsageOutput checks that the text shows the first subnets, and the JSON all of them.
 func TestUsageOutput(t *testing.T) {
-	report := NewReport(nil, Usage{counted: slices.Repeat(usageWith(100, 40, 12).counted, maxUsageRows+2)}, nil, nil)
+	report := NewReport(nil, Usage{counted: slices.Repeat(usageWith(100, 40, 12).counted, maxUsageRows+2)}, nil)
 	var text strings.Builder
 	if err := report.Print(&text); err != nil {
 		t.Fatal(err)

@@ -39,6 +39,8 @@ type Report struct {
 	Findings []findings.Finding `json:"findings"`
 	// Addresses contains the usage of each IPv4 subnet, the fullest first.
 	Addresses []SubnetUsage `json:"addresses"`
+	// Setup has an entry for each server whose configuration lacks something for the provider.
+	Setup []findings.Setup `json:"setup,omitempty"`
 }
 
 // Summary counts the findings by severity.
@@ -70,17 +72,36 @@ func Servers(t *connection.CommandTarget, set *servers.Set) []*findings.Server {
 	return out
 }
 
-// NewReport checks the kea-dhcp4 servers with their address usage and the kea-dhcp6 servers, and
-// appends the findings about the cluster.
-func NewReport(dhcp4 []*findings.Server, usage Usage, dhcp6 []*findings.Server, cluster []findings.Finding) Report {
-	r := Report{Findings: slices.Concat(findings.Check(dhcp4), usage.check(dhcp4), findings.Check(dhcp6), cluster), Addresses: usage.subnets()}
+// A Daemon contains what was read from the servers of one family.
+type Daemon struct {
+	Servers []*findings.Server
+	// Findings contains the results of findings.Check, Usage.Check and CheckObjects.
+	Findings []findings.Finding
+}
+
+// NewDaemon checks some servers.
+func NewDaemon(servers []*findings.Server) Daemon { return Daemon{servers, findings.Check(servers)} }
+
+// NewReport joins the findings about the servers and the cluster.
+func NewReport(daemons []Daemon, usage Usage, cluster []findings.Finding) Report {
+	r := Report{Addresses: usage.subnets()}
+	var all []*findings.Server
+	for _, d := range daemons {
+		r.Findings, all = append(r.Findings, d.Findings...), append(all, d.Servers...)
+	}
+	r.Findings = append(r.Findings, cluster...)
+	for _, s := range all {
+		if setup, lacks := findings.SetupOf(s); lacks {
+			r.Setup = append(r.Setup, setup)
+		}
+	}
 	counts := map[findings.Severity]int{}
 	for _, f := range r.Findings {
 		counts[f.Severity]++
 	}
 	r.Summary = Summary{counts[findings.Error], counts[findings.Warning], counts[findings.Info], counts[findings.OK], counts[findings.Skipped]}
 	switch {
-	case slices.ContainsFunc(slices.Concat(dhcp4, dhcp6), func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
+	case slices.ContainsFunc(all, func(s *findings.Server) bool { return s.Err != nil || s.SnapshotErr != nil }):
 		r.Result = Incomplete
 	case r.Summary.Error > 0:
 		r.Result = Failed
@@ -122,12 +143,22 @@ func (r Report) Print(to io.Writer) error {
 		if f.Remedy != "" {
 			line(indent+"Remedy: %s", f.Remedy)
 		}
-		if f.Paste != "" {
+		if f.InSetup {
+			line(indent+"  See the setup of %s below.", f.Server)
+		} else if f.Paste != "" {
 			line(indent+"  %s", f.Paste)
 		}
 	}
 	for _, text := range usageTable(r.Addresses) {
 		line("%s", text)
+	}
+	for _, setup := range r.Setup {
+		line("")
+		line("Setup of %s: %s", setup.Server, setup.Remedy)
+		line("")
+		for text := range strings.SplitSeq(setup.Paste, "\n") {
+			line("  %s", text)
+		}
 	}
 	line("")
 	s := r.Summary

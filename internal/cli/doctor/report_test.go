@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
@@ -27,7 +28,7 @@ func TestCodesAreDocumented(t *testing.T) {
 	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|").FindAllStringSubmatch(section, -1) {
 		documented = append(documented, row[1])
 	}
-	codes := slices.Concat(findings.Codes(kea.DHCPv4), findings.Codes(kea.DHCPv6), []string{codeUsage}, ClusterCodes)
+	codes := slices.Concat(findings.Codes(kea.DHCPv4), findings.Codes(kea.DHCPv6), []string{codeUsage, objectsCode(lifecycle.Subnet), objectsCode(lifecycle.Reservation)}, ClusterCodes)
 	slices.Sort(codes)
 	slices.Sort(documented)
 	if diff := cmp.Diff(slices.Compact(codes), documented); diff != "" {
@@ -46,7 +47,7 @@ func TestResult(t *testing.T) {
 			for _, s := range severities {
 				found = append(found, findings.Finding{Severity: s})
 			}
-			if got := NewReport(nil, Usage{}, nil, found).Result; got != want {
+			if got := NewReport(nil, Usage{}, found).Result; got != want {
 				t.Errorf("%v: want %s, got %s", severities, want, got)
 			}
 		}
@@ -89,7 +90,7 @@ Result: failed (1 error, 1 warning, 0 info, 1 ok, 0 skipped)
 
 func TestPrintUnreadServer(t *testing.T) {
 	var got strings.Builder
-	if err := NewReport([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}}, Usage{}, nil, nil).Print(&got); err != nil {
+	if err := NewReport([]Daemon{NewDaemon([]*findings.Server{{Name: "kea1", URL: "http://kea1", Err: errors.New("down")}})}, Usage{}, nil).Print(&got); err != nil {
 		t.Fatal(err)
 	}
 	if text := got.String(); strings.Count(text, "\n") > 10 || !regexp.MustCompile(`skipped +\d+ checks +the server could not be read`).MatchString(text) {
@@ -103,7 +104,7 @@ func TestPrintBothDaemons(t *testing.T) {
 		return []*findings.Server{{Name: "kea1", Family: f, Err: errors.New("down")}}
 	}
 	var got strings.Builder
-	if err := NewReport(down(kea.DHCPv4), Usage{}, down(kea.DHCPv6), nil).Print(&got); err != nil {
+	if err := NewReport([]Daemon{NewDaemon(down(kea.DHCPv4)), NewDaemon(down(kea.DHCPv6))}, Usage{}, nil).Print(&got); err != nil {
 		t.Fatal(err)
 	}
 	sections := regexp.MustCompile(`(?m)^(.+)\n(?:  ERROR.*\n(?: {11}.*\n)*)?  skipped +\d+ checks`).FindAllStringSubmatch(got.String(), -1)

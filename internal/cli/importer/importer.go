@@ -5,17 +5,22 @@ package importer
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -29,7 +34,9 @@ type Options struct {
 	ProviderConfig xpv2.ProviderConfigReference
 	// Manage omits managementPolicies, which otherwise allows only Observe.
 	Manage bool
-	// Existing contains the cluster's resources that use the servers. Their objects are skipped.
+	// SelfContained and IncludeManaged are described in imports.Source.
+	SelfContained, IncludeManaged bool
+	// Existing contains the cluster's resources that use the servers. Their objects count as managed.
 	Existing []lifecycle.Resource
 }
 
@@ -60,6 +67,14 @@ type Result struct {
 	// Unread contains an error for each server that could not be read. The manifests then describe
 	// only the other servers.
 	Unread []error
+	// Partial means that a server was read without its hosts-database.
+	Partial bool
+	// Dependencies counts the names in the notes of the kind imports.Depends.
+	Dependencies int
+
+	// clusters contains the cluster UIDs in the markers of the exported objects, and names the exported resources.
+	clusters map[string]bool
+	names    map[manifest.Key]bool
 }
 
 // A Manifest is a managed resource as a user writes it. Unlike the API types, it encodes no status
@@ -68,8 +83,9 @@ type Manifest struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Metadata   struct {
-		Name      string `json:"name"`
-		Namespace string `json:"namespace,omitempty"`
+		Name      string            `json:"name"`
+		Namespace string            `json:"namespace,omitempty"`
+		Labels    map[string]string `json:"labels,omitempty"`
 	} `json:"metadata"`
 	Spec struct {
 		ManagementPolicies xpv2.ManagementPolicies      `json:"managementPolicies,omitempty"`
@@ -79,9 +95,9 @@ type Manifest struct {
 }
 
 // Import returns the manifests for the sets that servers.ReadOnce has read, of which there is at most
-// one for each family. It sends only the commands that read subnets and shared networks.
+// one for each family. It sends commands only to servers whose configuration could not be read.
 func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error) {
-	var result Result
+	result := Result{clusters: map[string]bool{}, names: map[manifest.Key]bool{}}
 	var sources []imports.Source
 	var read []*imports.Server
 	for _, set := range sets {
@@ -100,33 +116,76 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 		}
 	}
 	for _, from := range sources {
-		result.addNotes(from.Set.Family(), unreadContent(from))
+		all := unreadContent(from)
+		result.Partial = result.Partial || slices.ContainsFunc(from.Servers, func(s *imports.Server) bool { return s.Result().DatabaseErr != nil })
+		before := len(result.Manifests)
 		for _, k := range o.Kinds.In(from.Set.Family()) {
-			if err := result.addKind(ctx, k, from, o); err != nil {
+			imported, err := result.addKind(ctx, k, from, o)
+			if err != nil {
 				return Result{Unread: result.Unread}, err
 			}
+			all.Merge(imported)
 		}
+		if len(result.Manifests) > before {
+			addServerDependencies(&all, from, o.Kinds)
+			result.Dependencies += noteDependencies(&all)
+		}
+		result.addNotes(from.Set.Family(), all.Notes)
 	}
+	result.addCautions(o)
 	return result, nil
 }
 
-// addKind adds the manifests of one kind.
-func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Source, o Options) error {
+// addKind adds the manifests of one kind, and returns the notes and dependencies.
+func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Source, o Options) (imports.Result, error) {
 	validate, err := manifest.ParameterValidator(k)
 	if err != nil {
-		return err
+		return imports.Result{}, err
 	}
-	from.Kind, from.Manage, from.Validate, from.Managers = k.Info().Name, o.Manage, validate, managersOf(k, o.Existing)
+	from.Kind, from.Validate, from.Managers = k.Info().Name, validate, managersOf(k, o.Existing)
+	from.Manage, from.SelfContained, from.IncludeManaged = o.Manage, o.SelfContained, o.IncludeManaged
 	imported, err := k.Import(ctx, &from)
-	if err != nil {
-		return err
-	}
 	r.Kinds = append(r.Kinds, from.Kind)
-	r.addNotes(from.Set.Family(), imported.Notes)
 	for _, spec := range imported.Specs {
-		r.Manifests = append(r.Manifests, newManifest(o, from.Kind, spec))
+		m := newManifest(o, from.Kind, spec)
+		if problem := r.restoreName(m, spec.Owner); problem != "" {
+			imported.Note(imports.Skipped, from.Kind+" "+spec.Name, problem)
+			continue
+		}
+		r.Manifests = append(r.Manifests, m)
 	}
-	return nil
+	imported.Specs = nil
+	return imported, err
+}
+
+// restoreName turns a manifest into that of the object's owner, if there is one. It returns why that is impossible, or "".
+func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
+	if owner.Resource == "" {
+		return ""
+	}
+	namespace, name, _ := strings.Cut(owner.Resource, "/")
+	key := manifest.Key{Kind: m.Kind, Namespace: namespace, Name: name}
+	switch {
+	case len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0:
+		return fmt.Sprintf("its ownership marker names %q, which is not a valid namespace and name", owner.Resource)
+	case r.names[key]:
+		return "the ownership marker of another object also names " + owner.Resource + ": export the two objects separately with --subnet"
+	}
+	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, nil
+	m.Metadata.Labels = expand.LabelsToAdopt(name)
+	r.names[key], r.clusters[owner.Cluster] = true, true
+	return ""
+}
+
+// addCautions adds the notes about applying the manifests elsewhere.
+func (r *Result) addCautions(o Options) {
+	if delete(r.clusters, ""); len(r.clusters) > 0 {
+		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "managed objects", Reason: "in a new cluster, first set spec.formerClusterUIDs of the " +
+			"ClusterProviderConfig to [" + strings.Join(slices.Sorted(maps.Keys(r.clusters)), ", ") + "], unless that cluster's provider is still running"})
+	}
+	if o.SelfContained && !o.Manage && len(r.Manifests) > len(r.names) {
+		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "--self-contained", Reason: "the resources only observe Kea: add --manage to create the objects in another Kea"})
+	}
 }
 
 func newManifest(o Options, kind string, spec imports.Spec) *Manifest {
@@ -156,8 +215,7 @@ func ofDaemon(family kea.Family, subject string) string {
 }
 
 // unreadContent reports the content that the servers did not return.
-func unreadContent(from imports.Source) []imports.Note {
-	var out imports.Result
+func unreadContent(from imports.Source) (out imports.Result) {
 	for _, s := range from.Servers {
 		read, on := s.Result(), " on server "+s.Name
 		for _, row := range read.UnreadableRows {
@@ -166,11 +224,17 @@ func unreadContent(from imports.Source) []imports.Note {
 		if read.Unparsable > 0 {
 			out.Note(imports.Skipped, fmt.Sprintf("%d reservations or leases%s", read.Unparsable, on), "they cannot be parsed: check that the server is a supported version of "+from.Set.Family().Daemon())
 		}
+		if read.DatabaseErr != nil {
+			out.Note(imports.Skipped, "the hosts-database"+on, read.DatabaseErr.Error())
+		}
+		if missing := read.Capabilities.MissingHooks; slices.ContainsFunc(missing, func(hook string) bool { return hook != kea.HookLeaseCmds }) && s.Configuration != nil {
+			out.Note(imports.Caution, "server "+s.Name, "it was read with config-get, because it lacks "+strings.Join(missing, ", ")+": load the libraries before you apply the manifests")
+		}
 		if read.DatabaseUnknown {
 			out.Note(imports.Caution, "server "+s.Name, "it may have an empty hosts-database, to which the provider would move the managed reservations")
 		}
 	}
-	return out.Notes
+	return out
 }
 
 // managersOf returns imports.Source.Managers for a kind. Of several resources, the oldest manages an object.

@@ -51,12 +51,12 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		r.Namespace, r.Name, r.Spec.ForProvider, r.Spec.ManagementPolicies = "dhcp", "vm", p, policies
 		return r
 	}
-	const all, skipped = xpv2.ManagementActionAll, "belongs to KeaReservation dhcp/vm\nKeaSubnets: 1, KeaReservations: 0"
+	const all, skipped = xpv2.ManagementActionAll, "belongs to KeaReservation dhcp/vm: to export it, add --include-managed\nKeaSubnets: 1, KeaReservations: 0"
 	for name, tc := range map[string]struct {
 		existing lifecycle.Resource
 		want     string
 	}{
-		"Subnet":      {network, "belongs to KeaSubnet dhcp/net\nKeaSubnets: 0, KeaReservations: 1"},
+		"Subnet":      {network, "belongs to KeaSubnet dhcp/net: to export it, add --include-managed\nKeaSubnets: 0, KeaReservations: 1"},
 		"ByPrefix":    {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.0.0/24"}, all), skipped},
 		"ByID":        {vm(v1alpha1.KeaReservationParameters{SubnetID: new(int64(1))}, all), skipped},
 		"OtherSubnet": {vm(v1alpha1.KeaReservationParameters{Subnet: "10.0.1.0/24"}, all), "skipped: 0"},

@@ -68,7 +68,7 @@ func (r Result) WriteNotes(to io.Writer) error {
 	for _, kind := range r.Kinds {
 		put(out, fmt.Sprintf("%ss: %d, ", kind, manifests[kind]))
 	}
-	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d\n", counts[imports.Skipped], counts[imports.Omitted]))
+	put(out, fmt.Sprintf("skipped: %d, omitted settings: %d, dependencies that are not in the manifests: %d\n", counts[imports.Skipped], counts[imports.Omitted], r.Dependencies))
 	return flush(out)
 }
 
@@ -152,7 +152,7 @@ func (w *yamlWriter) entries(first, indent string, end jsontext.Kind, empty stri
 	return err
 }
 
-// member writes a member of an object. Its name is that of an API field, and needs no quotes.
+// member writes a member of an object. Its name is that of an API field or of the provider's label, and needs no quotes.
 func (w *yamlWriter) member(indent string) error {
 	name, err := w.in.ReadToken()
 	if err != nil {

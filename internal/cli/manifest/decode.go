@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 const listKind = "List"
@@ -33,16 +34,16 @@ type decoder struct {
 	schemas  map[string]*schema
 	out      Manifests
 	problems []Problem
+	// origin belongs to the current document.
+	origin *origin
 }
 
-func (d *decoder) report(source Source, messages ...string) {
-	for _, message := range messages {
-		d.problems = append(d.problems, Problem{Source: source, Message: message})
-	}
+func (d *decoder) report(source Source, message string) {
+	d.problems = append(d.problems, Problem{Source: source, Message: message})
 }
 
 func (d *decoder) decode(doc document) {
-	doc = doc.asJSON()
+	doc, d.origin = doc.asJSON(), doc.origin
 	var value any
 	err := doc.err
 	if err == nil {
@@ -125,7 +126,7 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 	meta, problems := d.decodeMetadata(object["metadata"])
 	var stored map[string]any
 	if r := d.Stored[Key{kind, meta.Namespace, meta.Name}]; r != nil {
-		stored, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(r) // An API type always converts.
+		stored = unstructured(r)
 	}
 	delete(object, "metadata")
 	problems = append(problems, d.schemas[kind].validate(object, stored)...)
@@ -139,13 +140,18 @@ func (d *decoder) decodeResource(source Source, object map[string]any, kind stri
 		}
 	}
 	if len(problems) == 0 {
-		d.out.Objects = append(d.out.Objects, Object{Resource: r, Source: source})
+		d.out.Objects = append(d.out.Objects, Object{r, source, d.origin})
 		return
 	}
 	slices.Sort(problems)
 	for _, p := range slices.Compact(problems) {
-		d.report(source, strings.TrimSpace(kind+" "+meta.Name)+": "+p)
+		d.problems = append(d.problems, Problem{source, strings.TrimSpace(kind+" "+meta.Name) + ": " + p, p, d.origin})
 	}
+}
+
+func unstructured(r lifecycle.Resource) map[string]any {
+	out, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(r) // An API type always converts.
+	return out
 }
 
 // decodeMetadata returns the metadata that a client may set, and its problems.

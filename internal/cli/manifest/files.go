@@ -60,15 +60,18 @@ func expand(path string, recursive bool) ([]string, error) {
 
 // readFile returns the content of a file as UTF-8. A byte order mark selects UTF-16, which Windows
 // PowerShell writes when it redirects output.
-func readFile(path string, stdin io.Reader) ([]byte, error) {
-	var (
-		data []byte
-		err  error
-	)
-	if path == Stdin {
-		data, err = io.ReadAll(stdin)
-	} else {
-		data, err = os.ReadFile(path) //nolint:gosec // The user names the file.
+func readFile(path string, in io.Reader, left *budget) ([]byte, error) {
+	if path != Stdin {
+		file, err := os.Open(path) //nolint:gosec // The user names the file.
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the manifests: %w", err)
+		}
+		defer func() { _ = file.Close() }()
+		in = file
+	}
+	data, err := io.ReadAll(io.LimitReader(in, int64(*left)+1))
+	if err := left.spend(len(data)); err != nil {
+		return nil, err
 	}
 	if err == nil {
 		data, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), data)

@@ -45,6 +45,20 @@ func (k Key) String() string { return k.Kind + " " + k.Namespace + "/" + k.Name 
 type Object struct {
 	Resource lifecycle.Resource
 	Source   Source
+
+	origin *origin
+}
+
+// CheckUpdate returns the reasons why the API server would refuse to apply the object to a stored resource.
+func (o Object) CheckUpdate(k lifecycle.Kind, stored lifecycle.Resource) (problems []Problem) {
+	s, _ := schemaOf(k) // Read has loaded the schema.
+	object := unstructured(o.Resource)
+	delete(object, "metadata")
+	delete(object, "status")
+	for _, message := range s.validate(object, unstructured(stored)) {
+		problems = append(problems, Problem{o.Source, k.Info().Name + " " + o.Resource.GetName() + ": " + message, message, o.origin})
+	}
+	return problems
 }
 
 // Manifests is the content of the input.
@@ -57,8 +71,13 @@ type Manifests struct {
 
 // A Problem is a mistake in a document. Its message may contain any text from the document.
 type Problem struct {
+	// Source has the line of the field concerned.
 	Source  Source
 	Message string
+
+	// path begins with the path of the field.
+	path   string
+	origin *origin
 }
 
 // String returns the source and the message.
@@ -66,6 +85,12 @@ func (p Problem) String() string { return p.Source.String() + ": " + p.Message }
 
 // InvalidError lists the problems of all documents.
 type InvalidError struct{ Problems []Problem }
+
+// Invalid returns the error for some problems.
+func Invalid(problems []Problem) *InvalidError {
+	locate(problems)
+	return &InvalidError{problems}
+}
 
 // Error counts the problems.
 func (e *InvalidError) Error() string {
@@ -113,7 +138,7 @@ func Read(paths []string, o Options) (Manifests, error) {
 		}
 	}
 	if problems = append(problems, duplicates(out.Objects)...); len(problems) > 0 {
-		return Manifests{}, &InvalidError{Problems: problems}
+		return Manifests{}, Invalid(problems)
 	}
 	return out, nil
 }
@@ -121,7 +146,7 @@ func Read(paths []string, o Options) (Manifests, error) {
 // readDocuments returns the documents of all files. A file that is named twice is read once.
 func readDocuments(paths []string, o Options) ([]document, error) {
 	var documents []document
-	seen := map[string]bool{}
+	seen, left := map[string]bool{}, budget(maxBytes)
 	for _, path := range paths {
 		files, err := expand(path, o.Recursive)
 		if err != nil {
@@ -132,14 +157,20 @@ func readDocuments(paths []string, o Options) ([]document, error) {
 				continue
 			}
 			seen[filepath.Clean(file)] = true
-			data, err := readFile(file, o.Stdin)
+			data, err := readFile(file, o.Stdin, &left)
 			if err != nil {
 				return nil, err
 			}
 			if file == Stdin {
 				file = "<stdin>"
 			}
-			documents = append(documents, split(file, data)...)
+			found, err := split(file, data, &left)
+			if err != nil {
+				return nil, err
+			}
+			if documents = append(documents, found...); len(documents) > maxDocuments {
+				return nil, errTooMany
+			}
 		}
 	}
 	return documents, nil
@@ -152,7 +183,7 @@ func duplicates(objects []Object) (problems []Problem) {
 	for i, o := range objects {
 		key := KeyOf(o.Resource)
 		if j, defined := first[key]; defined {
-			problems = append(problems, Problem{o.Source, fmt.Sprintf("%s is also defined in %s: rename or remove one of them", key, objects[j].Source)})
+			problems = append(problems, Problem{Source: o.Source, Message: fmt.Sprintf("%s is also defined in %s: rename or remove one of them", key, objects[j].Source)})
 			continue
 		}
 		first[key] = i

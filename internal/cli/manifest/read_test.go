@@ -5,6 +5,7 @@ package manifest
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -61,8 +62,9 @@ func describe(m Manifests, err error) (lines []string) {
 
 func TestRead(t *testing.T) {
 	const first, a, b = "<stdin>:1 (document 1): ", "KeaReservation default/a", "KeaReservation default/b"
-	const field = first + "KeaReservation a: spec.forProvider."
-	const field6 = first + "KeaReservation6 a: spec.forProvider."
+	line := func(n int) string { return fmt.Sprintf("<stdin>:%d (document 1): ", n) }
+	fieldIn := func(n int) string { return line(n) + "KeaReservation a: spec.forProvider." }
+	field, field6 := fieldIn(8), line(8)+"KeaReservation6 a: spec.forProvider."
 	host6 := func(more string) string {
 		return strings.NewReplacer("KeaReservation", "KeaReservation6", "10.0.0.0/24", "2001:db8::/64").Replace(host("a", more))
 	}
@@ -110,7 +112,7 @@ func TestRead(t *testing.T) {
 		"Empty": {input: "# nothing\n---\n", want: []string{"the input contains no objects: check the argument of -f"}},
 		"OtherNamespace": {
 			input: host("a, namespace: web"), options: Options{Namespace: "dhcp", EnforceNamespace: true},
-			want: []string{first + "KeaReservation a: metadata.namespace is web, but --namespace is dhcp: omit one of them"},
+			want: []string{line(3) + "KeaReservation a: metadata.namespace is web, but --namespace is dhcp: omit one of them"},
 		},
 		"Syntax": {
 			input: host("a") + "---\nkind: x\n\tname: y\n",
@@ -140,35 +142,43 @@ func TestRead(t *testing.T) {
 		},
 		"UnknownFields": {
 			input: host("a", "ip-address: 10.0.0.5", "colour: red"),
-			want:  []string{field + "colour: unknown field: check its spelling and indentation", field + "ip-address: unknown field: use ipAddress"},
+			want:  []string{fieldIn(9) + "colour: unknown field: check its spelling and indentation", field + "ip-address: unknown field: use ipAddress"},
 		},
 		"MisspelledFields": {
 			input: host("a", "ipAdress: 10.0.0.5", "id: 1"),
-			want:  []string{field + "id: unknown field: use subnetId", field + "ipAdress: unknown field: use ipAddress"},
+			want:  []string{fieldIn(9) + "id: unknown field: use subnetId", field + "ipAdress: unknown field: use ipAddress"},
 		},
 		"NestedUnknownFields": {
 			input: host("a", "optionData: [{code: 6, csv-format: true, a.b: 1}]"),
 			want:  []string{field + "optionData[0].a.b: unknown field: check its spelling and indentation", field + "optionData[0].csv-format: unknown field: use csvFormat"},
 		},
+		"CommaInFlowStyle": {
+			input: host("a", "optionData:", "- {code: 3, data: 10.8.0.1}", "- {name: domain-name-servers, data: 10.8.0.2, 10.8.0.3}"),
+			want:  []string{fieldIn(10) + "optionData[1].10.8.0.3: unknown field: inside {...}, a comma ends the preceding value: put the whole value in quotes"},
+		},
+		"FieldOfItem": {
+			input: "apiVersion: v1\nkind: List\nitems:\n" + listItem("", host("b")) + listItem("", host("a", "colour: red")),
+			want:  []string{"<stdin>:18 (document 1, item 2): KeaReservation a: spec.forProvider.colour: unknown field: check its spelling and indentation"},
+		},
 		"WrongTypes": {
 			input: host("a", "hostname: no", "clientClasses: [a, 1]", "optionData: {code: 6}"),
 			want: []string{
-				field + "clientClasses[1]: must be of type string, not integer: put the value in quotes",
+				fieldIn(9) + "clientClasses[1]: must be of type string, not integer: put the value in quotes",
 				field + "hostname: must be of type string, not boolean: put the value in quotes",
-				field + "optionData: must be of type array, not object",
+				fieldIn(10) + "optionData: must be of type array, not object",
 			},
 		},
 		"Range":  {input: host("a", "optionData: [{code: 255}]"), want: []string{field + "optionData[0].code: should be less than or equal to 254"}},
 		"NoSpec": {input: header + "metadata: {name: a}", want: []string{first + "KeaReservation a: spec: required field is missing"}},
 		"Rule": {
 			input: host("a", "ipAddress: 10.0.0.255"),
-			want:  []string{first + "KeaReservation a: spec.forProvider: ipAddress must not be the broadcast address of the subnet: choose a host address"},
+			want:  []string{line(5) + "KeaReservation a: spec.forProvider: ipAddress must not be the broadcast address of the subnet: choose a host address"},
 		},
-		"NoName":          {input: host(`""`), want: []string{first + "KeaReservation: metadata.name: required field is missing"}},
-		"UnknownMetadata": {input: host("a, label: {}"), want: []string{first + `KeaReservation a: metadata: unknown field "label"`}},
+		"NoName":          {input: host(`""`), want: []string{line(3) + "KeaReservation: metadata.name: required field is missing"}},
+		"UnknownMetadata": {input: host("a, label: {}"), want: []string{line(3) + `KeaReservation a: metadata: unknown field "label"`}},
 		"NumericLabel": {
 			input: host("a, labels: {vlan: 12}"),
-			want:  []string{first + "KeaReservation a: metadata: cannot unmarshal number into Go struct field ObjectMeta.labels of type string"},
+			want:  []string{line(3) + "KeaReservation a: metadata: cannot unmarshal number into Go struct field ObjectMeta.labels of type string"},
 		},
 		"DuplicateName": {
 			input: host("a") + "---\n" + host("a"),
@@ -177,7 +187,7 @@ func TestRead(t *testing.T) {
 		// The unchanged hostname is accepted, although a new resource could not have it.
 		"Update": {
 			input: host("a", "hostname: not valid"), options: inCluster,
-			want: []string{field + "hwAddress is immutable: for a different client, create another KeaReservation"},
+			want: []string{fieldIn(7) + "hwAddress is immutable: for a different client, create another KeaReservation"},
 		},
 	}
 	for name, tc := range cases {
@@ -246,8 +256,8 @@ func TestLargeList(t *testing.T) {
 			want := want
 			if tc.problem != "" {
 				want = []string{tc.problem}
-			} else if got := len(split("f", []byte(tc.input))); got != n {
-				t.Errorf("want %d documents, got %d", n, got)
+			} else if got, err := split("f", []byte(tc.input), new(budget(maxBytes))); len(got) != n {
+				t.Errorf("want %d documents, got %d: %v", n, len(got), err)
 			}
 			if diff := cmp.Diff(want, describe(read([]string{Stdin}, Options{Stdin: strings.NewReader(tc.input)}))); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
@@ -301,4 +311,31 @@ func TestPaths(t *testing.T) {
 func read(paths []string, o Options) (Manifests, error) {
 	o.Kinds = controller.Kinds
 	return Read(paths, o)
+}
+
+// endless repeats a text forever.
+type endless string
+
+func (e endless) Read(p []byte) (n int, _ error) {
+	for n+len(e) <= len(p) || n == 0 {
+		n += copy(p[n:], e)
+	}
+	return n, nil
+}
+
+func TestLimits(t *testing.T) {
+	for name, tc := range map[string]struct {
+		input io.Reader
+		want  string
+	}{
+		"Endless":   {endless("# a comment that never ends\n"), "larger than 256 MiB"},
+		"Aliases":   {strings.NewReader("a: &a " + strings.Repeat("x", 1<<20) + "\nb: [" + strings.Repeat("*a, ", 3000) + "]"), "counting what YAML aliases repeat"},
+		"Documents": {strings.NewReader(strings.Repeat("a\n---\n", maxDocuments+1)), "more than 500000 documents"},
+		"Values":    {strings.NewReader("[" + strings.Repeat("1,", maxValues) + "1]"), "more than 5000000 lines or values"},
+		"JSONItems": {strings.NewReader(`{"apiVersion": "v1", "kind": "List", "items": [` + strings.Repeat("1,", maxValues) + "1]}"), "more than 5000000 lines or values"},
+	} {
+		if got := describe(read([]string{Stdin}, Options{Stdin: tc.input})); len(got) != 1 || !strings.Contains(got[0], tc.want) {
+			t.Errorf("%s: want one error with %q, got %.200q", name, tc.want, got)
+		}
+	}
 }

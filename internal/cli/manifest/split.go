@@ -35,6 +35,7 @@ type document struct {
 	source Source
 	text   []byte
 	isJSON bool
+	origin *origin
 	// err is set if the text cannot be delimited or parsed.
 	err error
 }
@@ -50,25 +51,40 @@ func (d document) asJSON() document {
 
 // split returns the documents of a file. The items of a large List become documents of their own,
 // so that they are validated in parallel and are not all in memory as maps at once.
-func split(file string, data []byte) []document {
+func split(file string, data []byte, left *budget) (out []document, _ error) {
 	documents, ok := splitJSON(file, data)
 	if !ok {
 		documents = splitYAML(file, data)
 	}
-	var out []document
 	for _, d := range documents {
-		var items []json.RawMessage
-		if len(d.text) >= largeDocument {
-			d = d.asJSON()
-			items = itemsOf(d)
+		d.origin = &origin{text: d.text}
+		if err := left.admitYAML(d); err != nil {
+			return nil, err
 		}
-		if len(items) == 0 {
-			out = append(out, d)
+		for _, part := range d.parts() {
+			if err := checkValues(part); err != nil {
+				return nil, err
+			}
+			if out = append(out, part); len(out) > maxDocuments {
+				return nil, errTooMany
+			}
 		}
-		for i, item := range items {
-			d.source.Item, d.text = i+1, item
-			out = append(out, d)
+	}
+	return out, nil
+}
+
+// parts returns the items of a large List, or else the document itself.
+func (d document) parts() (out []document) {
+	if len(d.text) >= largeDocument {
+		d = d.asJSON()
+		for i, item := range itemsOf(d) {
+			part := d
+			part.source.Item, part.text = i+1, item
+			out = append(out, part)
 		}
+	}
+	if out == nil {
+		return []document{d}
 	}
 	return out
 }
@@ -80,7 +96,7 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 		return nil, false
 	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
-	for line, counted := 1, 0; ; {
+	for line, counted := 1, 0; len(out) <= maxDocuments; {
 		start := len(data) - len(bytes.TrimLeft(data[decoder.InputOffset():], " \t\r\n"))
 		line, counted = line+bytes.Count(data[counted:start], []byte("\n")), start
 		d := document{source: Source{File: file, Document: len(out) + 1, Line: line}, isJSON: true}
@@ -96,6 +112,7 @@ func splitJSON(file string, data []byte) (out []document, ok bool) {
 		d.text = data[start:decoder.InputOffset()]
 		out = append(out, d)
 	}
+	return out, true
 }
 
 // splitYAML splits a file at the lines that begin with "---", and drops the empty documents.
@@ -108,7 +125,9 @@ func splitYAML(file string, data []byte) (out []document) {
 		current, start = &out[len(out)-1], offset
 	}
 	for line := range bytes.Lines(data) {
-		number++
+		if number++; len(out) > maxDocuments {
+			break
+		}
 		rest, separates := bytes.CutPrefix(line, []byte("---"))
 		switch {
 		case separates && isBlank(rest):
@@ -142,8 +161,9 @@ func itemsOf(d document) []json.RawMessage {
 		Kind       string            `json:"kind"`
 		Items      []json.RawMessage `json:"items"`
 	}
-	// Unlike encoding/json, this decoder does not take "Items" for "items".
-	if d.err != nil || kjson.Unmarshal(d.text, &list) != nil || list.APIVersion == "" || list.Kind != listKind {
+	// Unlike encoding/json, this decoder does not take "Items" for "items". A List of tiny items is not split,
+	// so that checkValues refuses it.
+	if d.err != nil || bytes.Count(d.text, []byte(",")) > len(d.text)/8 || kjson.Unmarshal(d.text, &list) != nil || list.APIVersion == "" || list.Kind != listKind {
 		return nil
 	}
 	return list.Items

@@ -3,6 +3,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -67,6 +68,9 @@ func (c *Cluster) readAccess(ctx context.Context, t *connection.CommandTarget) e
 			return fmt.Errorf("cannot get %s for its spec.access: %w", t.Ref, err)
 		}
 		if err == nil {
+			for _, daemon := range t.Daemons() {
+				daemon.Servers.Release.Delay = cmp.Or(daemon.Servers.Release.Delay, pc.Spec.Release.Delay.Duration)
+			}
 			classes := c.config.SubnetTemplate.EvaluateAdditionalClasses
 			if c.config = pc.Spec; classes != nil {
 				c.config.SubnetTemplate.EvaluateAdditionalClasses = classes

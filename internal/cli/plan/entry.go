@@ -115,10 +115,10 @@ func (r reconciled) addReadiness(e *Entry) {
 }
 
 func (r reconciled) addWarnings(e *Entry) {
-	if c := r.resource.GetCondition(v1alpha1.TypeWarning); c.Status == corev1.ConditionTrue {
+	if c := r.resource.GetCondition(v1alpha1.TypeWarning); c.Status == corev1.ConditionTrue && !slices.Contains(e.Warnings, string(v1alpha1.ReasonIgnoredByKea)+": "+c.Message) {
 		e.Warnings = append(e.Warnings, c.Message)
 	}
-	for _, text := range r.outcome.Warnings {
+	for _, text := range slices.Concat(r.write.Warnings, r.outcome.Warnings) {
 		if !slices.Contains(e.Warnings, printable(text)) { // The Warning condition also reports lost options.
 			e.Warnings = append(e.Warnings, printable(text))
 		}

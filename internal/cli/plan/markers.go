@@ -5,13 +5,14 @@ package plan
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
 // unknownCluster stands for the cluster UID if no ownership marker reveals it.
@@ -29,78 +30,129 @@ func (m marker) key() manifest.Key {
 	return manifest.Key{Kind: m.kind.Info().Name, Namespace: namespace, Name: name}
 }
 
-// inferCluster replaces the cluster with what the ownership markers in Kea reveal about it. It sets
-// the cluster UID of the servers, and returns a note about that assumption.
-//
-// Every resource that a marker names is assumed to exist, and is returned in others. Otherwise the
-// plan would let a manifest inherit the object of a resource that it does not know. The
-// exception is a held reservation, whose resource is known to be deleted.
-func (o Options) inferCluster(ctx context.Context, items []*item) (others []lifecycle.Resource, note string, _ error) {
-	markers, err := o.readMarkers(ctx, items)
-	if err != nil {
-		return nil, "", err
-	}
-	planned := make(map[manifest.Key]lifecycle.Resource, len(items))
-	for _, it := range items {
-		planned[manifest.KeyOf(it.resource)] = it.resource
-	}
-	cluster := likeliestCluster(markers, planned)
-	for _, set := range o.sets() {
-		set.Cluster = cluster
-	}
-	if cluster == unknownCluster {
-		return nil, "", nil
-	}
-	for _, m := range markers {
-		switch r := planned[m.key()]; {
-		case m.Owner.Cluster != cluster:
-		case r != nil:
-			lifecycle.AssumeOwnMarker(r)
-			m.kind.Assume(r, m.Marked)
-		case !m.Held:
-			others = append(others, m.placeholder())
-		}
-	}
-	return others, fmt.Sprintf("No cluster was read. The plan assumes that your cluster has the UID %s, which it found in ownership markers, "+
-		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(cluster)), nil
+// markers contains the markers by the resource that they name.
+type markers map[manifest.Key][]marker
+
+// owned returns the markers of a resource in one of some clusters, without those of held objects, whose resource
+// is known to be deleted.
+func (all markers) owned(key manifest.Key, clusters ...string) []marker {
+	return slices.DeleteFunc(slices.Clone(all[key]), func(m marker) bool { return m.Held || !slices.Contains(clusters, m.Owner.Cluster) })
 }
 
 // readMarkers returns the markers of all kinds whose servers were read.
-func (o Options) readMarkers(ctx context.Context, items []*item) (out []marker, _ error) {
+func (o Options) readMarkers(ctx context.Context) (markers, error) {
+	out := markers{}
 	for _, k := range o.Kinds {
 		set := o.serversOf(k.Info().Family)
 		if set == nil {
 			continue
 		}
-		var planned []lifecycle.Resource
-		for _, it := range items {
-			if it.kind == k {
-				planned = append(planned, it.resource)
-			}
-		}
-		marked, err := k.Marked(ctx, set, planned)
+		marked, err := k.Marked(ctx, set)
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range marked {
-			out = append(out, marker{m, k})
+		for _, object := range marked {
+			m := marker{object, k}
+			out[m.key()] = append(out[m.key()], m)
 		}
 	}
 	return out, nil
 }
 
-// likeliestCluster returns the UID whose markers name the most planned resources. The total number
-// of markers breaks a tie.
-func likeliestCluster(markers []marker, planned map[manifest.Key]lifecycle.Resource) string {
-	all, named := map[string]int{}, map[string]int{}
-	for _, m := range markers {
-		if m.Owner.Cluster == "" {
-			continue
-		}
-		if all[m.Owner.Cluster]++; planned[m.key()] != nil {
-			named[m.Owner.Cluster]++
+// inferConfig takes the servers for those of the provider configuration that all manifests use.
+func (o *Options) inferConfig(items []*item, report *Report) {
+	if len(items) == 0 {
+		return
+	}
+	ref := connection.RefOf(items[0].resource)
+	if ref != o.Config && !slices.ContainsFunc(items, func(it *item) bool { return connection.RefOf(it.resource) != ref }) {
+		o.Config = ref
+		report.note("The plan assumes that the selected servers are those of %s, which all manifests use.", printable(ref.Path()))
+	}
+}
+
+// inferCluster replaces the cluster with what the ownership markers in Kea reveal about it, and sets the cluster UID
+// of the servers. A marked object counts as the stored state of its resource, so the error can be a
+// *manifest.InvalidError.
+//
+// Every resource that a marker names is assumed to exist, and is returned in others. Otherwise the
+// plan would let a manifest inherit the object of a resource that it does not know.
+func (o Options) inferCluster(all markers, objects []manifest.Object, report *Report) (others []lifecycle.Resource, _ error) {
+	planned := make(map[manifest.Key]bool, len(objects))
+	for _, object := range objects {
+		planned[manifest.KeyOf(object.Resource)] = true
+	}
+	cluster := likeliestCluster(all, planned)
+	for _, set := range o.sets() {
+		set.Cluster = cluster
+	}
+	if cluster == unknownCluster {
+		return nil, nil
+	}
+	report.note("No cluster was read. The plan assumes that your cluster has the UID %s, which it found in ownership markers, "+
+		"and that the resources in those markers exist. Add --kubeconfig or --provider-config to check this.", printable(cluster))
+	var problems []manifest.Problem
+	for _, object := range objects {
+		if connection.RefOf(object.Resource) == o.Config {
+			problems = append(problems, assumeStored(object, all.owned(manifest.KeyOf(object.Resource), cluster))...)
 		}
 	}
+	if len(problems) > 0 {
+		return nil, manifest.Invalid(problems)
+	}
+	for key := range all {
+		if !planned[key] {
+			others = append(others, convert.Each(distinct(all.owned(key, cluster)), marker.placeholder)...)
+		}
+	}
+	return others, nil
+}
+
+// distinct returns one marker for each object, of which several servers and stores can have a copy.
+func distinct(all []marker) (out []marker) {
+	for _, m := range all {
+		if !slices.ContainsFunc(out, func(o marker) bool { return o.String() == m.String() }) {
+			out = append(out, m)
+		}
+	}
+	return out
+}
+
+// assumeStored turns a manifest into an update of the resource that owns one of the marked objects. It returns why the
+// API server would refuse the update. The other objects may stem from deleted resources of the same name.
+func assumeStored(object manifest.Object, owned []marker) (problems []manifest.Problem) {
+	r := object.Resource
+	if i := slices.IndexFunc(owned, func(m marker) bool { return m.kind.Stored(r, m.Marked) == nil }); i >= 0 {
+		owned = owned[i : i+1]
+	}
+	for _, m := range owned {
+		if problems = nil; m.kind.Stored(r, m.Marked) != nil {
+			problems = object.CheckUpdate(m.kind, m.kind.Stored(r, m.Marked))
+		}
+		if len(problems) == 0 {
+			lifecycle.AssumeOwnMarker(r)
+			m.kind.Assume(r, m.Marked)
+			return nil
+		}
+		for i := range problems {
+			problems[i].Message += " (according to Kea, the resource has " + m.String() + "; if the resource no longer exists, add --kubeconfig)"
+		}
+	}
+	return problems
+}
+
+// likeliestCluster returns the UID whose markers name the most planned resources. The total number
+// of markers breaks a tie.
+func likeliestCluster(byKey markers, planned map[manifest.Key]bool) string {
+	all, named := map[string]int{}, map[string]int{}
+	for key, markers := range byKey {
+		for _, m := range markers {
+			if all[m.Owner.Cluster]++; planned[key] {
+				named[m.Owner.Cluster]++
+			}
+		}
+	}
+	delete(all, "")
 	if len(all) == 0 {
 		return unknownCluster
 	}
@@ -111,8 +163,7 @@ func likeliestCluster(markers []marker, planned map[manifest.Key]lifecycle.Resou
 
 // placeholder returns a resource that stands for the owner in a marker.
 func (m marker) placeholder() lifecycle.Resource {
-	r := m.kind.Info().New()
-	m.kind.Assume(r, m.Marked)
+	r := m.kind.Stored(m.kind.Info().New(), m.Marked)
 	r.SetNamespace(m.key().Namespace)
 	r.SetName(m.key().Name)
 	return r

@@ -37,6 +37,10 @@ type Options struct {
 	Cluster *Cluster
 	// ManagementPolicies is the value of --enable-management-policies.
 	ManagementPolicies bool
+	// Prune plans the deletion of the resources that the files do not mention. If Namespace is set, only the
+	// resources of that namespace count.
+	Prune     bool
+	Namespace string
 }
 
 // sets returns the servers of each family that was read.
@@ -51,6 +55,13 @@ func (o Options) sets() []*servers.Set {
 func (o Options) startDryRun() {
 	for _, set := range o.sets() {
 		set.DryRun = dryrun.New()
+		for _, s := range set.All() {
+			if c := s.Result().Configuration; c != nil {
+				for _, subnet := range c.Document.Subnets {
+					set.DryRun.PutSubnet(s.Name, subnet)
+				}
+			}
+		}
 	}
 }
 
@@ -85,17 +96,22 @@ func Files(ctx context.Context, o Options, in manifest.Manifests) (*Report, erro
 	if len(in.OtherKinds) > 0 {
 		report.note("Skipped objects of other kinds: %s.", countsText(in.OtherKinds))
 	}
+	var markers markers
 	others := slices.Collect(maps.Values(stored))
-	if o.Cluster == nil {
-		var note string
+	if o.Cluster == nil || o.Prune {
 		var err error
-		if others, note, err = o.inferCluster(ctx, items); err != nil {
+		if markers, err = o.readMarkers(ctx); err != nil {
 			return nil, err
 		}
-		if note != "" {
-			report.note("%s", note)
+	}
+	if o.Cluster == nil {
+		o.inferConfig(items, report)
+		var err error
+		if others, err = o.inferCluster(markers, in.Objects, report); err != nil {
+			return nil, err
 		}
 	}
+	others = o.prune(others, items, markers, report)
 	if len(items) > 0 && !slices.ContainsFunc(items, func(it *item) bool { return connection.RefOf(it.resource) == o.Config }) {
 		report.Complete = false
 		report.note("No resource uses %s. To plan resources of another provider configuration, add --provider-config %s.",
@@ -215,7 +231,7 @@ func (r *Report) addServers(set *servers.Set) {
 		}
 		result := s.Result()
 		if n := result.Unparsable + len(result.UnreadableRows); n > 0 {
-			r.note("The plan ignores %d unreadable reservations or leases on server %s. Run provider doctor for details.", n, server)
+			r.note("The plan ignores %d unreadable reservations or leases on server %s. Run the doctor command for details.", n, server)
 		}
 		if result.DatabaseUnknown {
 			r.note("Server %s may have an empty hosts-database, which cannot be detected without config-get.", server)

@@ -5,6 +5,7 @@ package plan_test
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -25,6 +26,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -43,15 +45,24 @@ func configOf(uid string, keas ...*keatest.Server) servers.Config {
 // The servers may belong to either family.
 func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server) *plan.Report {
 	t.Helper()
+	report, err := tryPlan(t, text, plan.Options{Cluster: in}, keas...)
+	if err != nil {
+		t.Fatalf("%#v", err)
+	}
+	return report
+}
+
+func tryPlan(t testing.TB, text string, o plan.Options, keas ...*keatest.Server) (*plan.Report, error) {
+	t.Helper()
 	manifests, err := manifest.Read([]string{manifest.Stdin}, manifest.Options{Kinds: controller.Kinds, Stdin: strings.NewReader(text), Namespace: "dhcp"})
 	if err != nil {
 		t.Fatalf("%#v", err)
 	}
 	uid := cluster
-	if in == nil {
+	if o.Cluster == nil {
 		uid = ""
 	}
-	o := plan.Options{Kinds: controller.Kinds, Config: connection.DefaultRef, Cluster: in, ManagementPolicies: true}
+	o.Kinds, o.Config, o.ManagementPolicies = controller.Kinds, connection.DefaultRef, true
 	for family, set := range map[kea.Family]**servers.Set{kea.DHCPv4: &o.Servers, kea.DHCPv6: &o.Servers6} {
 		own := slices.DeleteFunc(slices.Clone(keas), func(k *keatest.Server) bool { return k.ClientConfig().Family != family })
 		if len(own) == 0 {
@@ -62,11 +73,7 @@ func planOf(t testing.TB, text string, in *plan.Cluster, keas ...*keatest.Server
 		}
 		defer (*set).Close()
 	}
-	report, err := plan.Files(t.Context(), o, manifests)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return report
+	return plan.Files(t.Context(), o, manifests)
 }
 
 // resource returns a manifest of one line, followed by a separator. meta begins with the name, and
@@ -144,6 +151,11 @@ func TestOutput(t *testing.T) {
 	identified := func(name, kind, value, fields string) string {
 		return resource("KeaReservation", name, fmt.Sprintf("subnet: 10.0.0.0/24, identifier: {type: %s, value: %q}, %s", kind, value, fields))
 	}
+	inOwnSubnet := existing(90, "", "c1:dhcp/vm")
+	inOwnSubnet.SubnetID, inOwnSubnet.IPAddress = 7, netip.MustParseAddr("10.0.4.90")
+	inSubnet := func(name, prefix string) string {
+		return resource("KeaReservation", name, fmt.Sprintf("subnet: %s, hwAddress: '%s'", prefix, device(90)))
+	}
 	byClientID := existing(1, "", "c1:dhcp/former-name")
 	byClientID.Identifier = kea.Identifier{Type: kea.TypeClientID, Value: "01AA"}
 	cases := map[string]struct {
@@ -151,6 +163,7 @@ func TestOutput(t *testing.T) {
 		servers   [][]kea.Reservation
 		prepare   func(*testing.T, []*keatest.Server)
 		manifests string
+		prune     bool
 		// status is the exit status.
 		status int
 	}{
@@ -233,7 +246,44 @@ func TestOutput(t *testing.T) {
 			status: 1,
 		},
 		"all-elsewhere": {
-			servers: [][]kea.Reservation{nil}, manifests: host("a", 1, "", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}"), status: 2,
+			servers: [][]kea.Reservation{nil}, status: 2,
+			manifests: host("a", 1, "", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}") + host("b", 2, "", "providerConfigRef: {kind: ProviderConfig, name: lab}"),
+		},
+		"one-other-configuration": {
+			servers: [][]kea.Reservation{nil}, manifests: host("a", 1, "ipAddress: 10.0.0.1", "providerConfigRef: {kind: ClusterProviderConfig, name: lab}"), status: 1,
+		},
+		"prune": {
+			servers: [][]kea.Reservation{{
+				existing(1, "", "c1:dhcp/stays"), existing(2, "", "c1:dhcp/old-name"), existing(3, "", "c1:dhcp/removed"), existing(4, "", "c2:dhcp/foreign"),
+			}},
+			prepare: ownSubnet, prune: true, status: 1,
+			manifests: host("stays", 1, "") + host("new-name", 2, "") + host("reuses-address", 5, "ipAddress: 10.0.0.3"),
+		},
+		"prune-subnet-in-use": {
+			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, prune: true, status: 1, manifests: inSubnet("vm", "10.0.4.0/24"),
+		},
+		"refused-edits": {
+			servers: [][]kea.Reservation{{existing(1, "", "c1:dhcp/new-mac"), inOwnSubnet}}, prepare: ownSubnet, status: 2,
+			manifests: host("new-mac", 2, "ipAddress: 10.0.0.1") + inSubnet("vm", "10.0.0.0/24") + resource("KeaSubnet", "net", "subnet: 10.0.9.0/24"),
+		},
+		"widened-with-reservation": {
+			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, status: 1,
+			manifests: inSubnet("vm", "10.0.4.0/23") + resource("KeaSubnet", "net", "subnet: 10.0.4.0/23"),
+		},
+		"widened-without-reservation": {
+			servers: [][]kea.Reservation{{inOwnSubnet}}, prepare: ownSubnet, status: 1,
+			manifests: inSubnet("vm", "10.0.4.0/24") + resource("KeaSubnet", "net", "subnet: 10.0.4.0/23"),
+		},
+		// Of the four leases, one stays in the pool and one is reserved.
+		"smaller-pool": {
+			servers: [][]kea.Reservation{{inOwnSubnet}}, status: 1,
+			prepare: func(t *testing.T, keas []*keatest.Server) {
+				ownSubnet(t, keas)
+				for _, n := range []int{10, 90, 91, 92} {
+					keas[0].AddLease(kea.Lease{SubnetID: 7, HWAddress: kea.HWAddress(device(n)), IPAddress: netip.AddrFrom4([4]byte{10, 0, 4, byte(n)}), CLTT: time.Now(), ValidLifetime: time.Hour})
+				}
+			},
+			manifests: resource("KeaSubnet", "net", "subnet: 10.0.4.0/24, pools: [{first: 10.0.4.10, last: 10.0.4.50}]"),
 		},
 		"servers-differ": {
 			servers:   [][]kea.Reservation{{existing(1, "", "c1:dhcp/a"), existing(2, "old", "c1:dhcp/b")}, {existing(2, "older", "c1:dhcp/b")}},
@@ -257,7 +307,13 @@ func TestOutput(t *testing.T) {
 				if tc.prepare != nil {
 					tc.prepare(t, keas)
 				}
-				report := planOf(t, tc.manifests, nil, keas...)
+				report, err := tryPlan(t, tc.manifests, plan.Options{Prune: tc.prune}, keas...)
+				if invalid, ok := errors.AsType[*manifest.InvalidError](err); ok {
+					checkGolden(t, name+".txt", strings.Join(convert.Each(invalid.Problems, manifest.Problem.String), "\n")+"\n")
+					return
+				} else if err != nil {
+					t.Fatal(err)
+				}
 				checkGolden(t, name+".txt", textOf(t, report))
 				if report.Complete != (tc.status != 2) || report.HasChanges() != (tc.status == 1) {
 					t.Errorf("want the exit status %d, got Complete %t and HasChanges %t", tc.status, report.Complete, report.HasChanges())

@@ -159,7 +159,7 @@ func (p *planner) reconcile(ctx context.Context, it *item) {
 		p.wake(key)
 	}
 	for topic := range run.Write.Changes.Topics {
-		if !topic.IsSubnet() { // A plan never removes a subnet.
+		if !topic.IsSubnet() { // Pruning removes subnets before any reconcile.
 			p.endClaim(mg, topic)
 			p.wake(topic)
 		}

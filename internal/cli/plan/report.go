@@ -19,7 +19,7 @@ const (
 	Adopt Action = "adopt"
 	// Change updates an object that the resource already owns.
 	Change Action = "change"
-	// Delete deletes a resource that its NetworkConfiguration no longer needs.
+	// Delete deletes a resource that is pruned, or that its NetworkConfiguration no longer needs.
 	Delete Action = "delete"
 	// Blocked means that the spec cannot be applied until someone removes an obstacle.
 	Blocked Action = "blocked"
@@ -73,7 +73,9 @@ type Entry struct {
 	Message string `json:"message,omitempty"`
 	// ConflictsWith is the planned resource that blocks this resource.
 	ConflictsWith *Reference `json:"conflictsWith,omitempty"`
-	Warnings      []string   `json:"warnings,omitempty"`
+	// RenamedTo is the planned resource that inherits the object of this deleted resource.
+	RenamedTo *Reference `json:"renamedTo,omitempty"`
+	Warnings  []string   `json:"warnings,omitempty"`
 }
 
 // A Server is a Kea server that the plan is for.

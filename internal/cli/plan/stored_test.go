@@ -111,3 +111,32 @@ func TestEmptyNamespace(t *testing.T) {
 		t.Errorf("want a note about the namespace, got:\n%s", text)
 	}
 }
+
+func TestPruneInCluster(t *testing.T) {
+	for name, tc := range map[string]struct {
+		stored, namespace string
+		// want is the message of the deletion, or "" if there is none.
+		want string
+	}{
+		"Deleted":        {stored: host("a", 1, ""), want: "the object is deleted from Kea"},
+		"NoDelete":       {stored: host("a", 1, "", "managementPolicies: [Observe, Create, Update, LateInitialize]"), want: "the object stays in Kea, because spec.managementPolicies does not allow Delete"},
+		"OtherNamespace": {stored: host("a", 1, ""), namespace: "web"},
+		"OtherServers":   {stored: host("a", 1, "", "providerConfigRef: {kind: ProviderConfig, name: lab}")},
+		"Generated":      {stored: host("a, ownerReferences: [{apiVersion: v1, kind: X, name: x, uid: x, controller: true}]", 1, "")},
+	} {
+		o := plan.Options{Cluster: clusterWith(t, tc.stored, xpv2.Available()), Prune: true, Namespace: tc.namespace}
+		report, err := tryPlan(t, host("b", 2, "ipAddress: 10.0.0.2"), o, newKea(t, "10.0.0.0/24", existing(1, "", "c1:dhcp/a")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := ""
+		for _, e := range report.Entries {
+			if e.Action == plan.Delete {
+				got = e.Message
+			}
+		}
+		if got != tc.want {
+			t.Errorf("%s: want %q, got:\n%s", name, tc.want, textOf(t, report))
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -40,6 +41,18 @@ func MACIn(name string) (mac kea.Identifier, ok bool) {
 	}
 	mac, err = kea.ParseHWAddress(net.HardwareAddr(raw).String())
 	return mac, err == nil
+}
+
+var generatedName = regexp.MustCompile(`^(.+?)-[0-9a-f]{12}(-[0-9a-f]{8})?$`)
+
+// LabelsToAdopt returns the labels with which a NetworkConfiguration adopts a restored resource, if its name has the
+// format of NewName. Otherwise it returns nil.
+func LabelsToAdopt(name string) map[string]string {
+	parts := generatedName.FindStringSubmatch(name)
+	if parts == nil {
+		return nil
+	}
+	return map[string]string{LabelNetworkConfiguration: LabelValue(parts[1])}
 }
 
 // NewName returns the name for a device's next KeaReservation. This is normally ReservationName. A

@@ -97,6 +97,9 @@ func (v *variables) settings() (Settings, error) {
 	if !s.usesTLS() {
 		v.ignore("no server URL starts with https://", tlsVariables...)
 	}
+	if !slices.ContainsFunc(slices.Concat(c.URLs, c.DHCP6URLs), func(u string) bool { return strings.HasPrefix(u, "http") }) && v.err() == nil {
+		v.ignore("a Unix socket has no login", usernameVariable, passwordVariable)
+	}
 	c.DisableKeepAlives = v.isTrue("KEA_DISABLE_KEEPALIVES")
 	s.Timeout = time.Duration(v.number("KEA_TIMEOUT_SECONDS", maxTimeoutSeconds)) * time.Second
 	s.Hosts = v.hosts("KEA_HOSTS_")

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Flags are the command-line flags that replace connection variables in doctor, import and plan.
+// Flags are the command-line flags that replace connection variables in the commands.
 type Flags struct {
 	URLs, DHCP6URLs                       []string
 	Username, PasswordFile                string
@@ -91,6 +91,7 @@ func ParseWithFlags(getenv func(string) string, readFile func(string) ([]byte, e
 	v := &variables{
 		getenv:               func(name string) string { return cmp.Or(values[name], getenv(name)) },
 		loginWithCertificate: len(f.URLs) > 0 || f.Username != "",
+		allowsSockets:        true,
 	}
 	s, err := v.settings()
 	errs := []error{err}

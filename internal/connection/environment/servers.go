@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 const (
@@ -50,6 +52,9 @@ func (v *variables) urls(scheme string, port int, list string, singles ...string
 	var urls []string
 	add := func(name, value string) {
 		u, err := completeURL(value, scheme, port, list)
+		if path, isSocket := kea.SocketPath(value); isSocket {
+			u, err = value, v.checkSocket(path)
+		}
 		if err != nil {
 			v.fail("%s is invalid: %w", name, err)
 		} else if !slices.Contains(urls, u) {
@@ -68,6 +73,18 @@ func (v *variables) urls(scheme string, port int, list string, singles ...string
 		v.fail("%s raises the number of servers to %d, but the limit is %d", list, len(urls), maxServers)
 	}
 	return urls
+}
+
+// checkSocket checks the path in the URL of a Unix control socket.
+func (v *variables) checkSocket(path string) error {
+	switch {
+	case !v.allowsSockets:
+		return errors.New("only the commands doctor, explain, import and plan can use a Unix socket: add an HTTP control socket to Kea, and use its URL")
+	case !strings.HasPrefix(path, "/"):
+		return errors.New("write three slashes and an absolute path, as in unix:///run/kea/kea4-ctrl-socket")
+	default:
+		return nil
+	}
 }
 
 func (v *variables) port() int {
@@ -92,6 +109,9 @@ func completeURL(value, scheme string, port int, listVariable string) (string, e
 	}
 	if strings.Contains(value, ",") {
 		return "", errors.New("the URL contains a comma: list additional servers in " + listVariable)
+	}
+	if strings.HasPrefix(value, "/") || strings.HasPrefix(value, "unix:") {
+		return "", errors.New("name a Unix socket as in unix:///run/kea/kea4-ctrl-socket")
 	}
 	if a, err := netip.ParseAddr(value); err == nil && a.Is6() {
 		value = "[" + value + "]"

@@ -15,6 +15,8 @@ type variables struct {
 	getenv func(string) string
 	// loginWithCertificate keeps the login although there is a client certificate.
 	loginWithCertificate bool
+	// allowsSockets accepts the URLs of Unix control sockets.
+	allowsSockets bool
 
 	errs    []error
 	ignored []Ignored

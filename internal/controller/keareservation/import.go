@@ -88,7 +88,7 @@ func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Resu
 	}
 	wg.Wait()
 	for _, part := range parts {
-		out.Specs, out.Notes = append(out.Specs, part.Specs...), append(out.Notes, part.Notes...)
+		out.Merge(part.Result)
 	}
 	return out, ctx.Err()
 }
@@ -121,24 +121,31 @@ func (im *importer) hosts() []*host {
 // keyOf uses the subnet's prefix if every server can resolve that prefix to one subnet.
 func (im *importer) keyOf(c hostCopy) hostKey {
 	prefix, known := c.server.Prefixes[c.SubnetID]
-	if known && !slices.ContainsFunc(im.Servers, func(s *imports.Server) bool { return !s.ListsSubnets || s.Uses[prefix] > 1 }) {
+	if known && !slices.ContainsFunc(im.Servers, func(s *imports.Server) bool { return !s.ResolvesPrefixes() || s.Uses[prefix] > 1 }) {
 		return hostKey{prefix: prefix, device: c.Identifier}
 	}
 	return hostKey{subnetID: c.SubnetID, device: c.Identifier}
 }
 
-// importReservation adds the manifest of a reservation, or returns the reason to skip it.
+// importReservation adds the manifest of a reservation, or returns the reason to skip it. The reservation of a
+// resource is exported in whatever state it is, because the result is a backup.
 func (im *importer) importReservation(h *host) error {
-	first := h.copies[0]
-	r, err := h.agreed()
+	var userContexts []map[string]any
+	var keys []imports.Key
+	for _, c := range h.copies {
+		byPrefix, byID := kea.SubnetRef{Prefix: c.server.Prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
+		userContexts, keys = append(userContexts, c.UserContext()), append(keys, imports.Key{Subnet: byPrefix, Device: h.device}, imports.Key{Subnet: byID, Device: h.device})
+	}
+	owner, err := im.OwnerOf(v1alpha1.KeaReservationKind, userContexts, keys...)
 	if err != nil {
 		return err
 	}
-	for _, c := range h.copies {
-		byPrefix, byID := kea.SubnetRef{Prefix: c.server.Prefixes[c.SubnetID]}, kea.SubnetRef{ID: c.SubnetID}
-		if err := im.CheckUnmanaged(imports.Key{Subnet: byPrefix, Device: h.device}, imports.Key{Subnet: byID, Device: h.device}); err != nil {
-			return err
-		}
+	first := h.copies[0]
+	r := first.Reservation()
+	if err := h.checkAgreement(&r); err != nil && owner.Resource == "" {
+		return err
+	} else if err != nil {
+		im.Note(imports.Caution, h.String(), err.Error()+"; the manifest has the values of the former")
 	}
 	if r.SubnetID != 0 && !first.server.MayHave(kea.SubnetRef{ID: r.SubnetID}) {
 		return fmt.Errorf("server %s has no subnet with this ID", first.server.Name)
@@ -147,7 +154,10 @@ func (im *importer) importReservation(h *host) error {
 	if err != nil {
 		return err
 	}
-	moves, err := im.checkReserved(mg)
+	moves := false
+	if owner.Resource == "" {
+		moves, err = im.checkReserved(mg)
+	}
 	switch {
 	case err != nil:
 		return err
@@ -160,7 +170,8 @@ func (im *importer) importReservation(h *host) error {
 		im.NoteOmissions(h.String(), omitted)
 		im.NoteUnmarkable(im.Source, h.String(), r.OptionData)
 	}
-	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec})
+	im.DependOnContext("reservations", r.UserContext)
+	im.Specs = append(im.Specs, imports.Spec{Name: reservationName(h.hostKey, r.Hostname), ForProvider: spec, Owner: owner})
 	return nil
 }
 
@@ -168,20 +179,14 @@ const wouldMove = "the provider would move it from Kea's memory to the hosts-dat
 
 var storageSetting = [...]string{kea.DHCPv4: "hosts.storage (KEA_HOSTS_STORAGE)", kea.DHCPv6: "dhcp6.hosts.storage (KEA_DHCP6_HOSTS_STORAGE)"}
 
-// agreed returns the reservation if its copies are equal and have no owner.
-func (h *host) agreed() (first kea.Reservation, err error) {
-	for i, c := range h.copies {
-		r := c.Reservation()
-		if owned := imports.CheckUnowned(v1alpha1.KeaReservationKind, r.UserContext); owned != nil {
-			return r, owned
-		}
-		if i == 0 {
-			first = r
-		} else if differences := decide.FieldDifferences(&first, r, decide.Desired{}); len(differences) > 0 && err == nil {
-			err = fmt.Errorf("%s and %s disagree on %s", h.copies[0].where(), c.where(), fieldNames(differences))
+// checkAgreement returns an error unless all copies equal the first.
+func (h *host) checkAgreement(first *kea.Reservation) error {
+	for _, c := range h.copies[1:] {
+		if differences := decide.FieldDifferences(first, c.Reservation(), decide.Desired{}); len(differences) > 0 {
+			return fmt.Errorf("%s and %s disagree on %s", h.copies[0].where(), c.where(), fieldNames(differences))
 		}
 	}
-	return first, err
+	return nil
 }
 
 func fieldNames(differences []kea.Difference) string {
@@ -192,6 +197,16 @@ func fieldNames(differences []kea.Difference) string {
 	return strings.Join(names, ", ")
 }
 
+func outranked(device kea.Identifier) string {
+	return "Kea can prefer another reservation of the same machine: run the command explain " + device.ExternalName() + ", and delete the reservation that the machine should not use"
+}
+
+const noSuchDevice = "no device has this hardware address"
+
+func matchesNoDevice(id kea.Identifier) bool {
+	return id.Type == kea.TypeHWAddress && (id.IsGroup() || id.Value == "00:00:00:00:00:00")
+}
+
 // checkReserved returns an error unless the provider would report a resource as Ready without changing
 // the reservation's content on any server. moves reports whether the provider would move the
 // reservation to another store.
@@ -200,13 +215,15 @@ func (im *importer) checkReserved(r lifecycle.Resource) (moves bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	if d := desired.Device; d.Type == kea.TypeHWAddress && (d.IsGroup() || d.Value == "00:00:00:00:00:00") {
-		return false, errors.New("no device has this hardware address")
+	if matchesNoDevice(desired.Device) {
+		return false, errors.New(noSuchDevice)
 	}
 	o, err := apply.Observe(im.Set, desired)
 	switch {
 	case err != nil:
 		return false, err
+	case o.Outranked:
+		return false, errors.New(outranked(desired.Device))
 	case o.State != decide.Reserved && o.State != decide.Pending:
 		return false, errors.New(o.Message)
 	case o.Ignored != "":

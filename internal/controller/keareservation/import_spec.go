@@ -11,6 +11,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // ImportReservation returns a resource whose spec describes a reservation in Kea, the spec.forProvider of
@@ -21,10 +22,11 @@ func ImportReservation(family kea.Family, r kea.Reservation, prefix netip.Prefix
 	validate func(forProvider any) error,
 ) (_ lifecycle.Resource, forProvider any, _ []imports.Omission, _ error) {
 	type spec = v1alpha1.KeaReservationParameters
+	_, managed := ownership.OwnerOf(&r) // Such a reservation waits for a lease if it has no address.
 	switch names := decide.NamesOf(family); {
 	case r.SubnetID == 0:
 		return nil, nil, nil, fmt.Errorf("a %s cannot describe a global reservation", names.Kind)
-	case !r.IPAddress.IsValid():
+	case !r.IPAddress.IsValid() && !managed:
 		return nil, nil, nil, fmt.Errorf("it has no address, and a %s without %s would reserve the address of the client's lease", names.Kind, names.Address)
 	}
 	var b imports.SpecBuilder[spec]

@@ -5,8 +5,8 @@ package keareservation
 import (
 	"context"
 	"net/netip"
+	"time"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
@@ -31,14 +31,18 @@ func (*kind) Orphans(_ context.Context, set *servers.Set, exists lifecycle.Exist
 
 // Marked implements lifecycle.Kind. It omits the markers that the other family's kind has put on a
 // database row that serves both daemons.
-func (k *kind) Marked(_ context.Context, set *servers.Set, _ []lifecycle.Resource) (out []lifecycle.Marked, _ error) {
+func (k *kind) Marked(_ context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
 	for _, s := range set.All() {
-		for _, hosts := range set.Mirror.AllHosts(s.Name) {
+		for place, hosts := range set.Mirror.AllHosts(s.Name) {
 			for _, h := range hosts {
 				userContext := h.UserContext()
 				if owner, marked := ownership.MarkOf(userContext); marked && owner.Kind == ownership.KindOf(k.info.Family) {
 					_, held := ownership.HoldOf(userContext)
-					out = append(out, lifecycle.Marked{Object: lifecycle.Object{Device: h.Identifier}, Owner: owner, Held: held})
+					subnet, _ := set.Mirror.Resolve(s.Name, kea.SubnetRef{ID: h.SubnetID})
+					out = append(out, lifecycle.Marked{
+						Object: lifecycle.Object{Subnet: kea.SubnetRef{Prefix: subnet.Prefix, ID: h.SubnetID}, SubnetID: h.SubnetID, Device: h.Identifier, Addresses: h.Addresses()},
+						Owner:  owner, Store: kea.Store{Server: s.Name, Place: place}, Held: held,
+					})
 				}
 			}
 		}
@@ -46,16 +50,48 @@ func (k *kind) Marked(_ context.Context, set *servers.Set, _ []lifecycle.Resourc
 	return out, nil
 }
 
-// Assume implements lifecycle.Kind.
+// Stored implements lifecycle.Kind.
+func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
+	mg := Parse(r)
+	sameSubnet := mg.Subnet.ID == m.SubnetID || mg.Subnet.Prefix.IsValid() && (mg.Subnet.Prefix == m.Subnet.Prefix || !m.Subnet.Prefix.IsValid())
+	if mg.Device == m.Device && sameSubnet {
+		return nil
+	}
+	p := mg.settings
+	if mg.Device != m.Device {
+		p.HWAddress, p.Identifier = FormatDevice(m.Device)
+	}
+	switch {
+	case sameSubnet:
+	case p.SubnetID == nil && m.Subnet.Prefix.IsValid():
+		p.Subnet = m.Subnet.Prefix.String()
+	default:
+		p.SubnetID = new(int64(m.SubnetID))
+	}
+	stored, _ := newResource(k.info.Family, p, m.Addresses)
+	return stored
+}
+
+// Assume implements lifecycle.Hooks. The status lets the resource follow a subnet that is widened.
 func (*kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
-	if !Parse(r).Device.IsZero() {
-		return
+	Parse(r).SetStatus(Status{SubnetID: new(int64(m.SubnetID)), Addresses: m.Addresses})
+}
+
+// PlanDeletion implements lifecycle.Hooks.
+func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
+	now, delay := time.Now(), set.Release().Delay
+	for _, m := range objects {
+		for _, c := range set.Mirror.Copies(m.Store.Server, m.Device) {
+			if c.Store.Place != m.Store.Place || c.Host.SubnetID != m.SubnetID {
+				continue
+			}
+			var held *kea.Reservation
+			if delay > 0 && len(m.Addresses) > 0 {
+				held = &c.Host
+				held.UserContext = ownership.WithHold(held.UserContext, ownership.Hold{Since: now, Until: now.Add(delay)})
+			}
+			set.Mirror.PutHost(c.Store, mirror.Key{SubnetID: m.SubnetID, ID: m.Device}, held, lifecycle.Name(r))
+		}
 	}
-	hwAddress, identifier := FormatDevice(m.Device)
-	switch r := r.(type) {
-	case *v1alpha1.KeaReservation:
-		r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier = hwAddress, identifier
-	case *v1alpha1.KeaReservation6:
-		r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.Identifier = hwAddress, (*v1alpha1.Identifier6)(identifier)
-	}
+	return nil
 }

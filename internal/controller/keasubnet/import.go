@@ -15,74 +15,87 @@ import (
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // Import implements lifecycle.Kind.
 func (kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
-	selected, listed := map[netip.Prefix]bool{}, true
+	listed := true
 	for _, s := range from.Servers {
 		switch {
 		case !s.ListsSubnets:
 			listed = false
 			out.Note(imports.Skipped, "all subnets", fmt.Sprintf("server %s does not load %s: add it to hooks-libraries", s.Name, kea.HookSubnetCmds))
-		case s.Result().Configuration == nil:
+		case s.Configuration == nil && from.SelfContained:
+			return out, fmt.Errorf("cannot use --self-contained, because the inherited settings of server %s are unknown: %w", s.Name, s.Result().ConfigurationErr)
+		case s.Configuration == nil:
 			out.Note(imports.Omitted, "lifetimes and timers of the subnets outside shared networks on server "+s.Name,
 				fmt.Sprintf("the global values are unknown, so inherited values cannot be recognized: %v", s.Result().ConfigurationErr))
 		}
+	}
+	if !listed {
+		return out, nil
+	}
+	err := eachSubnet(ctx, from, func(prefix netip.Prefix, views []decide.View) {
+		if err := importSubnet(&out, from, prefix, views); err != nil {
+			out.Note(imports.Skipped, "subnet "+prefix.String(), err.Error())
+		}
+	})
+	return out, err
+}
+
+// eachSubnet visits the selected subnets in order, with a view for each of the source's servers.
+func eachSubnet(ctx context.Context, from *imports.Source, visit func(netip.Prefix, []decide.View)) error {
+	selected := map[netip.Prefix]bool{}
+	// Kea's answer for a shared network contains all its subnets, so each network is read once.
+	networks := map[*imports.Server]map[string]kea.SharedNetwork{}
+	for _, s := range from.Servers {
+		networks[s] = map[string]kea.SharedNetwork{}
 		for _, sub := range s.Subnets {
 			if from.Selects(sub.ID, sub.Prefix) {
 				selected[sub.Prefix] = true
 			}
 		}
 	}
-	if !listed {
-		return out, nil
-	}
-	// Kea's answer for a shared network contains all its subnets, so each network is read once.
-	networks := map[*imports.Server]map[string]kea.SharedNetwork{}
-	for _, s := range from.Servers {
-		networks[s] = map[string]kea.SharedNetwork{}
-	}
 	for _, prefix := range slices.SortedFunc(maps.Keys(selected), netip.Prefix.Compare) {
 		var views []decide.View
 		for _, s := range from.Servers {
 			v, err := readView(ctx, s, networks[s], prefix)
 			if err != nil {
-				return out, err
+				return err
 			}
 			views = append(views, v)
 		}
-		subject := "subnet " + prefix.String()
-		spec, omitted, err := importSpec(from, prefix, views)
-		if err != nil {
-			out.Note(imports.Skipped, subject, err.Error())
-			continue
-		}
-		out.NoteOmissions(subject, omitted)
-		out.NoteUnmarkable(from, subject, allOptions(views))
-		out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: spec})
+		visit(prefix, views)
 	}
-	return out, nil
+	return ctx.Err()
+}
+
+// withSubnet returns the views of the servers that have the subnet.
+func withSubnet(views []decide.View) []decide.View {
+	return slices.DeleteFunc(slices.Clone(views), func(v decide.View) bool { return v.Config == nil })
 }
 
 // readView reads a subnet and its shared network, if the server has the subnet.
 func readView(ctx context.Context, s *imports.Server, networks map[string]kea.SharedNetwork, prefix netip.Prefix) (decide.View, error) {
-	v := decide.View{Server: s.Name, HA: s.HA(), Subnets: s.Subnets, Networks: networks, Configuration: s.Configuration}
-	own, found := decide.Find(s.Subnets, decide.Desired{Prefix: prefix})
+	v := decide.View{Server: s.Name, HA: s.HA(), AllSubnets: s.Subnets, Networks: networks, Configuration: s.Configuration}
+	v.Subnets = s.Set().Mirror.Overlapping(s.Name, prefix)
+	own, found := decide.Find(v.Subnets, decide.Desired{Prefix: prefix})
 	if !found {
 		return v, nil
 	}
-	config, err := s.Client().SubnetConfig(ctx, own.ID)
+	config, err := s.SubnetConfig(ctx, own.ID)
 	if err != nil {
 		return v, fmt.Errorf("cannot read %s from server %s: %w", prefix, s.Name, err)
 	}
-	v.Config = &config
+	config = decide.Reopened(config)
+	v.Config, v.ReservedOutsideClassPools = &config, s.Set().Mirror.ReservedOutsideClassPools(s.Name, own.ID)
 	if _, cached := networks[own.SharedNetwork]; cached || own.SharedNetwork == "" {
 		return v, nil
 	}
-	switch network, err := s.Client().SharedNetwork(ctx, own.SharedNetwork); {
+	switch network, err := s.SharedNetwork(ctx, own.SharedNetwork); {
 	case err == nil:
 		networks[own.SharedNetwork] = network
 	case !errors.Is(err, kea.ErrNotFound): // A name that is not printable is not found.
@@ -91,22 +104,22 @@ func readView(ctx context.Context, s *imports.Server, networks map[string]kea.Sh
 	return v, nil
 }
 
-// importSpec returns the spec of a subnet, or the reason to skip the subnet. views has an entry for
-// each of the source's servers.
-func importSpec(from *imports.Source, prefix netip.Prefix, views []decide.View) (spec v1alpha1.KeaSubnetParameters, omitted []imports.Omission, err error) {
-	for i, v := range views {
-		if uses := from.Servers[i].Uses[prefix]; uses > 1 {
-			return spec, nil, fmt.Errorf("server %s has %d subnets with this prefix, and a KeaSubnet cannot tell them apart", v.Server, uses)
-		}
-		if v.Config == nil {
-			return spec, nil, fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, v.Server)
-		}
-		if err := imports.CheckUnowned(from.Kind, v.Config.UserContext); err != nil {
-			return spec, nil, err
-		}
+// importSubnet adds the spec of a subnet, or returns the reason to skip the subnet. The subnet of a resource is
+// exported in whatever state it is, because the result is a backup.
+func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix, all []decide.View) error {
+	views := withSubnet(all)
+	userContexts := convert.Each(views, func(v decide.View) map[string]any { return v.Config.UserContext })
+	owner, err := from.OwnerOf(from.Kind, userContexts, imports.Key{Subnet: kea.SubnetRef{Prefix: prefix}})
+	if err != nil {
+		return err
 	}
-	if err := from.CheckUnmanaged(imports.Key{Subnet: kea.SubnetRef{Prefix: prefix}}); err != nil {
-		return spec, nil, err
+	for i, v := range all {
+		if uses := from.Servers[i].Uses[prefix]; uses > 1 {
+			return fmt.Errorf("server %s has %d subnets with this prefix, and a KeaSubnet cannot tell them apart", v.Server, uses)
+		}
+		if v.Config == nil && owner.Resource == "" {
+			return fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, v.Server)
+		}
 	}
 	bare := decide.Desired{Prefix: prefix, ObserveOnly: true}
 	inherited := inheritedSettings(views, bare)
@@ -119,16 +132,28 @@ func importSpec(from *imports.Source, prefix netip.Prefix, views []decide.View) 
 		config.Pools = nil
 		omitted = append(omitted, imports.Omission{Setting: "pools", Reason: "the provider would split a pool without client classes between the load-balancing servers"})
 	}
-	spec, unfit, err := ImportSubnet(config, network, inherited, from.Servers[0].Definitions(), from.Validate)
-	if err != nil {
-		return spec, nil, err
+	definitions := from.Servers[0].Definitions()
+	spec, unfit, err := ImportSubnet(config, network, inherited, definitions, from.Validate)
+	if err == nil && owner.Resource == "" {
+		err = checkServed(views, spec)
 	}
-	desired, err := DesiredSubnet(&v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{ForProvider: spec}})
-	if err != nil {
-		return spec, nil, err
+	parents := parentsOf(&views[0], bare)
+	if err == nil && from.SelfContained {
+		spec, unfit, err = ImportSubnet(parents.copiedInto(config, omitted), "", nil, definitions, from.Validate)
 	}
-	desired.ObserveOnly = true // The plan then has no step for the ownership marker alone.
-	return spec, append(omitted, unfit...), checkServed(decide.Decide(views, desired, ownership.Owner{}))
+	if err != nil {
+		return err
+	}
+	subject := "subnet " + prefix.String()
+	out.NoteOmissions(subject, append(omitted, unfit...))
+	if from.SelfContained && len(views[0].Networks[network].Members) > 1 {
+		out.Note(imports.Caution, subject, fmt.Sprintf("outside shared network %q, clients get addresses only from the subnet that their relay or interface selects: "+
+			"to keep the network, define it in the other Kea, and add sharedNetworkName to the spec", network))
+	}
+	out.NoteUnmarkable(from, subject, allOptions(views))
+	parents.addDependencies(out, spec)
+	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: spec, Owner: owner})
+	return nil
 }
 
 // allOptions returns the options of a subnet and of its pools on all servers.
@@ -142,9 +167,14 @@ func allOptions(views []decide.View) (out []kea.OptionData) {
 	return out
 }
 
-// checkServed returns an error unless a plan changes nothing and leaves its resource Ready.
-func checkServed(p decide.Plan) error {
-	switch {
+// checkServed returns an error unless a spec changes nothing and leaves its resource Ready.
+func checkServed(views []decide.View, spec v1alpha1.KeaSubnetParameters) error {
+	desired, err := DesiredSubnet(&v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{ForProvider: spec}})
+	if err != nil {
+		return err
+	}
+	desired.ObserveOnly = true // The plan then has no step for the ownership marker alone.
+	switch p := decide.Decide(views, desired, ownership.Owner{}); {
 	case p.State == decide.Pending:
 		return errors.New("the provider would change " + p.Difference())
 	case p.State != decide.Served:

@@ -7,13 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
@@ -33,35 +31,48 @@ func objectOf(s kea.Subnet) lifecycle.Object {
 	return lifecycle.Object{Subnet: kea.SubnetRef{Prefix: s.Prefix}, SubnetID: s.ID}
 }
 
-// Marked implements lifecycle.Kind. Each subnet costs a command, so it reads only the subnets that overlap
-// with a planned subnet.
-func (k kind) Marked(ctx context.Context, set *servers.Set, planned []lifecycle.Resource) (out []lifecycle.Marked, _ error) {
-	prefixes := convert.Each(planned, func(r lifecycle.Resource) netip.Prefix { return k.Describe(r).Subnet.Prefix })
+// Marked implements lifecycle.Kind. It sends commands only if Kea's configuration could not be read.
+func (kind) Marked(ctx context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
 	for _, s := range set.All() {
+		if s.CheckAnswers() != nil {
+			continue
+		}
 		for _, sub := range set.Mirror.Subnets(s.Name) {
-			if s.CheckAnswers() != nil || !slices.ContainsFunc(prefixes, sub.Prefix.Overlaps) {
-				continue
-			}
 			c, err := set.DryRun.ReadSubnet(ctx, s.Name, s.Client(), sub.ID)
 			if err != nil && !errors.Is(err, kea.ErrNotFound) {
 				return nil, fmt.Errorf("cannot read %s from server %s: %w", sub.Prefix, s.Name, err)
 			}
 			if owner, marked := ownership.MarkOf(c.UserContext); marked {
-				out = append(out, lifecycle.Marked{Object: objectOf(sub), Owner: owner})
+				out = append(out, lifecycle.Marked{Object: objectOf(sub), Owner: owner, Store: kea.Store{Server: s.Name}})
 			}
 		}
 	}
 	return out, nil
 }
 
-// Assume implements lifecycle.Kind.
-func (k kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
-	mg, inKea := r.(*v1alpha1.KeaSubnet), m.Subnet.Prefix
-	switch subnet, _ := k.Subnet(r); {
-	case !subnet.Prefix.IsValid():
-		mg.Spec.ForProvider.Subnet = inKea.String()
-	case subnet.Prefix.Bits() < inKea.Bits() && subnet.Prefix.Overlaps(inKea):
-		// The stored status would identify a subnet whose prefix the manifest widens.
-		mg.Status.AtProvider.SubnetID, mg.Status.AtProvider.Subnet = new(int64(m.SubnetID)), inKea.String()
+// Stored implements lifecycle.Kind.
+func (k kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
+	if subnet, _ := k.Subnet(r); subnet.Prefix == m.Subnet.Prefix {
+		return nil
 	}
+	stored := &v1alpha1.KeaSubnet{}
+	stored.Spec.ForProvider.Subnet = m.Subnet.Prefix.String()
+	return stored
+}
+
+// Assume implements lifecycle.Hooks. The status identifies a subnet whose prefix the manifest widens.
+func (k kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
+	if subnet, _ := k.Subnet(r); subnet.Prefix != m.Subnet.Prefix {
+		status := &r.(*v1alpha1.KeaSubnet).Status.AtProvider
+		status.SubnetID, status.Subnet = new(int64(m.SubnetID)), m.Subnet.Prefix.String()
+	}
+}
+
+// PlanDeletion implements lifecycle.Hooks.
+func (kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
+	subnets := map[string]kea.Subnet{}
+	for _, m := range objects {
+		subnets[m.Store.Server] = kea.Subnet{ID: m.SubnetID, Prefix: m.Subnet.Prefix}
+	}
+	return apply.SimulateDeletion(set, subnets, objects[0].Owner, lifecycle.ConfirmsRemovals(r))
 }

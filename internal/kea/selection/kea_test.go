@@ -29,7 +29,13 @@ func TestAgreesWithKea(t *testing.T) {
 					for i, m := range s.Machines {
 						site, _ := selection.SiteOf(f, &configuration, m.Link)
 						site.Hosts, site.Leases, site.Now = s.Hosts, leases, time.Now()
-						p, got := selection.Predict(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID}), s.Ask(m)
+						p, verdicts := selection.Explain(site, selection.Client{Identifiers: m.Identifiers, IAID: m.IAID})
+						got := s.Ask(m)
+						for _, v := range verdicts {
+							if !v.Used && (v.Reason == "" || len(p) == 1 && v.Host.Hostname != "" && v.Host.Hostname == got.Hostname) {
+								t.Fatalf("machine %d got %s, but the verdict is %+v\n%s", i, got, v, s.Site)
+							}
+						}
 						if f == kea.DHCPv6 {
 							leases = s.Leases() // A SOLICIT can delete leases, and then offer their addresses from the pool.
 						}

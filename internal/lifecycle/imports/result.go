@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
 // ServersDisagree is the reason for a value that differs between the servers.
@@ -18,12 +19,75 @@ const ServersDisagree = "the servers disagree"
 type Result struct {
 	Specs []Spec
 	Notes []Note
+	// Dependencies contains the names of the things in Kea that the specs depend on and do not contain.
+	Dependencies Dependencies
+}
+
+// A DependencyType is a group of dependencies in the summary of an import.
+type DependencyType string
+
+// Types of dependency.
+const (
+	InheritedOptions  DependencyType = "inherited options"
+	Settings          DependencyType = "settings"
+	SharedNetworks    DependencyType = "shared networks"
+	ClientClasses     DependencyType = "client classes"
+	OptionDefinitions DependencyType = "option definitions"
+	UserContexts      DependencyType = "user-context"
+	HookLibraries     DependencyType = "hook libraries"
+	Subnets           DependencyType = "subnets and their settings"
+)
+
+// Dependencies contains a set of names for each type.
+type Dependencies map[DependencyType]map[string]bool
+
+// Depend adds a dependency.
+func (r *Result) Depend(t DependencyType, name string) {
+	if r.Dependencies == nil {
+		r.Dependencies = Dependencies{}
+	}
+	if r.Dependencies[t] == nil {
+		r.Dependencies[t] = map[string]bool{}
+	}
+	r.Dependencies[t][name] = true
+}
+
+// DependOnContext adds a dependency if a user-context has entries other than the ownership marker and those that
+// the spec contains.
+func (r *Result) DependOnContext(subject string, userContext map[string]any, inSpec ...string) {
+	for name := range userContext {
+		if name != kea.MarkerKey && !slices.Contains(inSpec, name) {
+			r.Depend(UserContexts, subject+" ("+name+")")
+		}
+	}
+}
+
+// Merge appends another result.
+func (r *Result) Merge(other Result) {
+	r.Specs, r.Notes = append(r.Specs, other.Specs...), append(r.Notes, other.Notes...)
+	for t, names := range other.Dependencies {
+		for name := range names {
+			r.Depend(t, name)
+		}
+	}
+}
+
+// A Problem is something that the conditions of a resource would report about an object in Kea.
+type Problem struct {
+	// Subject and Message can contain text from Kea.
+	Subject, Message string
+	// Harmful means that clients are affected.
+	Harmful bool
+	// SameAs, if set, begins the item of a finding that may already report the problem.
+	SameAs string
 }
 
 // A Spec is the name and the spec.forProvider of a resource.
 type Spec struct {
 	Name        string
 	ForProvider any
+	// Owner is the resource that manages the object, or the zero value. Its name replaces Name.
+	Owner ownership.Owner
 }
 
 // A Note reports something in Kea that the manifests do not contain.
@@ -42,6 +106,8 @@ const (
 	Skipped NoteKind = "skipped"
 	// Omitted means that a manifest lacks a setting, which the provider then keeps in Kea.
 	Omitted NoteKind = "omitted"
+	// Depends means that another Kea needs more than the manifests to serve clients in the same way.
+	Depends NoteKind = "depends on"
 	// Caution means that the manifests are complete, but that the reader should know something.
 	Caution NoteKind = "caution"
 )

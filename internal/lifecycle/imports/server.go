@@ -3,6 +3,8 @@
 package imports
 
 import (
+	"cmp"
+	"context"
 	"net/netip"
 
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -13,7 +15,7 @@ import (
 type Server struct {
 	*servers.Server
 
-	// ListsSubnets is false if the server lacks the subnet commands. Subnets is then empty.
+	// ListsSubnets is false if the subnets could not be read. Subnets is then empty.
 	ListsSubnets bool
 	Subnets      []kea.Subnet
 	// Configuration is nil if it could not be read.
@@ -60,4 +62,35 @@ func (s *Server) Definitions() []kea.OptionDefinition {
 		return nil
 	}
 	return s.Configuration.Globals.OptionDefinitions
+}
+
+// Document returns the details of the configuration, or nil if it could not be read.
+func (s *Server) Document() *kea.Document {
+	if s.Configuration == nil {
+		return nil
+	}
+	return s.Configuration.Document
+}
+
+// ResolvesPrefixes reports whether reservations should name their subnet by its prefix. They must not if the provider
+// can already use the server, but cannot list its subnets.
+func (s *Server) ResolvesPrefixes() bool {
+	return s.ListsSubnets && (!s.Lacks(kea.HookSubnetCmds) || s.Lacks(kea.HookHostCmds))
+}
+
+// SubnetConfig returns the configuration of a subnet. It sends a command only if the Document lacks the subnet.
+func (s *Server) SubnetConfig(ctx context.Context, id uint32) (kea.SubnetConfig, error) {
+	if d := s.Document(); d != nil && d.Subnets[id].ID == id {
+		return d.Subnets[id].Clone(), nil
+	}
+	return s.Client().SubnetConfig(ctx, id)
+}
+
+// SharedNetwork is like SubnetConfig for a shared network. It fills in the global value of authoritative.
+func (s *Server) SharedNetwork(ctx context.Context, name string) (kea.SharedNetwork, error) {
+	network, err := s.Client().SharedNetworkIn(ctx, s.Configuration, name)
+	if s.Configuration != nil {
+		network.Authoritative = cmp.Or(network.Authoritative, &s.Configuration.Globals.Authoritative)
+	}
+	return network, err
 }

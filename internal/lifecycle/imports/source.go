@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package imports contains what the kinds share when provider import turns the objects in Kea into specs.
+// Package imports contains what the kinds share when they turn the objects in Kea into specs, which
+// provider import prints and provider doctor checks.
 package imports
 
 import (
@@ -27,6 +28,9 @@ type Source struct {
 	Kind string
 	// Manage means that the resources may change Kea.
 	Manage bool
+	// SelfContained copies inherited settings into the specs. IncludeManaged also imports the objects that
+	// resources manage.
+	SelfContained, IncludeManaged bool
 	// Validate applies the API server's rules to a spec.forProvider.
 	Validate func(forProvider any) error
 	// Managers contains the "namespace/name" of the existing resource that manages each object. Ownership
@@ -67,14 +71,28 @@ func (s *Source) Selects(id uint32, prefix netip.Prefix) bool {
 	})
 }
 
-// CheckUnmanaged returns an error if a resource manages one of the objects.
-func (s *Source) CheckUnmanaged(objects ...Key) error {
-	for _, o := range objects {
-		if name := s.Managers[o]; name != "" {
-			return fmt.Errorf("it already belongs to %s %s", s.Kind, name)
+// OwnerOf returns the resource that manages an object, given the user-contexts of its copies and its keys. It
+// returns the zero Owner for an unmanaged object, and an error if the object is to be skipped. defaultKind
+// applies to a marker that names no kind.
+func (s *Source) OwnerOf(defaultKind string, userContexts []map[string]any, keys ...Key) (ownership.Owner, error) {
+	var owner ownership.Owner
+	for _, key := range keys {
+		owner.Resource = cmp.Or(owner.Resource, s.Managers[key])
+	}
+	for _, userContext := range userContexts {
+		marked, ok := ownership.MarkOf(userContext)
+		if _, held := ownership.HoldOf(userContext); ok && (held || marked.Resource == "" || marked.Kind != ownership.KindOf(s.Set.Family())) {
+			return owner, CheckUnowned(defaultKind, userContext)
+		}
+		if ok {
+			owner = marked
+			break
 		}
 	}
-	return nil
+	if owner.Resource != "" && !s.IncludeManaged {
+		return owner, fmt.Errorf("it already belongs to %s %s: to export it, add --include-managed", s.Kind, owner.Resource)
+	}
+	return owner, nil
 }
 
 // CheckUnowned returns an error if a user-context has an ownership marker. kind applies to a marker

@@ -41,6 +41,8 @@ type Write struct {
 	// the resource's ownership marker yet.
 	Replaces, Adopts bool
 	Fields           []Field
+	// Warnings describe effects on clients that no condition reports after the write.
+	Warnings []string
 	// Changes identifies the other resources that the write affects.
 	Changes mirror.Changes
 }

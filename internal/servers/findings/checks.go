@@ -16,6 +16,8 @@ type need func(*Server) string
 type check struct {
 	code  string
 	needs []need
+	// wants are needs without which the check runs, but may miss problems.
+	wants []need
 	run   func(*Server) []Finding
 	// success is the message if run returns nothing.
 	success string
@@ -48,16 +50,17 @@ var checks = []check{
 	{code: "control-sockets", needs: []need{answer, configuration}, run: checkControlSockets,
 		success: "the control sockets meet the security requirements of Kea 3.1 and newer"},
 	{code: "hooks", needs: []need{answer}, run: checkHooks, success: "host_cmds, subnet_cmds and lease_cmds are loaded"},
+	{code: "serving", needs: []need{answer}, wants: []need{document}, run: CheckServing, success: "Kea listens for DHCP requests"},
 	{code: "configuration", needs: []need{answer}, run: checkConfiguration, inStatus: true, success: "the configuration is readable"},
-	{code: "snapshot", needs: []need{answer}, run: checkSnapshot},
+	{code: "snapshot", needs: []need{answer}, wants: []need{wholeDatabase}, run: checkSnapshot},
 	{code: "clock", needs: []need{answer}, run: checkClock, inStatus: true, success: "the clocks differ by less than a minute"},
 	{code: "storage", needs: []need{answer, storage}, run: checkStorage, inStatus: true},
 	{code: "restart", needs: []need{answer, configuration}, run: checkRestart},
 	{code: "reservation-settings", needs: []need{answer, configuration}, run: checkReservationSettings, inStatus: true,
 		success: "Kea looks up reservations by hardware address in every subnet"},
-	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, run: checkIgnoredReservations,
+	{code: "ignored-reservations", needs: []need{answer, configuration, hosts}, wants: []need{wholeDatabase}, run: checkIgnoredReservations,
 		success: "no setting makes Kea ignore an existing reservation"},
-	{code: "reservation-selection", needs: []need{answer, configuration, hosts, leases}, run: checkSelection,
+	{code: CodeSelection, needs: []need{answer, configuration, hosts}, wants: []need{wholeDatabase, leases}, run: checkSelection,
 		success: "no reservation hides another reservation or leaves its client without an address"},
 	{code: "match-client-id", needs: []need{answer, configuration}, run: checkMatchClientID, only: dhcp4,
 		success: "Kea identifies clients by hardware address in every subnet"},
@@ -66,21 +69,26 @@ var checks = []check{
 	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, only: dhcp4, success: "no subnets overlap"},
 	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses,
 		success: "shared networks, subnets and pools name only usable client classes"},
-	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, run: checkPools, only: dhcp4, success: "every pool is less than 90% full"},
-	{code: "duplicate-addresses", needs: []need{answer, hosts}, run: checkDuplicates, success: "no address is reserved for two clients"},
+	{code: "options", needs: []need{answer, document}, wants: []need{hosts, wholeDatabase}, run: checkOptions,
+		success: "clients receive every option as it is written"},
+	{code: "full-pools", needs: []need{answer, configuration, hosts, leases}, wants: []need{wholeDatabase}, run: checkPools, only: dhcp4, success: "every pool is less than 90% full"},
+	{code: "duplicate-addresses", needs: []need{answer, hosts}, wants: []need{wholeDatabase}, run: checkDuplicates, success: "no address is reserved for two clients"},
 	{code: "ha-state", needs: []need{answer}, run: checkHAState, success: notHA},
 	{code: "ha-server-name", needs: []need{answer, configuration}, run: checkHAServerName, inStatus: true,
 		success: "no subnet lacks an ha-server-name that it needs"},
-	{code: "unreadable-rows", needs: []need{answer, hosts}, run: checkUnreadable, inStatus: true, success: "every reservation is readable"},
+	{code: "unreadable-rows", needs: []need{answer, hosts}, wants: []need{wholeDatabase}, run: checkUnreadable, inStatus: true, success: "every reservation is readable"},
 }
 
 const codePartner = "ha-partner"
+
+// CodeSelection is the code of the check that finds hidden reservations.
+const CodeSelection = "reservation-selection"
 
 var comparisons = []comparison{
 	{"subnets-differ", []need{answer, subnets}, compareSubnets, "the servers have the same subnets"},
 	{"subnet-ids-differ", []need{answer, subnets}, compareSubnetIDs, "each subnet has the same ID on all servers"},
 	{"pools-differ", []need{answer, configuration, subnets}, comparePools, "no pools differ between high-availability partners"},
-	{"reservations-differ", []need{answer, subnets, hosts}, compareReservations, "the servers have the same reservations"},
+	{"reservations-differ", []need{answer, subnets, hosts, wholeDatabase}, compareReservations, "the servers have the same reservations"},
 }
 
 // Codes returns the codes of a family's checks, in the order in which Check reports them.
@@ -107,13 +115,8 @@ func Check(servers []*Server) []Finding {
 	var out []Finding
 	for _, s := range servers {
 		for _, c := range checks {
-			if !c.appliesTo(s.Family) {
-				continue
-			}
-			if reason := unmet(c.needs, s); reason != "" {
-				out = append(out, labeled(c.code, s.Name, report(Skipped, "%s", reason))...)
-			} else {
-				out = append(out, labeled(c.code, s.Name, orPassed(c.run(s), c.success))...)
+			if c.appliesTo(s.Family) {
+				out = append(out, labeled(c.code, s.Name, c.runOn(s))...)
 			}
 		}
 	}
@@ -143,6 +146,17 @@ func Warnings(s *Server) []string {
 		}
 	}
 	return out
+}
+
+func (c check) runOn(s *Server) []Finding {
+	if reason := unmet(c.needs, s); reason != "" {
+		return report(Skipped, "%s", reason)
+	}
+	found := c.run(s)
+	if reason := unmet(c.wants, s); reason != "" {
+		found = append(found, report(Skipped, "checked in part, because %s", reason)...)
+	}
+	return orPassed(found, c.success)
 }
 
 func (c comparison) runOn(servers []*Server) []Finding {
@@ -201,6 +215,20 @@ func answer(s *Server) string {
 func configuration(s *Server) string {
 	if s.Configuration == nil {
 		return "the configuration could not be read"
+	}
+	return ""
+}
+
+func document(s *Server) string {
+	if s.Configuration == nil || s.Configuration.Document == nil {
+		return "the configuration could not be read"
+	}
+	return ""
+}
+
+func wholeDatabase(s *Server) string {
+	if s.DatabaseErr != nil {
+		return s.DatabaseErr.Error()
 	}
 	return ""
 }

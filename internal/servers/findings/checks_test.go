@@ -26,7 +26,7 @@ func healthy(name string) *Server {
 		Name: name, URL: "https://" + name + ":8000", HasLogin: true, Persist: true, Storage: kea.TargetMemory, ReadAt: now,
 		Capabilities: kea.Capabilities{Version: "3.0.3"}, Hosts: map[kea.OperationTarget][]kea.Host{},
 		Configuration: &kea.Configuration{
-			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true,
+			Identifiers: []string{"hw-address", "client-id"}, AddressesUnique: true, Document: &kea.Document{Interfaces: []string{"eth0"}},
 			Globals: kea.Globals{Classes: map[string]kea.Class{"gold": {}, "late": {OnlyAdditional: true}}},
 			Subnets: map[uint32]kea.SubnetPolicy{}, Outlines: map[uint32]kea.Outline{}, Selectors: map[uint32]kea.Selector{},
 		},
@@ -136,13 +136,18 @@ func TestCheckOneServer(t *testing.T) {
 		"NoHooks": {func(s *Server) {
 			s.Capabilities.MissingHooks, s.Storage = []string{kea.HookHostCmds, kea.HookLeaseCmds}, ""
 			s.HostsErr = &kea.UnsupportedError{Hook: kea.HookHostCmds}
-		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped reservation-selection, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
+		}, "error hooks, skipped snapshot, skipped storage, skipped ignored-reservations, skipped reservation-selection, skipped options, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows",
 			`{"library": "libdhcp_host_cmds.so"}, {"library": "libdhcp_lease_cmds.so"}`, 0},
 		"NoLeases":  {func(s *Server) { s.LeasesErr = &kea.UnsupportedError{Hook: kea.HookLeaseCmds} }, "skipped reservation-selection, skipped full-pools", "without libdhcp_lease_cmds.so", 0},
 		"HostCache": {func(s *Server) { s.Capabilities.HostCache, s.Storage = true, database }, "warning hooks", "host_cache", 0},
 		"NoConfiguration": {func(s *Server) { s.Configuration, s.ConfigurationErr = nil, errors.New("forbidden") },
-			"skipped control-sockets, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
-				"skipped undefined-classes, skipped full-pools, skipped ha-server-name", "forbidden", 1},
+			"skipped control-sockets, skipped serving, warning configuration, skipped restart, skipped reservation-settings, skipped ignored-reservations, skipped reservation-selection, skipped match-client-id, " +
+				"skipped undefined-classes, skipped options, skipped full-pools, skipped ha-server-name", "forbidden", 1},
+		"DatabaseUnread": {func(s *Server) { s.DatabaseErr = errors.New("no hook") },
+			"skipped snapshot, skipped ignored-reservations, skipped reservation-selection, skipped options, skipped full-pools, skipped duplicate-addresses, skipped unreadable-rows", "checked in part", 0},
+		"DatabaseLost":   {func(s *Server) { s.Disabled = kea.DisabledByDatabase }, "error serving", "lost a database", 0},
+		"Paused":         {func(s *Server) { s.Disabled = kea.DisabledByProgram }, "warning serving", "paused", 0},
+		"SocketFailed":   {func(s *Server) { s.SocketErrors = []string{"eth0 is down"} }, "error serving", "eth0 is down", 0},
 		"SnapshotFailed": {func(s *Server) { s.SnapshotErr = errors.New("database lost") }, "error snapshot", "database lost", 0},
 		"Clock":          {func(s *Server) { s.ClockAhead = -10*time.Minute - 7*time.Second }, "warning clock", "10 min behind", 1},
 
@@ -184,8 +189,17 @@ func TestCheckOneServer(t *testing.T) {
 			s.editPolicy(10, func(p *kea.SubnetPolicy) { p.ReservationsGlobal = true })
 		}},
 		"UnknownSubnet": {func(s *Server) { s.reserve(database, 77, 1, "") }, "warning ignored-reservations", "subnet-id 77", 0},
-		"MatchClientID": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true }) }, "warning match-client-id", "10.0.0.0/24", 0},
+		"MatchClientID": {func(s *Server) { s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true }) }, "info match-client-id", "10.0.0.0/24", 0},
+		"MatchClientIDWithReservation": {func(s *Server) {
+			s.editOutline(10, func(o *kea.Outline) { o.MatchClientID = true })
+			s.reserve(memory, 10, 1, "10.0.0.5")
+		}, "warning match-client-id", "10.0.0.0/24", 0},
 
+		"SameRelay": {func(s *Server) {
+			s.addSubnet(11, "10.0.1.0/24")
+			relay := kea.Selector{Relays: []netip.Addr{netip.MustParseAddr("10.9.9.9")}}
+			s.Configuration.Selectors[10], s.Configuration.Selectors[11] = relay, relay
+		}, "warning overlapping-subnets", "Kea selects 10.0.0.0/24, not 10.0.1.0/24", 0},
 		"Adjacent": {edit: func(s *Server) { s.addSubnet(1, "10.0.1.0/24") }},
 		"Hidden":   {func(s *Server) { s.addSubnet(1, "10.0.0.0/8") }, "error overlapping-subnets", "10.0.0.0/24 (subnet-id 10) is inside 10.0.0.0/8", 0},
 		"HiddenByGrandparent": {func(s *Server) { s.addSubnet(1, "10.0.0.0/8"); s.addSubnet(20, "10.0.0.0/16") },

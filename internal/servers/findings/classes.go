@@ -83,7 +83,7 @@ func checkClasses(s *Server) []Finding {
 	c := s.Configuration
 	assigned := sync.OnceValue(func() map[string]bool {
 		classes := map[string]bool{}
-		for _, h := range s.allHosts() {
+		for _, h := range s.AllHosts() {
 			for _, class := range h.Reservation().ClientClasses {
 				classes[class] = true
 			}
@@ -126,7 +126,7 @@ func checkClasses(s *Server) []Finding {
 	for _, severity := range []Severity{Error, Warning} {
 		f := bySeverity[severity]
 		f.Remedy = "correct the name, or define the class in client-classes of " + s.file()
-		out = append(out, listing(f.Items, "reference", *f)...)
+		out = append(out, Listing(f.Items, "reference", *f)...)
 	}
 	return out
 }

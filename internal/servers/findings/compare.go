@@ -105,7 +105,7 @@ func compareSubnets(p pair) []Finding {
 		out = append(out, Finding{
 			Severity: p.severity(), Message: message, Items: items, NamesItems: true,
 			Remedy: "add each subnet to the configuration of " + lacks.Name + " with the same ID; this command prints the first subnet",
-			Paste:  has.curl("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
+			Paste:  has.shellCommand("subnet4-get", fmt.Sprintf(`{"id": %d}`, own[missing[0]])),
 		})
 	}
 	return out
@@ -132,7 +132,7 @@ func compareSubnetIDs(p pair) []Finding {
 	default:
 		f.Severity, f.Message = Warning, f.Message+", so a KeaSubnet cannot manage these subnets"
 	}
-	return listing(items, "subnet", f)
+	return Listing(items, "subnet", f)
 }
 
 // comparePools compares only partners. Independent servers need different pools, so that they do
@@ -155,7 +155,7 @@ func comparePools(p pair) []Finding {
 			items = append(items, fmt.Sprintf("%s has %s on %s and %s on %s", sub.prefix, a, p.a.Name, b, p.b.Name))
 		}
 	}
-	return listing(items, "subnet", Finding{
+	return Listing(items, "subnet", Finding{
 		Severity: Warning, Message: fmt.Sprintf("pools differ between %s, so clients cannot renew some addresses after a failover", p),
 		Remedy: "use the same pools in both configurations",
 	})
@@ -185,11 +185,11 @@ func compareReservations(p pair) []Finding {
 				if h == nil {
 					server, h = p.b, onB
 				}
-				paste = server.curl("reservation-get", "{"+selector(h)+"}")
+				paste = server.shellCommand("reservation-get", "{"+selector(h)+"}")
 			}
 		}
 	}
-	return listing(items, "reservation", Finding{
+	return Listing(items, "reservation", Finding{
 		Severity: p.severity(), Message: fmt.Sprintf("reservations differ between %s, so a client's answer depends on the server", p),
 		Remedy: "make the reservations equal, or let " + p.a.either("KeaReservations", "KeaReservation6s") +
 			" manage them; this command prints the first reservation",
@@ -200,7 +200,7 @@ func compareReservations(p pair) []Finding {
 // effectiveHosts returns the reservation that Kea uses for each subnet ID and client.
 func (s *Server) effectiveHosts() map[uint32]map[kea.Identifier]*kea.Host {
 	out := map[uint32]map[kea.Identifier]*kea.Host{}
-	for _, h := range s.allHosts() {
+	for _, h := range s.AllHosts() {
 		if out[h.SubnetID] == nil {
 			out[h.SubnetID] = map[kea.Identifier]*kea.Host{}
 		}

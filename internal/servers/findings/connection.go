@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,7 +38,7 @@ func checkConnection(s *Server) []Finding {
 	if _, malformed := errors.AsType[*kea.MalformedError](s.Err); !unreachable && !malformed {
 		return report(Error, "%v", s.Err)
 	}
-	return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the URL from this machine", Paste: s.curl("version-get", "")}}
+	return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the URL from this machine", Paste: s.shellCommand("version-get", "")}}
 }
 
 func checkTLS(s *Server) []Finding {
@@ -51,6 +52,8 @@ func checkTLS(s *Server) []Finding {
 		}}
 	case err != nil, s.Err != nil && !isUnauthorized(s.Err):
 		return report(Skipped, NotRead)
+	case s.usesSocket():
+		return report(OK, "a Unix socket needs no encryption")
 	case u.Scheme == "https":
 		return report(OK, "the connection is encrypted")
 	case s.PlainPassword:
@@ -65,9 +68,11 @@ func checkLogin(s *Server) []Finding {
 	case unauthorized && rejected.Status == http.StatusUnauthorized && !s.HasLogin && rejected.Hint != "":
 		return report(Error, "Kea requires a user name and a password (HTTP 401); %s", rejected.Hint)
 	case unauthorized:
-		return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the credentials; curl asks for the password", Paste: s.curl("version-get", "")}}
+		return []Finding{{Severity: Error, Message: s.Err.Error(), Remedy: "test the credentials; curl asks for the password", Paste: s.shellCommand("version-get", "")}}
 	case s.Err != nil:
 		return report(Skipped, NotRead)
+	case s.usesSocket():
+		return report(OK, "file permissions protect a Unix socket")
 	case s.HasLogin:
 		return report(OK, "Kea accepts the credentials")
 	default:
@@ -85,18 +90,24 @@ func checkVersion(s *Server) []Finding {
 // checkControlSockets reports the settings that Kea accepts since 3.1.0 only with the option -X
 // (BasicHttpAuthConfig::parse and HttpCommandConfig in Kea's source).
 func checkControlSockets(s *Server) []Finding {
-	const login = `"authentication": {"type": "basic", "directory": "/etc/kea", "clients": [{"user-file": "crossplane-user", "password-file": "crossplane-password"}]}`
 	var out []Finding
+	if s.lacksHTTPSocket() {
+		out = append(out, Finding{
+			Severity: Error, Message: "Kea has no HTTP control socket, and the provider cannot use a Unix socket",
+			Remedy: "add an HTTP socket to " + s.file() + "; if a Control Agent serves this Kea, check its URL instead",
+			Paste:  s.httpSocket(), InSetup: true,
+		})
+	}
 	if s.Configuration.ClearTextLogin {
 		out = append(out, Finding{
 			Severity: Warning, Message: "a control socket has a clear-text user or password, which Kea 3.1 and newer reject at startup",
-			Remedy: "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file", Paste: login,
+			Remedy: "before you upgrade Kea, move each user and password in control-sockets of " + s.file() + " to its own file", Paste: pasteLogin,
 		})
 	}
 	if s.Configuration.UnprotectedSocket {
 		out = append(out, Finding{
 			Severity: Warning, Message: "an HTTP control socket has neither authentication nor TLS, which Kea 3.1 and newer reject at startup",
-			Remedy: "before you upgrade Kea, add authentication to the socket in " + s.file(), Paste: login,
+			Remedy: "before you upgrade Kea, add authentication to the socket in " + s.file(), Paste: pasteLogin,
 		})
 	}
 	return out
@@ -113,10 +124,10 @@ func checkHooks(s *Server) []Finding {
 		items = append(items, "without "+hook+", "+withoutHook[hook])
 		libraries = append(libraries, fmt.Sprintf(`{"library": %q}`, hook))
 	}
-	out := listing(items, "hook", Finding{
+	out := Listing(items, "hook", Finding{
 		Severity: Error, Message: "required hook libraries are not loaded",
 		Remedy: "add them to hooks-libraries in " + s.file() + " and reload Kea; if they are loaded, allow the account their commands",
-		Paste:  strings.Join(libraries, ", "),
+		Paste:  strings.Join(libraries, ", "), InSetup: document(s) == "" && s.hookLines() != nil,
 	})
 	if s.Capabilities.HostCache && s.Storage == kea.TargetDatabase {
 		out = append(out, Finding{
@@ -169,5 +180,39 @@ func checkSnapshot(s *Server) []Finding {
 	if s.LeasesErr == nil {
 		read += ", " + Count(len(s.Leases), "lease")
 	}
+	if s.SubnetsErr == nil && len(s.Subnets) == 0 {
+		return report(Info, "read %s; Kea serves no client until it has a subnet", read)
+	}
+	if slices.Contains(s.Capabilities.MissingHooks, kea.HookHostCmds) {
+		read += " from the configuration"
+	}
 	return report(OK, "read %s", read)
+}
+
+// CheckServing finds the reasons why a server answers no client, or none on some interfaces.
+func CheckServing(s *Server) []Finding {
+	var out []Finding
+	if document(s) == "" && len(s.Configuration.Document.Interfaces) == 0 {
+		out = append(out, Finding{
+			Severity: Error, Message: "Kea answers no client, because interfaces-config lists no interface",
+			Remedy: "list the interfaces that receive DHCP requests in " + s.file(), Paste: `"interfaces-config": {"interfaces": ["INTERFACE"]}`,
+		})
+	}
+	switch s.Disabled {
+	case kea.DisabledByUser:
+		out = append(out, Finding{
+			Severity: Error, Message: "Kea answers no client, because dhcp-disable is in effect",
+			Remedy: "unless the server is in maintenance, enable it", Paste: s.shellCommand("dhcp-enable", ""),
+		})
+	case kea.DisabledByDatabase:
+		out = append(out, Finding{Severity: Error, Message: "Kea answers no client, because it has lost a database", Remedy: "restore the database, which Kea's log names"})
+	case kea.DisabledByProgram:
+		out = append(out, Finding{
+			Severity: Warning, Message: "Kea answers no client at the moment, because high availability or the provider has paused DHCP",
+			Remedy: "check again in a minute",
+		})
+	}
+	return append(out, Listing(s.SocketErrors, "socket", Finding{
+		Severity: Error, Message: "Kea could not open its DHCP sockets", Remedy: "correct interfaces-config or the interfaces, and reload Kea",
+	})...)
 }

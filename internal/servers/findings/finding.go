@@ -49,6 +49,8 @@ type Finding struct {
 	Remedy string `json:"remedy,omitempty"`
 	// Paste is a shell command, an SQL statement or a part of a configuration for the remedy.
 	Paste string `json:"paste,omitempty"`
+	// InSetup is whether the server's Setup contains Paste.
+	InSetup bool `json:"-"`
 }
 
 // String returns the message and the remedy.
@@ -100,9 +102,9 @@ func naming(items []string, f Finding) []Finding {
 	return []Finding{f}
 }
 
-// listing returns f with the items, and with their number after the message. It returns nothing if
+// Listing returns f with the items, and with their number after the message. It returns nothing if
 // there are no items.
-func listing(items []string, noun string, f Finding) []Finding {
+func Listing(items []string, noun string, f Finding) []Finding {
 	if len(items) == 0 {
 		return nil
 	}

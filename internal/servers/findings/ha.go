@@ -15,13 +15,13 @@ const notHA = "high availability is not configured"
 func checkHAState(s *Server) []Finding {
 	var out []Finding
 	for _, r := range s.HA {
-		f := Finding{Severity: Warning, Message: fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State), Paste: s.curl("status-get", "")}
+		f := Finding{Severity: Warning, Message: fmt.Sprintf("%s (%s) is in state %s", r.ServerName, r.Role, r.State), Paste: s.shellCommand("status-get", "")}
 		switch {
 		case r.State == "terminated":
 			f.Severity = Error
 			f.Message += ", so the servers no longer exchange leases"
 			f.Remedy = "correct the clocks and any subnets that differ, then send ha-reset to both servers"
-			f.Paste = s.curl("ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
+			f.Paste = s.shellCommand("ha-reset", fmt.Sprintf(`{"server-name": %s}`, quote(r.ServerName)))
 		case r.State == "partner-down":
 			f.Message += ", so it serves all clients alone"
 			f.Remedy = "check that " + r.PeerName + " is running and reachable from this server"

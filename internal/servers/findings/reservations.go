@@ -3,6 +3,7 @@
 package findings
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -26,7 +27,7 @@ func checkReservationSettings(s *Server) []Finding {
 	if !s.looksUp(kea.TypeHWAddress) {
 		out = append(out, Finding{
 			Severity: Error, Message: "host-reservation-identifiers does not include hw-address, so Kea ignores all reservations by MAC address",
-			Remedy: "add hw-address in Kea's configuration", Paste: s.identifiersWith(kea.TypeHWAddress),
+			Remedy: "add hw-address in Kea's configuration", Paste: s.identifiersWith(kea.TypeHWAddress), InSetup: document(s) == "",
 		})
 	}
 	if s.Family == kea.DHCPv6 && !s.looksUp(kea.TypeDUID) {
@@ -74,25 +75,25 @@ func checkIgnoredReservations(s *Server) []Finding {
 	var byType, notInSubnet, inPool, global, stray []string
 	types := map[kea.IdentifierType]bool{}
 	usesGlobal := len(s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.ReservationsGlobal })) > 0
-	for _, h := range s.allHosts() {
+	for _, h := range s.AllHosts() {
 		p, exists := s.Configuration.Subnets[h.SubnetID]
 		switch {
 		case !s.looksUp(h.Identifier.Type):
-			byType, types[h.Identifier.Type] = append(byType, describe(h)), true
+			byType, types[h.Identifier.Type] = append(byType, Describe(h)), true
 		case h.SubnetID == 0:
 			if !usesGlobal && !s.Configuration.Globals.EarlyLookup {
-				global = append(global, describe(h))
+				global = append(global, Describe(h))
 			}
 		case !exists:
-			stray = append(stray, describe(h))
+			stray = append(stray, Describe(h))
 		case !p.ReservationsInSubnet:
-			notInSubnet = append(notInSubnet, describe(h))
+			notInSubnet = append(notInSubnet, Describe(h))
 		case p.ReservationsOutOfPool && slices.ContainsFunc(h.Addresses(), p.IgnoresAddress):
-			inPool = append(inPool, describe(h))
+			inPool = append(inPool, Describe(h))
 		}
 	}
 	ignored := func(items []string, reason, remedy, paste string) []Finding {
-		return listing(items, "reservation", Finding{Severity: Error, Message: "Kea ignores reservations because " + reason, Remedy: remedy, Paste: paste})
+		return Listing(items, "reservation", Finding{Severity: Error, Message: "Kea ignores reservations because " + reason, Remedy: remedy, Paste: paste})
 	}
 	return slices.Concat(
 		ignored(byType, "host-reservation-identifiers lacks their type", "add the type in "+s.file(),
@@ -102,22 +103,37 @@ func checkIgnoredReservations(s *Server) []Finding {
 			"set reservations-out-of-pool to false for their subnets in "+s.file(), pasteOutOfPool),
 		ignored(global, "they are global and reservations-global is false in every subnet",
 			"set reservations-global to true in "+s.file(), `"reservations-global": true`),
-		listing(stray, "reservation", Finding{
+		Listing(stray, "reservation", Finding{
 			Severity: Warning, Message: "reservations refer to subnet IDs that this server does not have, and would apply to a new subnet with such an ID",
 			Remedy: "delete the reservations unless another server uses the same hosts-database and has these subnets",
 		}),
 	)
 }
 
+// checkMatchClientID warns only about subnets in which a reservation can be affected.
 func checkMatchClientID(s *Server) []Finding {
-	return naming(s.subnetsWith(func(id uint32, _ kea.SubnetPolicy) bool { return s.Configuration.Outlines[id].MatchClientID }), Finding{
+	reserved := map[uint32]bool{}
+	for _, h := range s.AllHosts() {
+		reserved[h.SubnetID] = true
+	}
+	matching := func(hasReservations bool) []string {
+		return s.subnetsWith(func(id uint32, p kea.SubnetPolicy) bool {
+			has := reserved[id] || reserved[0] && p.ReservationsGlobal || s.HostsErr != nil || s.DatabaseErr != nil
+			return s.Configuration.Outlines[id].MatchClientID && has == hasReservations
+		})
+	}
+	f := Finding{
 		Severity: Warning,
 		Message: "match-client-id is true for %s, so a machine whose firmware and operating system send different client IDs " +
 			"may not get its reserved address after a network boot",
 		Remedy: "unless you pin leases by client-id or duid, set it to false in kea-dhcp4.conf, or set matchClientId: false in the KeaSubnets " +
 			"and in spec.subnetTemplate; to reserve IPv6 addresses, machines then need link-layer DUIDs",
 		Paste: `"match-client-id": false`,
-	})
+	}
+	if affected := matching(true); len(affected) > 0 {
+		return naming(affected, f)
+	}
+	return naming(matching(false), Finding{Severity: Info, Message: "match-client-id is true for %s, which matters only once machines with a reservation boot from the network"})
 }
 
 // checkMACSources reports the usual sources of a hardware address that kea-dhcp6 does not use (Kea ARM,
@@ -150,18 +166,19 @@ type holder struct {
 	store kea.OperationTarget
 }
 
+type addressKey struct {
+	subnetID uint32
+	address  netip.Addr
+}
+
 // checkDuplicates finds addresses that are reserved for several clients. Kea checks a new
 // reservation only against the same store, and two servers that share a database can race.
 func checkDuplicates(s *Server) []Finding {
-	type key struct {
-		subnetID uint32
-		address  netip.Addr
-	}
-	holders := map[key][]holder{}
-	var duplicated []key
-	for store, h := range s.allHosts() {
+	holders := map[addressKey][]holder{}
+	var duplicated []addressKey
+	for store, h := range s.AllHosts() {
 		for _, a := range h.Addresses() {
-			k := key{h.SubnetID, a}
+			k := addressKey{h.SubnetID, a}
 			// A client's reservation in memory hides the same client's row in the database.
 			if len(holders[k]) > 0 && holders[k][0].Identifier == h.Identifier {
 				continue
@@ -171,10 +188,38 @@ func checkDuplicates(s *Server) []Finding {
 			}
 		}
 	}
+	return slices.Concat(s.duplicatesInSubnets(holders, duplicated), s.duplicatesOfGlobals(holders))
+}
+
+// duplicatesOfGlobals finds the addresses of global reservations that a subnet reserves for another machine.
+func (s *Server) duplicatesOfGlobals(holders map[addressKey][]holder) []Finding {
+	var items []string
+	for _, h := range s.AllHosts() {
+		if h.SubnetID == 0 || s.Configuration != nil && !s.Configuration.Subnets[h.SubnetID].ReservationsGlobal {
+			continue
+		}
+		for _, a := range h.Addresses() {
+			for _, global := range holders[addressKey{0, a}] {
+				if machineOf(global.Identifier) != machineOf(h.Identifier) {
+					items = append(items, Describe(h)+", and "+Describe(global.Host))
+				}
+			}
+		}
+	}
+	return Listing(items, "address", Finding{
+		Severity: Error, Message: "an address is reserved both globally and in a subnet, and only the first client to ask gets it",
+		Remedy: "give one of the two clients another address",
+	})
+}
+
+// machineOf returns the hardware address inside an identifier, or else the identifier.
+func machineOf(id kea.Identifier) kea.Identifier { return cmp.Or(id.EmbeddedMAC(), id) }
+
+func (s *Server) duplicatesInSubnets(holders map[addressKey][]holder, duplicated []addressKey) []Finding {
 	if len(duplicated) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(duplicated, func(a, b key) int { return a.address.Compare(b.address) })
+	slices.SortStableFunc(duplicated, func(a, b addressKey) int { return a.address.Compare(b.address) })
 	var items []string
 	for _, k := range duplicated {
 		var names []string
@@ -184,7 +229,7 @@ func checkDuplicates(s *Server) []Finding {
 		items = append(items, fmt.Sprintf("%s in %s: %s", k.address, scope(k.subnetID), strings.Join(names, ", ")))
 	}
 	if c := s.Configuration; c != nil && !c.AddressesUnique {
-		return listing(items, "address", Finding{
+		return Listing(items, "address", Finding{
 			Severity: Info, Message: "several clients share a reserved address, which ip-reservations-unique: false allows; only one at a time gets it",
 		})
 	}
@@ -194,9 +239,9 @@ func checkDuplicates(s *Server) []Finding {
 	if isOwned(h.Host) {
 		h = first[0]
 	}
-	return listing(items, "address", Finding{
+	return Listing(items, "address", Finding{
 		Severity: Error, Message: "an address is reserved for several clients" + s.either("; if both rows are in the hosts-database, Kea refuses both clients", ""),
 		Remedy: fmt.Sprintf("decide which client keeps each address; this command deletes the reservation of %s", printable(h.Identifier.String())),
-		Paste:  s.curl("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
+		Paste:  s.shellCommand("reservation-del", fmt.Sprintf(`{%s, "operation-target": %q}`, selector(h.Host), h.store)),
 	})
 }

@@ -15,21 +15,21 @@ import (
 func checkSelection(s *Server) []Finding {
 	x := newMachineIndex(s)
 	var hidden, silencing []string
-	for _, h := range s.allHosts() {
+	for _, h := range s.AllHosts() {
 		if x.hosts[hostKey{h.SubnetID, h.Identifier}] != h {
 			continue // A database row behind a copy in memory is checked as that copy.
 		}
 		winner, silences := x.preferredTo(h)
 		if silences {
-			silencing = append(silencing, describe(h))
+			silencing = append(silencing, Describe(h))
 		} else if winner != nil {
-			hidden = append(hidden, describe(h)+": Kea uses "+describe(x.hosts[hostKey{winner.SubnetID, winner.Identifier}]))
+			hidden = append(hidden, Describe(h)+": Kea uses "+Describe(x.hosts[hostKey{winner.SubnetID, winner.Identifier}]))
 		}
 	}
-	return slices.Concat(listing(silencing, "reservation", Finding{
+	return slices.Concat(Listing(silencing, "reservation", Finding{
 		Severity: Error, Message: "clients get no address because of their own reservation",
 		Remedy: "add an address of the client's subnet to each reservation, or delete the reservation unless it is meant to block the client",
-	}), listing(hidden, "reservation", Finding{
+	}), Listing(hidden, "reservation", Finding{
 		Severity: Warning, Message: "reservations have no effect, because Kea prefers another reservation of the same machine",
 		Remedy: "move the settings that you need to the reservation that Kea uses, and delete the unused reservation",
 	}))
@@ -53,7 +53,7 @@ type machineIndex struct {
 
 func newMachineIndex(s *Server) *machineIndex {
 	x := &machineIndex{s, map[hostKey]*kea.Host{}, map[hostKey][]kea.Identifier{}, map[kea.Identifier][]kea.Lease{}, map[netip.Prefix]uint32{}}
-	for _, h := range s.allHosts() {
+	for _, h := range s.AllHosts() {
 		if k := (hostKey{h.SubnetID, h.Identifier}); x.hosts[k] == nil {
 			x.hosts[k] = h
 			if mac := (hostKey{h.SubnetID, h.Identifier.EmbeddedMAC()}); !mac.id.IsZero() {
@@ -89,7 +89,7 @@ func (x *machineIndex) preferredTo(h *kea.Host) (winner *kea.Reservation, silenc
 			if !got.Served() && !site.Subnets[0].Prefix.Contains(h.IPAddress) {
 				silences = silences || selection.Predict(site.Without(h.SubnetID, h.Identifier), client).Served()
 			}
-			used = used || got.Uses(h.SubnetID, h.Identifier) || slices.ContainsFunc(got, func(o selection.Outcome) bool { return contributes(site, h, o) })
+			used = used || got.Uses(h.SubnetID, h.Identifier) || got.TakesFrom(site, new(h.Reservation()))
 			if got[0].Host != nil {
 				winner = got[0].Host
 			}
@@ -99,14 +99,6 @@ func (x *machineIndex) preferredTo(h *kea.Host) (winner *kea.Reservation, silenc
 		return nil, silences
 	}
 	return winner, silences
-}
-
-// contributes reports whether a client gets anything from a host, although another host may supply the
-// settings: an address or a prefix in DHCPv6, or the classes of an early global lookup.
-func contributes(site selection.Site, h *kea.Host, o selection.Outcome) bool {
-	r := h.Reservation()
-	return site.Family == kea.DHCPv6 && (r.HasAddress(o.Address) || slices.Contains(r.DelegatedPrefixes(), o.Prefix)) ||
-		h.SubnetID == 0 && site.Globals.EarlyLookup && len(r.ClientClasses) > 0
 }
 
 // subnetsOf returns the subnets in which a host's machine is expected. For a global host, these are the

@@ -29,6 +29,8 @@ type Server struct {
 	Capabilities kea.Capabilities
 	HA           []kea.HAStatus
 	ClockAhead   time.Duration
+	Disabled     kea.DisabledBy
+	SocketErrors []string
 	// Err is set if the server could not be read at all.
 	Err error
 
@@ -55,6 +57,8 @@ type Server struct {
 	UnreadableRows []*kea.UnreadableError
 	Unparsable     int
 	HostsErr       error
+	// DatabaseErr is why Hosts lacks the hosts-database, although HostsErr is nil.
+	DatabaseErr error
 
 	// Leases contains the leases at the time ReadAt.
 	Leases    []kea.Lease
@@ -62,8 +66,8 @@ type Server struct {
 	LeasesErr error
 }
 
-// allHosts iterates over the reservations in the order in which Kea looks them up.
-func (s *Server) allHosts() iter.Seq2[kea.OperationTarget, *kea.Host] {
+// AllHosts iterates over the reservations in the order in which Kea looks them up.
+func (s *Server) AllHosts() iter.Seq2[kea.OperationTarget, *kea.Host] {
 	return func(yield func(kea.OperationTarget, *kea.Host) bool) {
 		for _, store := range []kea.OperationTarget{kea.TargetMemory, kea.TargetDatabase} {
 			for i := range s.Hosts[store] {
@@ -126,13 +130,16 @@ func (s *Server) pasteHosts(setting string) string {
 	return s.either(hosts, "dhcp6: {"+hosts+"}")
 }
 
-// curl returns a shell command that sends a command to the server. command is the DHCPv4 name, and
+// shellCommand returns a shell command that sends a command to the server. command is the DHCPv4 name, and
 // arguments is JSON or empty. curl prompts for the password.
-func (s *Server) curl(command, arguments string) string {
+func (s *Server) shellCommand(command, arguments string) string {
 	if arguments != "" {
 		arguments = `, "arguments": ` + arguments
 	}
 	body := fmt.Sprintf(`{"command": %q, "service": [%q]%s}`, s.Family.Name(command), Daemon(s.Family), arguments)
+	if path, isSocket := kea.SocketPath(s.URL); isSocket {
+		return fmt.Sprintf("printf %%s %s | socat -t 60 - %s", ShellQuote(body), ShellQuote("UNIX-CONNECT:"+path))
+	}
 	login := ""
 	if s.HasLogin || isUnauthorized(s.Err) {
 		login = "--user " + ShellQuote(cmp.Or(s.Username, "USERNAME")) + " "
@@ -140,8 +147,8 @@ func (s *Server) curl(command, arguments string) string {
 	return fmt.Sprintf("curl %s-H 'Content-Type: application/json' -d %s %s", login, ShellQuote(body), ShellQuote(s.URL))
 }
 
-// describe names a reservation.
-func describe(h *kea.Host) string {
+// Describe names a reservation in the items of a finding.
+func Describe(h *kea.Host) string {
 	text := printable(h.Identifier.String())
 	separator := " with "
 	for _, a := range h.Addresses() {
@@ -160,4 +167,10 @@ func scope(subnetID uint32) string {
 // selector returns the JSON members that identify a reservation in a command.
 func selector(h *kea.Host) string {
 	return fmt.Sprintf(`"subnet-id": %d, "identifier-type": %q, "identifier": %s`, h.SubnetID, h.Identifier.Type, quote(h.Identifier.Value))
+}
+
+// usesSocket reports whether the server was read through a Unix control socket.
+func (s *Server) usesSocket() bool {
+	_, isSocket := kea.SocketPath(s.URL)
+	return isSocket
 }

@@ -124,7 +124,7 @@ func ownedInMemory(s *Server) []string {
 	}
 	for i := range s.Hosts[kea.TargetMemory] {
 		if h := &s.Hosts[kea.TargetMemory][i]; isOwned(h) {
-			out = append(out, describe(h))
+			out = append(out, Describe(h))
 		}
 	}
 	return out

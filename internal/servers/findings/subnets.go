@@ -4,6 +4,7 @@ package findings
 
 import (
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -41,13 +42,36 @@ func checkOverlaps(s *Server) []Finding {
 		}
 		enclosing = append(enclosing, inner)
 	}
-	return slices.Concat(listing(hidden, "subnet", Finding{
+	return slices.Concat(Listing(hidden, "subnet", Finding{
 		Severity: Error, Message: "a subnet serves no client, because Kea selects an enclosing subnet with a lower ID",
 		Remedy: "remove one of the subnets, or list the inner subnet's relay agents in that subnet", Paste: `"relay": {"ip-addresses": ["RELAY_ADDRESS"]}`,
-	}), listing(nested, "subnet", Finding{
+	}), Listing(nested, "subnet", Finding{
 		Severity: Warning, Message: "subnets overlap, and Kea selects by relay, interface, client class and lowest ID, not by the longest prefix",
 		Remedy: "check that the overlap is intended, and that the outer subnet's pools exclude the inner subnet",
+	}), Listing(slices.Sorted(maps.Values(TakenRelays(s.Configuration))), "subnet", Finding{
+		Severity: Warning, Message: "subnets list the same relay, and Kea selects only the one with the lowest ID",
+		Remedy: "put the subnets into one shared network, or give each its own relay address",
 	}))
+}
+
+// TakenRelays describes, by subnet ID, the subnets with a relay for which Kea selects another subnet. c may be nil.
+func TakenRelays(c *kea.Configuration) map[uint32]string {
+	if c == nil {
+		return nil
+	}
+	out, selected := map[uint32]string{}, map[netip.Addr]uint32{}
+	for _, id := range slices.Sorted(maps.Keys(c.Selectors)) {
+		outline := c.Outlines[id]
+		for _, relay := range c.Selectors[id].Relays {
+			switch first, taken := selected[relay]; {
+			case taken && (outline.SharedNetwork == "" || outline.SharedNetwork != c.Outlines[first].SharedNetwork):
+				out[id] = fmt.Sprintf("Kea selects %s, not %s, for the clients of relay %s", c.Subnets[first].Prefix, c.Subnets[id].Prefix, relay)
+			case !taken && len(outline.Admitted)+len(c.NetworkClasses[outline.SharedNetwork].Admitted) == 0:
+				selected[relay] = id // A subnet with client classes passes the other clients on.
+			}
+		}
+	}
+	return out
 }
 
 // FullPercent is the usage at which a pool or a subnet is reported.
@@ -92,8 +116,8 @@ func checkPools(s *Server) []Finding {
 	}
 	const remedy = "enlarge the pool or add a pool; if leases fill the pool, you can also shorten valid-lifetime"
 	return slices.Concat(
-		listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
-		listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", FullPercent), Remedy: remedy}),
+		Listing(exhausted, "pool", Finding{Severity: Error, Message: "a subnet has no free address, so new clients get no answer", Remedy: remedy}),
+		Listing(nearly, "pool", Finding{Severity: Warning, Message: fmt.Sprintf("a pool is at least %d%% full", FullPercent), Remedy: remedy}),
 	)
 }
 
@@ -107,7 +131,7 @@ func usedAddresses(s *Server) (leased, used map[uint32][]netip.Addr) {
 			leased[l.SubnetID], used[l.SubnetID] = append(leased[l.SubnetID], l.IPAddress), append(used[l.SubnetID], l.IPAddress)
 		}
 	}
-	for _, h := range s.allHosts() {
+	for _, h := range s.AllHosts() {
 		if p := s.Configuration.Subnets[h.SubnetID]; h.IPAddress.IsValid() && p.ReservationsInSubnet && !p.IgnoresAddress(h.IPAddress) {
 			used[h.SubnetID] = append(used[h.SubnetID], h.IPAddress)
 		}

@@ -111,11 +111,11 @@ func (m *Mirror) LayoutsToRead(name string, unread bool) []uint32 {
 	defer m.mu.RUnlock()
 	var missing, outdated []uint32
 	if s, ok := m.servers[name]; ok {
-		for id, i := range s.index.byID {
+		for id, sub := range s.index.byID {
 			switch l, read := s.layouts[id]; {
 			case l.outdated:
 				outdated = append(outdated, id)
-			case !read && unread && s.subnets[i].Prefix.Addr().Is4():
+			case !read && unread && sub.Prefix.Addr().Is4():
 				missing = append(missing, id)
 			}
 		}

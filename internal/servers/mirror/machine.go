@@ -15,6 +15,26 @@ import (
 // real device has only a few, but a server could list any number.
 const maxLinks = 16
 
+// Machine returns everything that a server consults when a device asks for an address in a subnet, or nil if the
+// subnet's configuration is unknown.
+func (m *Mirror) Machine(name string, subnetID uint32, device kea.Identifier, now time.Time) *selection.Machine {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s, ok := m.servers[name]
+	if !ok {
+		return nil
+	}
+	machine := s.machine(kea.Subnet{ID: subnetID}, device, m.family, now)
+	if machine != nil {
+		var reserved []netip.Addr
+		for i := range machine.Site.Hosts {
+			reserved = append(reserved, machine.Site.Hosts[i].Addresses()...)
+		}
+		s.addOthers(machine, reserved)
+	}
+	return machine
+}
+
 // machine returns a device's clients in a subnet, with the hosts that match them and with their leases.
 // It returns nil if the subnet's configuration is unknown.
 func (s *server) machine(subnet kea.Subnet, device kea.Identifier, family kea.Family, now time.Time) *selection.Machine {

@@ -39,11 +39,11 @@ func (m *Mirror) PutSubnet(name string, sub kea.Subnet, gone bool, cause string)
 	if s.putSubnets != nil {
 		s.putSubnets[sub.ID] = put
 	}
-	next := withSubnet(s.subnets, sub.ID, put)
-	if slices.Equal(next, s.subnets) {
+	if old, listed := s.index.byID[sub.ID]; gone && !listed || !gone && old == sub {
 		return c
 	}
-	s.subnets, s.index = next, indexOf(next)
+	s.subnets = withSubnet(s.subnets, sub.ID, put)
+	s.index.put(sub.ID, put)
 	for missing := range s.missing {
 		if missing.ID == sub.ID || missing.Prefix == sub.Prefix {
 			delete(s.missing, missing)

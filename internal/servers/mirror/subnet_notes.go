@@ -63,7 +63,7 @@ func (m *Mirror) PruneSubnetOwners(name string) {
 	defer m.mu.Unlock()
 	if s, ok := m.servers[name]; ok {
 		maps.DeleteFunc(m.subnetNotes[name].owners, func(prefix netip.Prefix, _ ownership.Owner) bool {
-			_, listed := s.index.byPrefix[prefix]
+			_, listed := s.index.find(kea.SubnetRef{Prefix: prefix})
 			return !listed
 		})
 	}

@@ -19,47 +19,18 @@ const SubnetGrace = time.Minute
 // ErrSubnetMissing reports that a server stopped listing a subnet less than SubnetGrace ago.
 var ErrSubnetMissing = errors.New("its configuration may not have arrived yet; the subnet is taken for removed if it does not come back within a minute")
 
-// subnetIndex looks up the position of a subnet in a list. It is never modified.
-type subnetIndex struct {
-	byPrefix map[netip.Prefix]int
-	byID     map[uint32]int
-}
-
-// indexOf indexes a list. If several subnets have the same prefix or ID, the first one is used.
-func indexOf(subnets []kea.Subnet) subnetIndex {
-	x := subnetIndex{make(map[netip.Prefix]int, len(subnets)), make(map[uint32]int, len(subnets))}
-	for i, sub := range subnets {
-		if _, ok := x.byPrefix[sub.Prefix]; !ok {
-			x.byPrefix[sub.Prefix] = i
-		}
-		if _, ok := x.byID[sub.ID]; !ok {
-			x.byID[sub.ID] = i
-		}
-	}
-	return x
-}
-
-func (x subnetIndex) find(ref kea.SubnetRef) (int, bool) {
-	if ref.Prefix.IsValid() {
-		i, ok := x.byPrefix[ref.Prefix]
-		return i, ok
-	}
-	i, ok := x.byID[ref.ID]
-	return i, ok
-}
-
 // resolve returns the subnet that a reference names. If the server cannot list its subnets, a
 // subnet ID is accepted unchecked.
 func (s *server) resolve(ref kea.SubnetRef) (kea.Subnet, bool) {
 	if !ref.Prefix.IsValid() && !s.settings.SubnetsKnown {
 		return kea.Subnet{ID: ref.ID}, true
 	}
-	if i, ok := s.index.find(ref); ok {
-		return s.subnets[i], true
+	if sub, ok := s.index.find(ref); ok {
+		return sub, true
 	}
 	// The subnet has been widened or narrowed.
-	if i, ok := s.index.byID[ref.ID]; ok && s.subnets[i].Prefix.Contains(ref.Address) {
-		return s.subnets[i], true
+	if sub, ok := s.index.byID[ref.ID]; ok && sub.Prefix.Contains(ref.Address) {
+		return sub, true
 	}
 	return kea.Subnet{}, false
 }

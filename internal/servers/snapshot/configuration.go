@@ -51,6 +51,9 @@ func (r *Reader) subnetsStateOf(ctx context.Context, list []kea.Subnet) (subnets
 // If the configuration cannot be read, the server gets a warning. If a subnet changes while Kea has
 // too many reservations in memory, the previous configuration is kept.
 func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
+	if r.substitute != nil {
+		return nil
+	}
 	now, err := r.subnetsStateOf(ctx, draft.Subnets())
 	if err != nil || !r.inspection.due && now.changed == r.inspection.subnets.changed && slices.Equal(now.list, r.inspection.subnets.list) {
 		return err
@@ -67,7 +70,7 @@ func (r *Reader) inspect(ctx context.Context, draft *mirror.Snapshot) error {
 		return nil
 	}
 	if few {
-		c, err = r.client().Configuration(ctx)
+		c, err = r.configuration(ctx)
 	}
 	if _, unreachable := errors.AsType[*kea.UnreachableError](err); unreachable || ctx.Err() != nil {
 		return err // The server is down. The next snapshot tries again.
@@ -102,15 +105,21 @@ func withSubnets(c kea.Configuration, list []kea.Subnet) *kea.Configuration {
 	return &c
 }
 
-// ReadConfiguration reads the configuration if a failed Read has not got that far. The
-// configuration of a server can be checked although the server is unusable, for example because a
-// hook library is missing. Result contains the configuration or the error.
+// ReadConfiguration reads the configuration unless a Read has got that far. The
+// configuration of a server can be checked although the server is unusable. Result contains the configuration or the error.
 func (r *Reader) ReadConfiguration(ctx context.Context) {
 	if r.inspection.configuration != nil || r.inspection.err != nil {
 		return
 	}
-	c, err := r.client().Configuration(ctx)
+	c, err := r.configuration(ctx)
 	if r.inspection.err = err; err == nil {
 		r.inspection.configuration = &c
 	}
+}
+
+func (r *Reader) configuration(ctx context.Context) (kea.Configuration, error) {
+	if o := r.options(); o.Once {
+		return r.client().DetailedConfiguration(ctx, o.WithoutHooks && r.Lacks(kea.HookHostCmds))
+	}
+	return r.client().Configuration(ctx)
 }

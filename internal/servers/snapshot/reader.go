@@ -66,6 +66,8 @@ type Reader struct {
 
 	hooks      Hooks
 	inspection inspection
+	// substitute is the configuration that replaces the commands of missing hook libraries, or nil.
+	substitute *kea.Configuration
 	// memoryLost is set from a restart or reload of Kea until a snapshot has succeeded.
 	memoryLost bool
 	// probedDatabase caches the result of ProbeDatabase. It is nil if the command has not been sent
@@ -109,7 +111,11 @@ func (r *Reader) Probe(ctx context.Context) (kea.Capabilities, error) {
 // Read reads the server's subnets, reservations and leases into the mirror. uptime is the time since
 // Kea loaded its configuration.
 func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error) {
-	if r.Lacks(kea.HookHostCmds) {
+	if r.options().WithoutHooks && (r.Lacks(kea.HookHostCmds) || r.Lacks(kea.HookSubnetCmds)) {
+		r.ReadConfiguration(ctx)
+		r.substitute = r.inspection.configuration
+	}
+	if r.Lacks(kea.HookHostCmds) && r.substitute == nil {
 		return Outcome{}, &kea.UnsupportedError{Command: "reservation-get-page", Hook: kea.HookHostCmds, Version: r.Capabilities().Version, Family: r.client().Family()}
 	}
 	draft := r.mirror.BeginSnapshot(r.name, time.Now())
@@ -167,13 +173,16 @@ func (r *Reader) fill(ctx context.Context, draft *mirror.Snapshot, uptime time.D
 
 func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime time.Duration) error {
 	if r.Lacks(kea.HookSubnetCmds) {
+		if r.substitute != nil {
+			draft.SetSubnets(r.substitute.SubnetList())
+		}
 		return nil
 	}
 	subnets, err := r.client().Subnets(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list subnets: %w", err)
 	}
-	if len(subnets) == 0 && r.mirror.LastSnapshot(r.name).IsZero() && uptime < mirror.SubnetGrace {
+	if len(subnets) == 0 && r.mirror.LastSnapshot(r.name).IsZero() && uptime < mirror.SubnetGrace && !r.options().Once {
 		return ErrNoSubnets
 	}
 	if subnets, err = r.hooks.SubnetsListed(ctx, subnets, r.memoryLost); err != nil {
@@ -193,6 +202,11 @@ func (r *Reader) readSubnets(ctx context.Context, draft *mirror.Snapshot, uptime
 func (r *Reader) readHosts(ctx context.Context, draft *mirror.Snapshot, elsewhere bool) error {
 	pages := r.client().ReservationPages
 	r.unparsable, r.unreadableRows = 0, nil
+	if r.Lacks(kea.HookHostCmds) {
+		r.unparsable = r.substitute.Document.Unparsable
+		draft.AddHosts(kea.TargetMemory, r.substitute.Document.Hosts)
+		return nil
+	}
 	if elsewhere {
 		r.mirror.SkipDatabase(draft)
 	}
@@ -276,6 +290,8 @@ type Result struct {
 	// backend is loaded, the configuration cannot be read, and no reservation is in a database.
 	// The mirror's settings then assume a database only if the storage is Database.
 	DatabaseUnknown bool
+	// DatabaseErr is why a snapshot lacks the reservations in the hosts-database, or nil.
+	DatabaseErr error
 	// Unparsable counts the reservations and leases that cannot be parsed. UnreadableRows are the
 	// rows of the hosts-database that Kea refused to read.
 	Unparsable     int
@@ -286,9 +302,13 @@ type Result struct {
 
 // Result returns what the reader has learned so far.
 func (r *Reader) Result() Result {
+	var databaseErr error
+	if r.substitute != nil && len(r.substitute.HostDatabases) > 0 && r.Lacks(kea.HookHostCmds) {
+		databaseErr = errors.New("the reservations in the hosts-database cannot be read without " + kea.HookHostCmds)
+	}
 	return Result{
 		Capabilities: r.Capabilities(), Configuration: r.inspection.configuration, ConfigurationErr: r.inspection.err,
 		DatabaseUnknown: r.databaseUnknown, Unparsable: r.unparsable, UnreadableRows: r.unreadableRows,
-		ClockAhead: r.client().ClockAhead(),
+		ClockAhead: r.client().ClockAhead(), DatabaseErr: databaseErr,
 	}
 }

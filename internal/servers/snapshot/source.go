@@ -35,6 +35,11 @@ type Options struct {
 	ProbeDatabase func(context.Context) (bool, error)
 	// ProbeInterval is how long CheckDatabase waits before it repeats a failed ProbeDatabase.
 	ProbeInterval time.Duration
+	// Once means that a command takes a single snapshot. Its configuration has a kea.Document.
+	Once bool
+	// WithoutHooks lets that snapshot take the subnets and reservations from the configuration if the
+	// hook libraries that list them are missing.
+	WithoutHooks bool
 }
 
 // Source reads single objects from a server, and reports the server's capabilities. It is safe for

@@ -4,6 +4,7 @@ package decide
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -35,6 +36,8 @@ type Observation struct {
 	Anonymous bool
 	// Ignored explains why Kea ignores the observed reservation; "" if no reason is known.
 	Ignored string
+	// Outranked means that Kea may prefer another reservation of the device to the observed one.
+	Outranked bool
 	// Occupant is another device's active or declined lease of the address, or nil.
 	Occupant *kea.Lease
 	// Unattributed is an active lease of the address that may or may not be the device's, or nil.
@@ -104,6 +107,7 @@ func Observe(views []View, desired Desired, owner ownership.Owner) Observation {
 		s.setAddresses(o.Observed.Addresses())
 		if f := cmp.Or(checkDevice(&s), checkHonored(&s)); f != nil {
 			o.Ignored = f.message
+			o.Outranked = slices.ContainsFunc(s.servers, func(server serverViews) bool { return s.ignored(server) == "" && s.preferred(server) != nil })
 		}
 	}
 	return o

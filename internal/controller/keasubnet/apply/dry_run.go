@@ -4,10 +4,15 @@ package apply
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 )
@@ -20,6 +25,7 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 	}
 	w := &run.Write
 	w.Adopts = e.operation(p.Steps) == servers.OperationAdopt
+	displaced := map[netip.Addr]bool{}
 	for _, s := range e.set.All() {
 		step, changes := decide.NetStep(p.Steps, s.Name)
 		if !changes {
@@ -31,14 +37,55 @@ func (e *executor) simulate(ctx context.Context, run *dryrun.Run) (adopted bool,
 		}
 		if step.Old != nil {
 			w.Replaces, fields = true, dryrun.WithMarker(fields, step.Old.UserContext, step.Want.UserContext)
+			e.addDisplaced(displaced, step)
 		}
 		w.Add(s.Name, fields)
 		run.PutSubnet(s.Name, step.Want)
 		e.record(s, step.Want, step.To)
 		e.set.Mirror.PutLayout(s.Name, step.Want.ID, plannedLayout(step.Want))
 	}
+	if len(displaced) > 0 {
+		w.Warnings = append(w.Warnings, fmt.Sprintf("%s must move to another address, because the pools no longer contain the leased address: "+
+			"keep the addresses in a pool, or reserve them", plural(len(displaced), "client")))
+	}
 	w.Changes = e.changes
 	return w.Adopts, blocked(p)
+}
+
+// addDisplaced adds the leased addresses that a step removes from the pools, unless they are reserved.
+func (e *executor) addDisplaced(displaced map[netip.Addr]bool, step decide.Step) {
+	if slices.EqualFunc(step.Old.Pools, step.Want.Pools, func(a, b kea.PoolConfig) bool { return a.Range == b.Range }) {
+		return
+	}
+	inPools := func(pools []kea.PoolConfig, a netip.Addr) bool {
+		return slices.ContainsFunc(pools, func(p kea.PoolConfig) bool { return p.Range.Contains(a) })
+	}
+	content, reserved := e.set.Mirror.Content(step.Server, step.Old.ID, time.Now()), map[netip.Addr]bool{}
+	for _, h := range content.Hosts {
+		reserved[h.Address] = true
+	}
+	for _, l := range content.Leases {
+		if a := l.IPAddress; inPools(step.Old.Pools, a) && !inPools(step.Want.Pools, a) && !reserved[a] {
+			displaced[a] = true
+		}
+	}
+}
+
+// SimulateDeletion is Delete for a dry run. subnets contains the owner's subnet on each server.
+func SimulateDeletion(set *servers.Set, subnets map[string]kea.Subnet, owner ownership.Owner, confirmed bool) error {
+	var left leftovers
+	var prefix netip.Prefix
+	for server, sub := range subnets {
+		left.add(set.Mirror.Content(server, sub.ID, time.Now()))
+		prefix = sub.Prefix
+	}
+	if inUse, ok := errors.AsType[*InUseError](left.check(prefix, owner, confirmed)); ok {
+		return errors.New(inUse.obstacle + ": keep the manifest until the subnet is empty")
+	}
+	for server, sub := range subnets {
+		set.Mirror.PutSubnet(server, sub, true, "")
+	}
+	return nil
 }
 
 // plannedLayout returns the layout that Kea would report after a write. A spec may omit the code and

@@ -25,10 +25,10 @@ const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\"
 const removeFinalizer = `kubectl --namespace=%s patch keasubnets %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
 
 // InUseError reports that a subnet is not deleted because it contains reservations or leases.
-type InUseError struct{ message string }
+type InUseError struct{ obstacle, remedies string }
 
 // Error names the reservations and leases, and the remedies.
-func (e *InUseError) Error() string { return e.message }
+func (e *InUseError) Error() string { return e.obstacle + e.remedies }
 
 // Remains reports whether Delete has work to do. It is true until every server has confirmed that
 // the subnet is gone, so it is also true after an error, which Delete then reports.
@@ -279,7 +279,6 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 			names[id.String()] = true
 		}
 	}
-	text := fmt.Sprintf("cannot delete %s, which has ", prefix)
 	var parts []string
 	for _, p := range []struct {
 		what  string
@@ -290,7 +289,7 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 		}
 	}
 	namespace, name, _ := strings.Cut(me.Resource, "/")
-	text += strings.Join(parts, ", ") + ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
+	text := ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
 		" and apply the KeaSubnet again, or the NetworkNamespace that generated it. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
 	if len(l.leased) > 0 {
 		text += ", but running devices renew their leases"
@@ -300,7 +299,7 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 	} else {
 		text += "; to release the addresses, delete the KeaReservations"
 	}
-	return &InUseError{text}
+	return &InUseError{fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")), text}
 }
 
 // few lists up to three names.

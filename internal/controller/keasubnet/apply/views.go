@@ -39,6 +39,10 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error)
 	id := decide.ID(views, e.desired)
 	for i := range views {
 		v := &views[i]
+		// The subnet's ID on one server may belong to another subnet on this server.
+		if sub, listed := e.set.Mirror.Resolve(v.Server, kea.SubnetRef{ID: id}); listed && sub.Prefix.IsValid() && v.AllSubnets != nil && !sub.Prefix.Overlaps(e.desired.Prefix) {
+			v.Subnets = append(v.Subnets, sub)
+		}
 		if servers.IsUnavailable(results[i].Err) {
 			v.Unavailable = results[i].Err
 		}
@@ -52,7 +56,8 @@ func (e *executor) views(ctx context.Context, fresh bool) ([]decide.View, error)
 
 // look fills the view of a server.
 func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, fresh bool) error {
-	v.Server, v.HA, v.HookMissing, v.Subnets = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds), e.set.Mirror.Subnets(s.Name)
+	v.Server, v.HA, v.HookMissing = s.Name, s.HA(), s.Lacks(kea.HookSubnetCmds)
+	v.Subnets, v.AllSubnets = e.set.Mirror.Overlapping(s.Name, e.desired.Prefix), e.set.Mirror.Subnets(s.Name)
 	v.Configuration = e.set.Mirror.Settings(s.Name).Configuration
 	if err := s.CheckAnswers(); err != nil || v.HookMissing {
 		return err
@@ -62,14 +67,14 @@ func (e *executor) look(ctx context.Context, s *servers.Server, v *decide.View, 
 		if err != nil {
 			return fmt.Errorf("cannot list the subnets of server %s: %w", s.Name, err)
 		}
-		v.Subnets = listed
+		v.Subnets, v.AllSubnets = listed, nil
 	}
 	own, found := decide.Find(v.Subnets, e.desired)
 	if found {
 		c, err := s.Set().DryRun.ReadSubnet(ctx, s.Name, s.Client(), own.ID)
 		switch {
 		case errors.Is(err, kea.ErrNotFound):
-			v.Subnets = slices.DeleteFunc(slices.Clone(v.Subnets), func(s kea.Subnet) bool { return s.ID == own.ID })
+			v.Subnets, v.AllSubnets = slices.DeleteFunc(slices.Clone(v.All()), func(s kea.Subnet) bool { return s.ID == own.ID }), nil
 		case err != nil:
 			return fmt.Errorf("cannot read %s from server %s: %w", own.Prefix, s.Name, err)
 		default:
@@ -92,10 +97,10 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 	own, _ := decide.Find(v.Subnets, e.desired)
 	v.Networks = map[string]kea.SharedNetwork{}
 	networks := []string{own.SharedNetwork, network, e.desired.Last.SharedNetwork}
-	other := slices.IndexFunc(v.Subnets, func(sub kea.Subnet) bool { return sub.ID != own.ID })
+	other := slices.IndexFunc(v.All(), func(sub kea.Subnet) bool { return sub.ID != own.ID })
 	sampled := other >= 0 && v.InOnePair() && (fresh || v.Configuration == nil)
 	if sampled {
-		networks = append(networks, v.Subnets[other].SharedNetwork)
+		networks = append(networks, v.All()[other].SharedNetwork)
 	}
 	for _, name := range networks {
 		if _, read := v.Networks[name]; read || name == "" || name == kea.TemporaryNetwork {
@@ -111,8 +116,8 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 	if !sampled {
 		return nil
 	}
-	sub := v.Subnets[other]
-	switch c, err := s.Client().SubnetConfig(ctx, sub.ID); {
+	sub := v.All()[other]
+	switch c, err := e.set.DryRun.ReadSubnet(ctx, s.Name, s.Client(), sub.ID); {
 	case err == nil:
 		v.Sample = decide.Sample{ID: sub.ID, HAServerName: v.HAName(c, sub.SharedNetwork)}
 	case !errors.Is(err, kea.ErrNotFound):
@@ -124,11 +129,12 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 // sharedNetwork reads a shared network, and fills in the global value of authoritative if the
 // network does not set its own.
 func sharedNetwork(ctx context.Context, set *servers.Set, s *servers.Server, name string) (kea.SharedNetwork, error) {
-	n, err := s.Client().SharedNetwork(ctx, name)
+	c := set.Mirror.Settings(s.Name).Configuration
+	n, err := s.Client().SharedNetworkIn(ctx, c, name)
 	if err != nil {
 		return n, fmt.Errorf("cannot read shared network %q from server %s: %w", name, s.Name, err)
 	}
-	if c := set.Mirror.Settings(s.Name).Configuration; c != nil && n.Authoritative == nil {
+	if c != nil && n.Authoritative == nil {
 		n.Authoritative = &c.Globals.Authoritative
 	}
 	return n, nil

@@ -90,7 +90,7 @@ func (s *situation) isForeignRelay(v *View, relay netip.Addr) bool {
 	if outside && (v.Configuration == nil || slices.ContainsFunc(s.desired.Grant.Others, contains)) {
 		return true
 	}
-	return slices.ContainsFunc(v.Subnets, func(other kea.Subnet) bool {
+	return slices.ContainsFunc(v.All(), func(other kea.Subnet) bool {
 		listed := v.Configuration != nil && slices.Contains(v.Configuration.Selectors[other.ID].Relays, relay)
 		return other.ID != s.id && (listed || contains(other.Prefix) && !contains(s.desired.Prefix)) && s.isForeign(other.Prefix)
 	})

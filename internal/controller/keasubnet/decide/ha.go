@@ -56,7 +56,7 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 	if !v.InOnePair() {
 		return "", false
 	}
-	for _, other := range v.Subnets {
+	for _, other := range v.All() {
 		otherName, known := v.Sample.HAServerName, other.ID == v.Sample.ID
 		if !known && v.Configuration != nil {
 			var policy kea.SubnetPolicy
@@ -69,6 +69,9 @@ func (v *View) otherHANames(ownID uint32) (name string, unnamed bool) {
 			name = cmp.Or(name, otherName)
 		default:
 			unnamed = true
+		}
+		if known && other.ID != ownID && other.ID != v.Sample.ID && v.Configuration.SameHAServerNames {
+			break // The sample is the first other subnet, and the remaining subnets add nothing.
 		}
 	}
 	return name, unnamed

@@ -18,8 +18,10 @@ type View struct {
 	// HookMissing means that the server cannot change its subnets.
 	HookMissing bool
 	// HA lists the server's high-availability relationships.
-	HA      []kea.HAStatus
-	Subnets []kea.Subnet
+	HA []kea.HAStatus
+	// Subnets contains at least the subnets that overlap with the desired subnet, or have its ID.
+	// AllSubnets contains all subnets. It may be nil if Subnets does.
+	Subnets, AllSubnets []kea.Subnet
 	// Networks contains the subnet's current and desired shared network, if the server has them.
 	Networks map[string]kea.SharedNetwork
 	// Config is the server's configuration of the subnet, or nil if the server lacks the subnet.
@@ -35,6 +37,14 @@ type View struct {
 	ReservedOutsideClassPools bool
 	// Left describes the reservations and leases under the ID that the subnet will get, or is "".
 	Left string
+}
+
+// All returns all subnets of the server.
+func (v *View) All() []kea.Subnet {
+	if v.AllSubnets == nil {
+		return v.Subnets
+	}
+	return v.AllSubnets
 }
 
 // A Sample is the ha-server-name of a subnet. The zero value is no sample.

@@ -20,6 +20,8 @@ type Warning struct {
 	Message string
 	// Ineffective means that the subnet does not work as specified, so the resource is not Ready.
 	Ineffective bool
+	// Router is set for the reason RouterAddress.
+	Router netip.Addr
 }
 
 const (
@@ -34,6 +36,11 @@ const (
 	reasonRouterAddress  = "RouterAddress"
 	reasonUndefinedClass = "UndefinedClass"
 )
+
+// IsFinding reports whether package findings has a check for the warning.
+func (w Warning) IsFinding() bool {
+	return slices.Contains([]string{reasonHAServerName, reasonLeasesLost, reasonNestedSubnet, reasonOptionProblem, reasonUndefinedClass}, w.Reason)
+}
 
 // warnings returns the warnings about the subnet as the servers have it, without duplicates and
 // with the ineffective ones first.
@@ -127,7 +134,7 @@ func (s *situation) routerWarnings(v *View) []Warning {
 			message = fmt.Sprintf("router %s is outside %s, so clients cannot reach it: set the routers option to an address in the subnet", router, v.Config.Prefix.Masked())
 		}
 		if message != "" {
-			out = append(out, Warning{Reason: reasonRouterAddress, Message: message})
+			out = append(out, Warning{Reason: reasonRouterAddress, Message: message, Router: router})
 		}
 	}
 	return out

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/vitistack/provider-kea/internal/cli/explain"
+	"github.com/vitistack/provider-kea/internal/cli/importer"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/servers"
+)
+
+// ExplainCommand shows why a machine gets its address.
+type ExplainCommand struct {
+	Machine string   `arg:"" help:"MAC address, reserved or leased IP address, or identifier as TYPE=VALUE with the type client-id, duid, circuit-id or flex-id."`
+	Subnet  []string `placeholder:"PREFIX|ID" help:"Show what the machine gets in this subnet. Repeat the flag for several subnets. The default is the subnets of its reservations and leases."`
+
+	Target targetFlags `embed:""`
+	Output outputFlags `embed:""`
+}
+
+// Run prints the answer to standard output, and its notes to standard error.
+func (c *ExplainCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
+	q, err := explain.ParseQuestion(c.Machine)
+	if err != nil {
+		return err
+	}
+	for _, text := range c.Subnet {
+		ref, err := importer.ParseSubnet(text)
+		if err != nil {
+			return fmt.Errorf("cannot use --subnet: %w", err)
+		}
+		q.Subnets = append(q.Subnets, ref)
+	}
+	t, err := c.Target.resolve(ctx, clusterIfNamed)
+	if err != nil {
+		return err
+	}
+	if q.Address.Is6() && t.DHCP6 == nil {
+		return errors.New("cannot explain an IPv6 address without a kea-dhcp6 server: add --kea-dhcp6-url URL")
+	}
+	var sets []*servers.Set
+	for _, target := range t.Daemons() {
+		set, err := readAnyKea(ctx, target)
+		if err != nil {
+			return err
+		}
+		defer set.Close()
+		sets = append(sets, set)
+	}
+	report, err := explain.Explain(kinds, sets, q)
+	if err != nil {
+		return err
+	}
+	if c.Output.isJSON() {
+		err = printJSON(os.Stdout, report)
+	} else {
+		err = report.Print(os.Stdout)
+	}
+	for _, note := range report.Notes {
+		notef("%s", note)
+	}
+	if err == nil && !report.Complete {
+		return statusIncomplete
+	}
+	return err
+}

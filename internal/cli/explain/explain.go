@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package explain answers why a machine gets its address, for provider explain. It finds the subnets that
+// concern a device, and reports what selection.Explain returns for them. It makes no decision of its own.
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/selection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/ownership"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+)
+
+// Explain answers a question from the sets that servers.ReadOnce returned. It sends no command.
+func Explain(kinds lifecycle.Kinds, sets []*servers.Set, q Question) (*Report, error) {
+	r := &Report{Complete: true, Devices: []Device{}, Notes: []string{}}
+	var all []*findings.Server
+	for _, set := range sets {
+		e := explainer{Report: r, Question: q, set: set, now: time.Now()}
+		for _, k := range kinds.In(set.Family()) {
+			if k.Info().Object == lifecycle.Reservation {
+				e.kind = cmp.Or(e.kind, k.Info().Name)
+			}
+		}
+		read := e.readable()
+		for _, device := range q.devices(read) {
+			if d := e.device(read, device); len(d.Answers)+len(d.Others) > 0 || slices.ContainsFunc(d.Leases, func(s ServerLeases) bool { return len(s.Leases) > 0 }) {
+				r.Devices = append(r.Devices, d)
+			}
+		}
+		for _, s := range read {
+			for _, l := range s.Leases {
+				if l.IPAddress == q.Address && l.State == kea.LeaseStateDeclined {
+					r.note("Server %s: %s.", s.Name, e.lease(l))
+				}
+			}
+		}
+		all = append(all, read...)
+	}
+	for _, ref := range q.Subnets {
+		has := func(s *findings.Server) bool {
+			return len(Question{Subnets: []kea.SubnetRef{ref}}.subnets(s, traces{})) > 0
+		}
+		if r.Complete && !slices.ContainsFunc(all, has) {
+			return nil, fmt.Errorf("no server has %s: correct --subnet", ref)
+		}
+	}
+	switch {
+	case len(r.Devices) > 0 || len(all) == 0:
+	case q.Address.IsValid():
+		r.note("No reservation or lease of a client was found for %s.", q.Address)
+	default:
+		r.note("No reservation or lease was found for %s. To see what it would get in a subnet, add --subnet.", q.Device)
+	}
+	return r, nil
+}
+
+func (r *Report) note(format string, args ...any) {
+	if text := printable(fmt.Sprintf(format, args...)); !slices.Contains(r.Notes, text) {
+		r.Notes = append(r.Notes, text)
+	}
+}
+
+func printable(text string) string { return kea.Printable(text, kea.MaxMessage) }
+
+// An explainer adds the answers of one family to a report.
+type explainer struct {
+	*Report
+	Question
+
+	set *servers.Set
+	// kind is the kind of the resource in a marker that names no kind.
+	kind string
+	now  time.Time
+}
+
+// readable returns the servers whose reservations could be read, and notes what could not be read.
+func (e explainer) readable() (out []*findings.Server) {
+	for i, status := range e.set.Servers() {
+		s, name := e.set.All()[i].ForChecks(), status.Name+" of "+e.set.Family().Daemon()
+		if status.Err != nil {
+			e.Complete = false
+			e.note("Server %s could not be read: %v", name, status.Err)
+			continue
+		}
+		out = append(out, s)
+		if err := cmp.Or(s.DatabaseErr, s.ConfigurationErr); err != nil {
+			e.Complete = false
+			e.note("Server %s could be read only in part: %v", name, err)
+		}
+		if s.LeasesErr != nil {
+			e.note("The leases of server %s cannot be read without %s. The answers assume that there are none.", name, kea.HookLeaseCmds)
+		}
+		for _, f := range findings.CheckServing(s) {
+			e.note("Server %s: %s.", name, f.Message)
+		}
+	}
+	return out
+}
+
+func (e explainer) device(read []*findings.Server, device kea.Identifier) Device {
+	d := Device{Identifier: printable(device.String()), Daemon: findings.Daemon(e.set.Family()), Answers: []Answer{}, Leases: []ServerLeases{}}
+	for _, s := range read {
+		t := tracesOf(s, device)
+		explained := map[[2]string]bool{}
+		for _, id := range e.subnets(s, t) {
+			for _, a := range e.answers(s, id, device) {
+				d.add(a)
+				for _, h := range a.Reservations {
+					explained[h.key()] = true
+				}
+			}
+		}
+		for _, host := range t.hosts {
+			h := e.reservation(selection.Verdict{Host: new(host.Reservation())})
+			if !explained[h.key()] && !slices.ContainsFunc(d.Others, func(o Reservation) bool { return reflect.DeepEqual(o, h) }) {
+				d.Others = append(d.Others, h)
+			}
+		}
+		if s.LeasesErr == nil {
+			d.Leases = append(d.Leases, ServerLeases{s.Name, append([]Lease{}, convert.Each(t.leases, e.lease)...)})
+		}
+	}
+	return d
+}
+
+func (h Reservation) key() [2]string { return [2]string{h.Identifier, fmt.Sprint(h.SubnetID)} }
+
+// answers returns an answer for each client of a device, and for each subnet of the shared network that Kea may select.
+func (e explainer) answers(s *findings.Server, subnetID uint32, device kea.Identifier) (out []Answer) {
+	machine := e.set.Mirror.Machine(s.Name, subnetID, device, e.now)
+	if machine == nil {
+		return nil
+	}
+	e.noteAssumptions(s, machine)
+	sites := machine.Site.Selections()
+	if len(e.Subnets) > 0 {
+		sites = sites[:1]
+	}
+	for _, site := range sites {
+		selectable := e.noteSelection(s, site.Subnets[0])
+		for _, client := range e.clientsOf(machine) {
+			prediction, verdicts := selection.Explain(site, client)
+			if !selectable {
+				prediction, verdicts = nil, nil
+			}
+			a := Answer{Servers: []string{s.Name}, Client: identifiers(client.Identifiers), Offers: []Offer{}, Reservations: []Reservation{}}
+			a.Subnets = append(a.Subnets, site.Subnets[0].Prefix)
+			for _, o := range prediction {
+				if o.Served() || len(prediction) > 1 {
+					a.Offers = append(a.Offers, Offer{o.Address, convert.Each(o.Pools, kea.Pool.String)})
+				}
+			}
+			for _, used := range []bool{true, false} {
+				for _, v := range verdicts {
+					if v.Used == used {
+						a.Reservations = append(a.Reservations, e.reservation(v))
+					}
+				}
+			}
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// clientsOf returns a machine's clients. A reserved client ID or DUID that contains the machine's MAC address does not
+// prove that the machine sends it, so a DHCPv4 lease that shows only the MAC address adds a client.
+func (e explainer) clientsOf(machine *selection.Machine) []selection.Client {
+	out := slices.Clone(machine.Clients)
+	for _, c := range machine.Clients {
+		mac := c.Identifier(kea.TypeHWAddress)
+		for _, id := range c.Identifiers {
+			if id != mac && id != e.Device && !slices.ContainsFunc(machine.Site.Leases, func(l kea.Lease) bool { return l.BelongsTo(id) }) {
+				e.note("No lease shows %s. The machine matches that identifier only if it sends it.", id)
+			}
+		}
+		isBare := func(c selection.Client) bool { return slices.Equal(c.Identifiers, []kea.Identifier{mac}) }
+		showsOnlyMAC := func(l kea.Lease) bool { return l.IPAddress.Is4() && l.BelongsTo(mac) && l.ClientID == "" }
+		if slices.ContainsFunc(machine.Site.Leases, showsOnlyMAC) && !slices.ContainsFunc(out, isBare) {
+			out = append(out, selection.Client{Identifiers: []kea.Identifier{mac}})
+		}
+	}
+	return out
+}
+
+// noteSelection notes what doctor reports about the selection of a subnet. It returns false if Kea never selects it.
+func (e explainer) noteSelection(s *findings.Server, sub selection.Subnet) bool {
+	c := s.Configuration
+	if text, taken := findings.TakenRelays(c)[sub.ID]; taken {
+		e.note("%s. The answer for %s does not apply to them.", text, sub.Prefix)
+	}
+	for _, other := range s.Subnets {
+		if own := (kea.Subnet{ID: sub.ID, Prefix: sub.Prefix, SharedNetwork: c.Outlines[sub.ID].SharedNetwork}); findings.Hides(other, own, c.Selectors[sub.ID]) {
+			e.note("Kea selects the enclosing subnet %s for the clients that it admits. The answer for %s does not apply to them.", other.Prefix, sub.Prefix)
+		}
+	}
+	outline := c.Outlines[sub.ID]
+	network := c.NetworkClasses[outline.SharedNetwork].Admitted
+	for _, u := range findings.UnusableClasses(c.Globals, outline, network) {
+		if u.ServesNobody {
+			e.note("Subnet %s serves no client, because client class %q %s.", sub.Prefix, u.Class, u.Problem)
+			return false
+		}
+	}
+	for _, class := range slices.Concat(outline.Admitted, network) {
+		e.note("The answer for %s assumes that the client belongs to class %q.", sub.Prefix, class)
+	}
+	return true
+}
+
+// noteAssumptions notes the limits of package selection that concern a site.
+func (e explainer) noteAssumptions(s *findings.Server, machine *selection.Machine) {
+	globals := machine.Site.Globals
+	if globals.DependsOnRequest(selection.DropClass) {
+		e.note("The answer assumes that the client does not belong to class DROP.")
+	}
+	for _, sub := range machine.Site.Subnets {
+		for _, p := range sub.Pools {
+			if slices.ContainsFunc(p.Admitted, globals.DependsOnRequest) {
+				e.note("The answer assumes that pool %s admits the client, which depends on the classes %q.", p.Range, p.Admitted)
+			}
+		}
+	}
+	for _, h := range s.AllHosts() {
+		inSite := h.SubnetID == 0 || slices.ContainsFunc(machine.Site.Subnets, func(sub selection.Subnet) bool { return sub.ID == h.SubnetID })
+		if t := h.Identifier.Type; inSite && !t.InLeases() && !machine.Sends(h.Identifier) && slices.Contains(machine.Site.Identifiers, t.String()) {
+			e.note("The answer assumes that no reservation by %s matches the client, because leases do not show that identifier.", t)
+			return
+		}
+	}
+}
+
+// add merges an answer with an equal answer for other servers or subnets.
+func (d *Device) add(a Answer) {
+	for i := range d.Answers {
+		known := &d.Answers[i]
+		if !reflect.DeepEqual([]any{known.Client, known.Offers, known.Reservations}, []any{a.Client, a.Offers, a.Reservations}) {
+			continue
+		}
+		switch hasServer, hasSubnet := slices.Contains(known.Servers, a.Servers[0]), slices.Contains(known.Subnets, a.Subnets[0]); {
+		case hasServer && !hasSubnet:
+			known.Subnets = append(known.Subnets, a.Subnets[0])
+		case !hasServer && hasSubnet:
+			known.Servers = append(known.Servers, a.Servers[0])
+		case !hasServer:
+			continue
+		}
+		return
+	}
+	d.Answers = append(d.Answers, a)
+}
+
+func (e explainer) reservation(v selection.Verdict) Reservation {
+	h := v.Host
+	out := Reservation{
+		Identifier: printable(h.Identifier.String()), SubnetID: h.SubnetID, Addresses: h.Addresses(), Hostname: printable(h.Hostname),
+		Used: v.Used, Reason: v.Reason,
+	}
+	if owner, marked := ownership.OwnerOf(h); marked {
+		hold, _ := ownership.HoldOf(h.UserContext)
+		out.Owner = &Owner{printable(cmp.Or(owner.Kind, e.kind)), printable(owner.Resource), printable(owner.Cluster), hold.Until}
+	}
+	return out
+}
+
+func (e explainer) lease(l kea.Lease) Lease {
+	out := Lease{Address: l.IPAddress, Client: identifiers(slices.Collect(l.Identifiers())), Active: l.Active(e.now), Declined: l.State == kea.LeaseStateDeclined}
+	if end, ends := l.Expires(); ends {
+		out.Expires = end.UTC().Truncate(time.Second)
+	}
+	return out
+}
+
+func identifiers(ids []kea.Identifier) []string {
+	return convert.Each(ids, func(id kea.Identifier) string { return printable(id.String()) })
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package explain
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+)
+
+// Print writes the report for people, without its notes.
+func (r *Report) Print(to io.Writer) error {
+	w := bufio.NewWriter(to)
+	line := func(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) } // Flush returns the first error.
+	reservations := func(label string, all []Reservation) {
+		for _, h := range all {
+			line("  %-13s %s", map[bool]string{true: "Uses:", false: label}[h.Used], h)
+			if h.Reason != "" {
+				line("  %-13s %s", "", map[bool]string{true: "but ", false: "because "}[h.Used]+h.Reason)
+			}
+		}
+	}
+	for i, d := range r.Devices {
+		if i > 0 {
+			line("")
+		}
+		line("%s in kea-%s", d.Identifier, d.Daemon)
+		for _, a := range d.Answers {
+			line("\nSubnet %s on %s", strings.Join(convert.Each(a.Subnets, netip.Prefix.String), " or "), strings.Join(a.Servers, ", "))
+			line("  Client:       %s", strings.Join(a.Client, ", "))
+			line("  Next request: %s", offersText(a.Offers))
+			if len(a.Reservations) == 0 || !a.Reservations[0].Used {
+				line("  Uses:         no reservation")
+			}
+			reservations("Hides:", a.Reservations)
+		}
+		if len(d.Others) > 0 {
+			line("\nOther reservations")
+			reservations("Not checked:", d.Others)
+		}
+		if len(d.Leases) > 0 {
+			line("\nLeases")
+		}
+		for _, s := range d.Leases {
+			if len(s.Leases) == 0 {
+				line("  %s: none", s.Server)
+			}
+			for _, l := range s.Leases {
+				line("  %s: %s", s.Server, l)
+			}
+		}
+	}
+	if err := w.Flush(); err != nil {
+		return fmt.Errorf("cannot print the results: %w", err)
+	}
+	return nil
+}
+
+func offersText(offers []Offer) string {
+	if len(offers) == 0 {
+		return "no address"
+	}
+	return strings.Join(convert.Each(offers, Offer.String), ", or ")
+}
+
+// String returns the address or the pools.
+func (o Offer) String() string {
+	switch {
+	case o.Address.IsValid():
+		return o.Address.String()
+	case len(o.Pools) > 0:
+		return "a free address of " + strings.Join(o.Pools, ", ")
+	default:
+		return "no address"
+	}
+}
+
+// String returns for example "02:00:00:00:00:01 with 10.0.0.5 in subnet-id 1 (no owner)".
+func (h Reservation) String() string {
+	text := h.Identifier + " without an address"
+	if len(h.Addresses) > 0 {
+		text = h.Identifier + " with " + strings.Join(convert.Each(h.Addresses, netip.Addr.String), ", ")
+	}
+	if h.Hostname != "" {
+		text += ", hostname " + h.Hostname + ","
+	}
+	if h.SubnetID == 0 {
+		text += " in the global reservations"
+	} else {
+		text += fmt.Sprintf(" in subnet-id %d", h.SubnetID)
+	}
+	switch o := h.Owner; {
+	case o == nil:
+		return text + " (no owner)"
+	case o.HeldUntil.IsZero():
+		return fmt.Sprintf("%s (%s %s)", text, o.Kind, o.Resource)
+	default:
+		return fmt.Sprintf("%s (held for the deleted %s %s until %s)", text, o.Kind, o.Resource, o.HeldUntil.Format(time.RFC3339))
+	}
+}
+
+// String returns the address, the state and the client.
+func (l Lease) String() string {
+	state := "ended"
+	switch {
+	case l.Declined:
+		return fmt.Sprintf("%s, declined by a client and withheld until %s", l.Address, l.Expires.Format(time.RFC3339))
+	case l.Active && l.Expires.IsZero():
+		state = "active without an end"
+	case l.Active:
+		state = "active until " + l.Expires.Format(time.RFC3339)
+	}
+	return fmt.Sprintf("%s, %s, for %s", l.Address, state, strings.Join(l.Client, ", "))
+}

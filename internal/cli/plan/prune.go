@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vitistack/provider-kea/internal/cli/manifest"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// isPrunable reports whether a resource that the files do not mention would be deleted by pruning.
+func (o Options) isPrunable(r lifecycle.Resource) bool {
+	return (o.Namespace == "" || r.GetNamespace() == o.Namespace) &&
+		(o.Cluster == nil || connection.RefOf(r) == o.Config && metav1.GetControllerOfNoCopy(r) == nil && !meta.WasDeleted(r))
+}
+
+// prune plans the deletion of the resources that the files do not mention, and returns the resources that remain.
+// Without Options.Prune, it only counts them.
+func (o Options) prune(others []lifecycle.Resource, items []*item, all markers, report *Report) []lifecycle.Resource {
+	pruned := map[manifest.Key]lifecycle.Resource{}
+	for _, r := range others {
+		if o.isPrunable(r) {
+			pruned[manifest.KeyOf(r)] = r
+		}
+	}
+	switch {
+	case len(pruned) == 0:
+		return others
+	case !o.Prune:
+		report.note("The files do not mention %s. Add --prune to see what deleting such resources would do.", findings.Count(len(pruned), "managed resource"))
+		return others
+	case o.Cluster == nil:
+		report.note("Without a cluster, the deletions include resources that other files or controllers define. Add --namespace or --kubeconfig to exclude them.")
+	}
+	successors := map[mirror.Topic][]*item{}
+	for _, it := range items {
+		key := it.kind.ExternalKey(it.resource)
+		successors[key] = append(successors[key], it)
+	}
+	// Reservations are deleted before their subnets.
+	order := func(key manifest.Key) int { return -slices.Index(o.Kinds, o.Kinds.Named(key.Kind)) }
+	for _, key := range slices.SortedFunc(maps.Keys(pruned), func(a, b manifest.Key) int {
+		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	}) {
+		it := o.newItem(pruned[key], nil)
+		o.planDeletion(it, all, successors[it.kind.ExternalKey(it.resource)])
+		report.Entries = append(report.Entries, it.entry)
+	}
+	return slices.DeleteFunc(others, o.isPrunable)
+}
+
+// planDeletion fills in the entry of a pruned resource. rivals are the planned resources with the same external key.
+func (o Options) planDeletion(it *item, all markers, rivals []*item) {
+	e, r, set := it.entry, it.resource, o.serversOf(it.kind.Info().Family)
+	e.Action, e.Object = Delete, printable(it.kind.Describe(r).String())
+	if set == nil {
+		o.reportNoDHCP6(e)
+		return
+	}
+	clusters := []string{set.Cluster}
+	if o.Cluster != nil {
+		clusters = append(clusters, o.Cluster.config.FormerClusterUIDs...)
+	}
+	owned := all.owned(manifest.KeyOf(r), clusters...)
+	inherits := func(rival *item) bool {
+		subnet := rival.kind.Describe(rival.resource).Subnet
+		return rival.kind == it.kind && rival.resource.GetNamespace() == r.GetNamespace() && connection.RefOf(rival.resource) == o.Config &&
+			lifecycle.Allows(rival.resource, xpv2.ManagementActionUpdate) &&
+			slices.ContainsFunc(owned, func(m marker) bool {
+				return subnet.ID == m.SubnetID || subnet.Prefix.IsValid() && subnet.Prefix == m.Subnet.Prefix
+			})
+	}
+	switch successor := slices.IndexFunc(rivals, inherits); {
+	case successor >= 0:
+		e.RenamedTo = &rivals[successor].entry.Reference
+		e.Message = "renamed to " + lifecycle.Name(rivals[successor].resource) + ", which inherits the object in Kea"
+	case !lifecycle.Allows(r, xpv2.ManagementActionDelete):
+		e.Message = "the object stays in Kea, because spec.managementPolicies does not allow Delete"
+	case len(owned) == 0:
+		e.Message = "the resource has no marked object to delete from Kea"
+	default:
+		if err := it.kind.PlanDeletion(set, r, convert.Each(owned, func(m marker) lifecycle.Marked { return m.Marked })); err != nil {
+			e.Action, e.Reason, e.Message = Blocked, string(xpv2.ReasonDeleting), printable(err.Error())
+			return
+		}
+		e.Servers = slices.Compact(convert.Each(owned, func(m marker) string { return m.Store.Server }))
+		e.Message = "the object is deleted from Kea"
+		if delay := set.Release().Delay; delay > 0 && it.kind.Info().Object == lifecycle.Reservation {
+			e.Message += " after spec.release.delay, " + delay.String()
+		}
+	}
+}

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package kea
+
+import (
+	"bytes"
+	"context"
+	stdjson "encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// A Document contains the details of Kea's configuration that only the commands need. It contains no
+// credentials, and must not be modified.
+type Document struct {
+	Global Level
+	// Networks and SharedNetworks are indexed by the name in Subnet.SharedNetwork.
+	Networks       map[string]Level
+	SharedNetworks map[string]SharedNetwork
+	Classes        []Level
+	// Subnets contains what SubnetConfig would return for each ID.
+	Subnets map[uint32]SubnetConfig
+	// Hosts contains the reservations in memory, if they were requested. Unparsable counts those that it lacks.
+	Hosts      []Host
+	Unparsable int
+
+	// UpdatesDNS is enable-updates in dhcp-ddns.
+	UpdatesDNS bool
+	// Interfaces lists the interfaces on which Kea serves DHCP.
+	Interfaces []string
+	Sockets    []ControlSocket
+	Hooks      []Hook
+}
+
+// A Level is the global level, a shared network or a client class.
+type Level struct {
+	Name        string             `json:"name"`
+	Options     []OptionData       `json:"option-data"`
+	Definitions []OptionDefinition `json:"option-def"`
+	// Settings contains only the members that affect the clients of a subnet.
+	Settings Members `json:",embed"`
+}
+
+// A ControlSocket is an entry of control-sockets. Only a socket of the type unix has a Path.
+type ControlSocket struct {
+	Type string `json:"socket-type"`
+	Path string `json:"socket-name"`
+}
+
+// A Hook is an entry of hooks-libraries.
+type Hook struct {
+	Library       string  `json:"library"`
+	HasParameters present `json:"parameters"`
+}
+
+// clientSettings are the members of kea-dhcp4's global level, shared networks and subnets that affect clients,
+// with Kea's defaults. "" stands for a member that is not set by default (TestImportDefaults).
+var clientSettings = map[string]string{
+	MemberValidLifetime: "7200", MemberMinValidLifetime: "", MemberMaxValidLifetime: "", "renew-timer": "", "rebind-timer": "",
+	"calculate-tee-times": "false", "t1-percent": "0.5", "t2-percent": "0.875", "offer-lifetime": "0",
+	"adaptive-lease-time-threshold": "", "allocator": `"iterative"`,
+	"next-server": `"0.0.0.0"`, "server-hostname": "", "boot-file-name": "",
+	"authoritative": "false", "match-client-id": "true", "echo-client-id": "true",
+	"relay": `{"ip-addresses":[]}`, "interface": "", memberClientClasses: "", "evaluate-additional-classes": "",
+	"4o6-interface": "", "4o6-interface-id": "", "4o6-subnet": "",
+	"reservations-global": "false", "reservations-in-subnet": "true", "reservations-out-of-pool": "false",
+	"early-global-reservations-lookup": "false", "ip-reservations-unique": "true",
+	"host-reservation-identifiers": `["hw-address","duid","circuit-id","client-id"]`,
+	"ddns-send-updates":            "true", "ddns-override-no-update": "false", "ddns-override-client-update": "false",
+	"ddns-update-on-renew": "false", "ddns-replace-client-name": `"never"`, "ddns-generated-prefix": `"myhost"`,
+	"ddns-qualifying-suffix": "", "ddns-conflict-resolution-mode": `"check-with-dhcid"`,
+	"ddns-ttl": "", "ddns-ttl-percent": "", "ddns-ttl-min": "", "ddns-ttl-max": "",
+	"hostname-char-set": `"[^A-Za-z0-9.-]"`, "hostname-char-replacement": "",
+	memberUserContext: "",
+}
+
+// Effective returns the settings that affect the clients of a subnet and differ from Kea's defaults, whichever
+// level sets them. network is the subnet's shared network, or "". The result omits the user-context.
+func (d *Document) Effective(s SubnetConfig, network string) Members {
+	out := Members{}
+	for _, level := range []Members{d.Global.Settings, d.Networks[network].Settings, s.Members()} {
+		for name, value := range level {
+			if _, affects := clientSettings[name]; affects && !isEmpty(value) {
+				out[name] = value
+			}
+		}
+	}
+	delete(out, memberUserContext)
+	for _, bound := range []string{MemberMinValidLifetime, MemberMaxValidLifetime} {
+		if bytes.Equal(out[bound], out[MemberValidLifetime]) {
+			delete(out, bound)
+		}
+	}
+	for name, value := range out {
+		if string(value) == clientSettings[name] {
+			delete(out, name)
+		}
+	}
+	return out
+}
+
+func isEmpty(value []byte) bool {
+	return slices.Contains([]string{`""`, "[]", "{}", clientSettings["relay"]}, string(value))
+}
+
+// HasUserContext reports whether the level has a user-context or a comment.
+func (l Level) HasUserContext() bool { return l.Settings[memberUserContext] != nil }
+
+// InheritedOptions returns the options that a subnet gets from its shared network and from the global level.
+func (d *Document) InheritedOptions(s SubnetConfig, network string) (fromNetwork, global []OptionData) {
+	notIn := func(closer, options []OptionData) []OptionData {
+		return slices.DeleteFunc(slices.Clone(options), func(o OptionData) bool {
+			return slices.ContainsFunc(closer, func(c OptionData) bool {
+				return c.Code == o.Code && c.Space == o.Space && (len(c.ClientClasses) == 0 || slices.Equal(c.ClientClasses, o.ClientClasses))
+			})
+		})
+	}
+	fromNetwork = notIn(s.OptionData, d.Networks[network].Options)
+	return fromNetwork, notIn(slices.Concat(s.OptionData, fromNetwork), d.Global.Options)
+}
+
+// SharedNetworkIn is like SharedNetwork, but sends no command if the Document of a configuration, which may be nil,
+// has the network.
+func (c *Client) SharedNetworkIn(ctx context.Context, known *Configuration, name string) (SharedNetwork, error) {
+	if known != nil && known.Document != nil && known.Document.SharedNetworks[name].Name == name {
+		return known.Document.SharedNetworks[name], nil
+	}
+	return c.SharedNetwork(ctx, name)
+}
+
+// DetailedConfiguration is like Configuration, but also sets Configuration.Document. withHosts requests
+// Document.Hosts.
+func (c *Client) DetailedConfiguration(ctx context.Context, withHosts bool) (Configuration, error) {
+	w, err := getConfiguration[wireDetails](ctx, c)
+	if err != nil {
+		return Configuration{}, err
+	}
+	out, err := w.configuration(c.family)
+	if err == nil {
+		out.Document, err = w.document(withHosts)
+	}
+	if err != nil {
+		return Configuration{}, shapeError(commandConfigGet, err)
+	}
+	return out, nil
+}
+
+// wireDetails is a configuration with its text.
+type wireDetails struct {
+	wireConfiguration
+
+	raw jsontext.Value
+}
+
+// UnmarshalJSONFrom applies the decoder's limits on the number of entries, which therefore also bound the Document.
+func (w *wireDetails) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	raw, err := d.ReadValue()
+	if err != nil {
+		return err
+	}
+	w.raw = raw.Clone()
+	return json.Unmarshal(w.raw, &w.wireConfiguration, d.Options())
+}
+
+func (w *wireDetails) document(withHosts bool) (*Document, error) {
+	out := &Document{
+		Networks: map[string]Level{}, SharedNetworks: map[string]SharedNetwork{}, Subnets: map[uint32]SubnetConfig{},
+		Interfaces: w.Listens.Interfaces,
+	}
+	var global struct {
+		wireContent
+
+		Networks []wireContent   `json:"shared-networks"`
+		Classes  []Level         `json:"client-classes"`
+		Sockets  []ControlSocket `json:"control-sockets"`
+		Hooks    []Hook          `json:"hooks-libraries"`
+		DDNS     struct {
+			Enabled bool `json:"enable-updates"`
+		} `json:"dhcp-ddns"`
+	}
+	if err := decode(w.raw, &global); err != nil {
+		return nil, err
+	}
+	out.Global, out.Sockets, out.Hooks, out.UpdatesDNS = global.cleaned(), global.Sockets, global.Hooks, global.DDNS.Enabled
+	for _, class := range global.Classes {
+		out.Classes = append(out.Classes, class.cleaned())
+	}
+	for i := range w.Networks {
+		name := Printable(w.Networks[i].Name, maxName)
+		out.Networks[name], out.SharedNetworks[name] = global.Networks[i].cleaned(), w.Networks[i].sharedNetwork(name)
+	}
+	if withHosts {
+		out.addHosts(0, global.Hosts)
+	}
+	for _, level := range append(global.Networks, global.wireContent) {
+		for _, raw := range slices.Concat(level.Subnets, level.Subnets6) {
+			if err := out.addSubnet(raw, withHosts); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
+}
+
+// wireContent is the global level or a shared network with the objects that it contains.
+type wireContent struct {
+	Level
+
+	Hosts    jsontext.Value   `json:"reservations"`
+	Subnets  []jsontext.Value `json:"subnet4"`
+	Subnets6 []jsontext.Value `json:"subnet6"`
+}
+
+// cleaned returns the level without the other members, some of which are credentials, and with compact values.
+func (l Level) cleaned() Level {
+	maps.DeleteFunc(l.Settings, func(name string, _ stdjson.RawMessage) bool {
+		_, affects := clientSettings[name]
+		return !affects
+	})
+	l.Settings, _ = ParseMembers(mustEncode(l.Settings)) // The members were just encoded.
+	return l
+}
+
+func (d *Document) addSubnet(raw jsontext.Value, withHosts bool) error {
+	var s SubnetConfig
+	if err := s.UnmarshalJSON(raw); err != nil {
+		return err
+	}
+	d.Subnets[s.ID] = s
+	if withHosts {
+		eachMember(raw, func(name string, value jsontext.Value) {
+			if name == "reservations" {
+				d.addHosts(s.ID, value)
+			}
+		})
+	}
+	return nil
+}
+
+// addHosts adds a list of reservations, which have no subnet-id in a configuration.
+func (d *Document) addHosts(subnetID uint32, list jsontext.Value) {
+	in := jsontext.NewDecoder(bytes.NewBuffer(list), answerOptions)
+	_ = eachEntry(in, func() error { // The list is absent or has been decoded before.
+		raw, err := in.ReadValue()
+		if r := new(Reservation); r.UnmarshalJSON(raw) == nil && len(raw) <= maxHost {
+			r.SubnetID = subnetID
+			d.Hosts = append(d.Hosts, HostOf(r))
+		} else {
+			d.Unparsable++
+		}
+		return err
+	})
+}

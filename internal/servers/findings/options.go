@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/option"
+)
+
+// checkOptions applies the checks of a resource's options to every list of options in Kea.
+func checkOptions(s *Server) []Finding {
+	d, globals := s.Configuration.Document, s.Configuration.Globals
+	var damaged, ineffective []string
+	check := func(where string, options []kea.OptionData, definitions []kea.OptionDefinition, classes []string) {
+		readable := slices.DeleteFunc(slices.Clone(options), kea.OptionData.Opaque)
+		for _, p := range option.Check(readable, options, definitions) {
+			if p.Severity == option.Warning {
+				ineffective = append(ineffective, where+": "+p.Message)
+			} else {
+				damaged = append(damaged, where+": "+p.Message)
+			}
+		}
+		for _, message := range option.UndefinedClasses(options, globals, classes) {
+			ineffective = append(ineffective, where+": "+message)
+		}
+	}
+	definitions := globals.OptionDefinitions
+	check("the global level", d.Global.Options, definitions, nil)
+	for _, class := range d.Classes {
+		check("class "+printable(class.Name), class.Options, slices.Concat(class.Definitions, definitions), nil)
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.Networks)) {
+		check("shared network "+name, d.Networks[name].Options, definitions, nil)
+	}
+	for _, id := range slices.Sorted(maps.Keys(d.Subnets)) {
+		sub := d.Subnets[id]
+		check("subnet "+sub.Prefix.String(), sub.OptionData, definitions, nil)
+		for _, p := range sub.Pools {
+			check("pool "+p.Range.String(), p.OptionData, definitions, nil)
+		}
+	}
+	for _, h := range s.AllHosts() {
+		if h.HasOptions() {
+			r := h.Reservation()
+			check(Describe(h), r.OptionData, definitions, r.ClientClasses)
+		}
+	}
+	return slices.Concat(
+		Listing(damaged, "option", Finding{Severity: Error, Message: "clients do not receive options as they are written"}),
+		Listing(ineffective, "option", Finding{Severity: Warning, Message: "options may not have the intended effect"}),
+	)
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vitistack/provider-kea/internal/kea"
+)
+
+const pasteLogin = `"authentication": {"type": "basic", "directory": "/etc/kea", "clients": [{"user-file": "crossplane-user", "password-file": "crossplane-password"}]}`
+
+// A Setup contains everything that a server's configuration lacks for the provider.
+type Setup struct {
+	Daemon string `json:"daemon"`
+	Server string `json:"server"`
+	// Remedy says where Paste belongs. Paste has several lines in the syntax of Kea's configuration file.
+	Remedy string `json:"remedy"`
+	Paste  string `json:"paste"`
+}
+
+// SetupOf returns false if the server lacks nothing, or if its configuration is unknown.
+func SetupOf(s *Server) (Setup, bool) {
+	if s.Err != nil || document(s) != "" {
+		return Setup{}, false
+	}
+	lines := slices.Concat(s.socketLines(), s.hookLines())
+	if !s.looksUp(kea.TypeHWAddress) {
+		lines = append(lines, s.identifiersWith(kea.TypeHWAddress)+",")
+	}
+	return Setup{
+		Daemon: Daemon(s.Family), Server: s.Name, Paste: strings.Join(lines, "\n"),
+		Remedy: fmt.Sprintf("paste this at the start of %q in %s, delete the old entries with the same names, and restart Kea", s.Family.Name("Dhcp4"), s.file()),
+	}, len(lines) > 0
+}
+
+// lacksHTTPSocket reports whether the provider has no known way to connect. A server that was read over HTTP may be
+// behind a Control Agent.
+func (s *Server) lacksHTTPSocket() bool {
+	return s.usesSocket() && document(s) == "" &&
+		!slices.ContainsFunc(s.Configuration.Document.Sockets, func(c kea.ControlSocket) bool { return strings.HasPrefix(c.Type, "http") })
+}
+
+func (s *Server) httpSocket() string {
+	return `{"socket-type": "http", "socket-address": "0.0.0.0", "socket-port": ` + s.either("8000", "8006") + ", " + pasteLogin + "}"
+}
+
+func (s *Server) socketLines() []string {
+	if !s.lacksHTTPSocket() {
+		return nil
+	}
+	lines := []string{
+		`// Delete "control-socket" too. Store a user name in /etc/kea/crossplane-user, and a password in /etc/kea/crossplane-password.`,
+		`"control-sockets": [`,
+	}
+	for _, c := range s.Configuration.Document.Sockets {
+		lines = append(lines, `  {"socket-type": "unix", "socket-name": `+quote(c.Path)+"},")
+	}
+	return append(lines, "  "+s.httpSocket(), "],")
+}
+
+// hookLines repeats the libraries that are loaded, but not their parameters, which may be credentials.
+func (s *Server) hookLines() []string {
+	if len(s.Capabilities.MissingHooks) == 0 {
+		return nil
+	}
+	lines := []string{`"hooks-libraries": [`}
+	missing := slices.Clone(s.Capabilities.MissingHooks)
+	for _, h := range s.Configuration.Document.Hooks {
+		missing = slices.DeleteFunc(missing, func(name string) bool { return strings.HasSuffix(h.Library, name) })
+		if h.HasParameters {
+			lines = append(lines, "  // Move your entry for "+quote(h.Library)+" here, with its parameters and a final comma.")
+		} else {
+			lines = append(lines, `  {"library": `+quote(h.Library)+"},")
+		}
+	}
+	if len(missing) == 0 {
+		return nil // The account may not send the commands.
+	}
+	for i, name := range missing {
+		missing[i] = `{"library": ` + quote(name) + "}"
+	}
+	return append(lines, "  "+strings.Join(missing, ", "), "],")
+}

@@ -96,22 +96,46 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 		errs    field.ErrorList
 		old     any
 		options []cel.Option
+		rules   = s.rules
 	)
 	if stored == nil {
-		errs = validation.ValidateCustomResource(nil, object, s.openAPI)
+		errs, rules = validation.ValidateCustomResource(nil, object, s.openAPI), narrowed(s.rules, object)
 	} else {
 		correlated := common.NewCorrelatedObject(object, stored, &model.Structural{Structural: s.structural})
 		errs = validation.ValidateCustomResourceUpdate(nil, object, stored, s.openAPI, validation.WithRatcheting(correlated))
 		old, options = stored, []cel.Option{cel.WithRatcheting(correlated)}
 	}
 	if len(errs) == 0 && len(problems) == 0 { // The rules assume a valid structure.
-		errs, _ = s.rules.Validate(context.Background(), nil, s.structural, object, old, celconfig.RuntimeCELCostBudget, options...)
+		errs, _ = rules.Validate(context.Background(), nil, s.structural, object, old, celconfig.RuntimeCELCostBudget, options...)
 		errs = append(errs, listtype.ValidateListSetsAndMaps(nil, s.structural, object)...)
 	}
 	for _, err := range errs {
 		problems = append(problems, describeError(err))
 	}
 	return problems
+}
+
+// narrowed returns a validator whose schemas have only the fields that an object has. The verdicts are the same, but
+// the library copies all fields of a schema each time that a rule reads one of them.
+func narrowed(v *cel.Validator, object map[string]any) *cel.Validator {
+	if v == nil || v.Schema == nil || v.Schema.Properties == nil {
+		return v
+	}
+	out, structural := *v, *v.Schema
+	out.Schema, out.Properties, structural.Properties = &structural, map[string]cel.Validator{}, map[string]structuralschema.Structural{}
+	for name, value := range object {
+		if property, known := v.Schema.Properties[name]; known {
+			structural.Properties[name] = property
+		}
+		if child, hasRules := v.Properties[name]; hasRules {
+			if fields, isObject := value.(map[string]any); isObject {
+				child = *narrowed(&child, fields)
+				structural.Properties[name] = *child.Schema
+			}
+			out.Properties[name] = child
+		}
+	}
+	return &out
 }
 
 // describeError returns the field and the problem, without the repetitions in the API server's text.

@@ -4,7 +4,6 @@ package keareservation
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -23,55 +22,58 @@ var findingReasons = []string{
 	string(v1alpha1.ReasonMayServeDHCPv4), string(v1alpha1.ReasonMayServeDHCPv6),
 }
 
-// Check implements lifecycle.Hooks. It observes each reservation as its resource would.
+// Check implements lifecycle.Hooks.
 func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
-	for _, h := range (&importer{Source: from}).hosts() {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		add := func(harmful bool, message string) {
-			out = append(out, imports.Problem{Subject: h.String(), Message: message, Harmful: harmful})
-		}
-		if matchesNoDevice(h.device) {
-			add(false, noSuchDevice+": correct or delete the reservation")
-			continue
-		}
-		r := h.copies[0].Reservation()
-		r.OptionData = nil // Package findings checks the options.
-		resource, _, _, err := ImportReservation(from.Set.Family(), r, h.prefix, nil, func(any) error { return nil })
-		if err != nil || !r.IPAddress.IsValid() {
-			continue // No resource can describe the reservation, or its resource waits for a lease.
-		}
-		mg := Parse(resource)
-		desired, err := specified(mg)
-		if err != nil {
-			add(false, err.Error())
-			continue
-		}
-		if owner, marked := ownership.OwnerOf(&r); marked {
-			desired.Resource, desired.Grant.FormerClusters = owner.Resource, []string{owner.Cluster}
-		}
-		o, err := apply.Observe(from.Set, desired)
-		if err != nil {
-			return nil, fmt.Errorf("cannot check %s: %w", h, err)
-		}
-		if info := decide.InfoOf(o.State); info.Blocked && !slices.Contains(findingReasons, info.Reason) {
-			add(true, o.Message)
-		}
-		if o.Outranked {
-			out = append(out, imports.Problem{Subject: h.String(), Message: outranked(h.device), SameAs: findings.Describe(h.copies[0].Host)})
-		}
-		for _, w := range o.Cautions {
-			if !slices.Contains(findingReasons, w.Reason) {
-				add(false, w.Message)
-			}
-		}
-		if reservesRouter(mg, o) {
-			add(false, "this is the address of the subnet's router: choose another address, unless this device is the router")
-		}
-		if o.Occupant != nil {
-			add(false, "the address is leased to another client or declined, so the device gets it only when that lease ends")
+	for _, part := range eachHost(ctx, from, (*importer).check) {
+		out = append(out, part.problems...)
+	}
+	return out, ctx.Err()
+}
+
+// check observes a reservation as its resource would.
+func (im *importer) check(h *host) {
+	add := func(p imports.Problem) {
+		p.Subject = h.String()
+		im.problems = append(im.problems, p)
+	}
+	if matchesNoDevice(h.device) {
+		add(imports.Problem{Message: noSuchDevice + ": correct or delete the reservation"})
+		return
+	}
+	r := h.copies[0].Reservation()
+	r.OptionData = nil // Package findings checks the options.
+	resource, _, _, err := ImportReservation(im.Set.Family(), r, h.prefix, nil, func(any) error { return nil })
+	if err != nil || !r.IPAddress.IsValid() {
+		return // No resource can describe the reservation, or its resource waits for a lease.
+	}
+	mg := Parse(resource)
+	desired, err := specified(mg)
+	if owner, marked := ownership.OwnerOf(&r); marked {
+		desired.Resource, desired.Grant.FormerClusters = owner.Resource, []string{owner.Cluster}
+	}
+	var o apply.Observation
+	if err == nil {
+		o, err = apply.Observe(im.Set, desired)
+	}
+	if err != nil {
+		add(imports.Problem{Message: err.Error()})
+		return
+	}
+	if info := decide.InfoOf(o.State); info.Blocked && !slices.Contains(findingReasons, info.Reason) {
+		add(imports.Problem{Message: o.Message, Harmful: true})
+	}
+	if o.Outranked {
+		add(imports.Problem{Message: outranked(h.device), SameAs: findings.Describe(h.copies[0].Host)})
+	}
+	for _, w := range o.Cautions {
+		if !slices.Contains(findingReasons, w.Reason) {
+			add(imports.Problem{Message: w.Message})
 		}
 	}
-	return out, nil
+	if reservesRouter(mg, o) {
+		add(imports.Problem{Message: "this is the address of the subnet's router: choose another address, unless this device is the router"})
+	}
+	if o.Occupant != nil {
+		add(imports.Problem{Message: "the address is leased to another client or declined, so the device gets it only when that lease ends"})
+	}
 }

@@ -60,37 +60,44 @@ func (h *host) String() string {
 	return text + " in " + kea.SubnetRef{Prefix: h.prefix, ID: h.subnetID}.String()
 }
 
-// An importer imports some of a source's reservations.
+// An importer imports or checks some of a source's reservations.
 type importer struct {
 	*imports.Source
 	imports.Result
+
+	problems []imports.Problem
 }
 
-// Import implements lifecycle.Kind. It divides the reservations between the CPUs, and joins the results in
-// the order of their subnets and addresses.
+// Import implements lifecycle.Kind.
 func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
+	for _, part := range eachHost(ctx, from, func(im *importer, h *host) {
+		if err := im.importReservation(h); err != nil {
+			im.Note(imports.Skipped, h.String(), err.Error())
+		}
+	}) {
+		out.Merge(part.Result)
+	}
+	return out, ctx.Err()
+}
+
+// eachHost divides the selected reservations between the CPUs, and returns an importer for each part, in the order of
+// subnets and addresses.
+func eachHost(ctx context.Context, from *imports.Source, visit func(*importer, *host)) (parts []*importer) {
 	hosts := (&importer{Source: from}).hosts()
-	var parts []*importer
 	var wg sync.WaitGroup
 	for chunk := range slices.Chunk(hosts, len(hosts)/runtime.GOMAXPROCS(0)+1) {
 		part := &importer{Source: from}
 		parts = append(parts, part)
 		wg.Go(func() {
 			for _, h := range chunk {
-				if ctx.Err() != nil {
-					return
-				}
-				if err := part.importReservation(h); err != nil {
-					part.Note(imports.Skipped, h.String(), err.Error())
+				if ctx.Err() == nil {
+					visit(part, h)
 				}
 			}
 		})
 	}
 	wg.Wait()
-	for _, part := range parts {
-		out.Merge(part.Result)
-	}
-	return out, ctx.Err()
+	return parts
 }
 
 // hosts returns the selected reservations, sorted by subnet and address.

@@ -186,7 +186,11 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
 	for range time.Tick(50 * time.Millisecond) {
-		if _, err := get(ctx, "http://"+health+"/readyz"); err == nil {
+		_, err := get(ctx, "http://"+health+"/readyz")
+		if err == nil {
+			_, err = get(ctx, "http://"+p.metrics+"/metrics") // The two servers start independently.
+		}
+		if err == nil {
 			return p, nil
 		}
 		if ctx.Err() != nil {

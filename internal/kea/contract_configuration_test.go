@@ -72,7 +72,7 @@ func contractConfiguration(t *testing.T, st stand) {
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{
 		HostDatabases: databases, Identifiers: []string{"hw-address", "duid", "circuit-id", "client-id"}, AddressesUnique: true,
-		NetworkMembers: members,
+		NetworkMembers: members, SameHAServerNames: true,
 		Subnets: map[uint32]kea.SubnetPolicy{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsInSubnet: true},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsInSubnet: true},
@@ -90,7 +90,7 @@ func contractConfiguration(t *testing.T, st stand) {
 		"option-data": [{"code": 230, "csv-format": false, "data": ""}]}}`), 0)
 	hidden := option("vendor-encapsulated-options", 43, false, "")
 	want = kea.Configuration{
-		HostDatabases: databases, Identifiers: []string{"hw-address", "flex-id"}, NetworkMembers: members,
+		HostDatabases: databases, Identifiers: []string{"hw-address", "flex-id"}, NetworkMembers: members, SameHAServerNames: true,
 		Subnets: map[uint32]kea.SubnetPolicy{
 			subnetA: {Prefix: prefix("10.123.0.0/24"), Options: optionsOfA, ReservationsGlobal: true, ReservationsInSubnet: true, ReservationsOutOfPool: true, Pools: pools},
 			subnetB: {Prefix: prefix("10.124.0.0/24"), Options: noOptions, ReservationsOutOfPool: true},

@@ -38,6 +38,15 @@ spec:
       storage: Auto
       shared: false
       persist: Never
+    subnetTemplate: # default: VitiStack's NetworkNamespaces get no KeaSubnet6
+      validLifetime: 2h
+      preferredLifetime: 75m
+      pool: # offsets in each network, here ::1000 to ::ffff
+        first: 4096
+        last: 65535
+      optionData:
+      - name: dns-servers
+        data: 2001:db8::53
   # Basic authentication. If you also set a client certificate, the provider sends both. Remove
   # whichever your servers do not require.
   credentials:

@@ -12,5 +12,6 @@ spec:
   activate:
   - keareservations.kea.crossplane.io
   - keasubnets.kea.crossplane.io
-  # Only provider configurations with spec.dhcp6 need this kind.
+  # Only provider configurations with spec.dhcp6 need these kinds.
   - keareservation6s.kea.crossplane.io
+  - keasubnet6s.kea.crossplane.io

@@ -19,7 +19,7 @@ spec:
     - apiGroups: [kea.crossplane.io]
       apiVersions: [v1alpha1]
       operations: [CREATE, UPDATE]
-      resources: [keareservations, keareservation6s, keasubnets]
+      resources: [keareservations, keareservation6s, keasubnets, keasubnet6s]
   matchConditions:
   # Always allow updates to terminating resources, so that their finalizers can be removed.
   - name: not-deleting
@@ -46,11 +46,11 @@ spec:
   # containsCIDR would be shorter, but it returns wrong results in Kubernetes 1.31.
   - expression: >-
       !variables.refers || size(variables.entries) == 0 ||
-      variables.own.exists(a, (object.kind != 'KeaSubnet' || (has(a.manageSubnets) && a.manageSubnets)) &&
+      variables.own.exists(a, (!object.kind.startsWith('KeaSubnet') || (has(a.manageSubnets) && a.manageSubnets)) &&
       (!has(a.subnets) || a.subnets.exists(p,
       cidr(p).containsIP(cidr(object.spec.forProvider.subnet).ip()) &&
       cidr(p).prefixLength() <= cidr(object.spec.forProvider.subnet).prefixLength())))
-    messageExpression: "'namespace ' + namespaceObject.metadata.name + (object.kind == 'KeaSubnet' ? ' may not manage ' : ' may not use ') + object.spec.forProvider.subnet + ' of ClusterProviderConfig ' + params.metadata.name"
+    messageExpression: "'namespace ' + namespaceObject.metadata.name + (object.kind.startsWith('KeaSubnet') ? ' may not manage ' : ' may not use ') + object.spec.forProvider.subnet + ' of ClusterProviderConfig ' + params.metadata.name"
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -78,15 +78,23 @@ spec:
         summary: "{{ $value }} KeaSubnets of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
         runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
+    - alert: KeaSubnet6sBlocked
+      expr: sum by (config, reason) (provider_kea_keasubnet6_conditions{condition="Ready",status="False",reason!~"Creating|Deleting"}) > 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} KeaSubnet6s of {{ $labels.config }} are not Ready: {{ $labels.reason }}"
+        runbook: "List the resources with `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+
     # Also covers stuck deletions. The delay is long because a deleted KeaSubnet waits for its
     # leases to expire, which can take hours.
     - alert: KeaSubnetsNotReady
-      expr: sum(crossplane_managed_resource_exists{gvk=~".* Kind=KeaSubnet"}) - sum(crossplane_managed_resource_ready{gvk=~".* Kind=KeaSubnet"}) > 0
+      expr: sum(crossplane_managed_resource_exists{gvk=~".* Kind=KeaSubnet6?"}) - sum(crossplane_managed_resource_ready{gvk=~".* Kind=KeaSubnet6?"}) > 0
       for: 1d
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} KeaSubnets are not Ready, or cannot be deleted"
-        runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook: "List the resources with `kubectl get keasubnets -A` or `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
     - alert: KeaSubnetNearlyFull
       expr: min by (config, subnet) (provider_kea_subnet_addresses_free / provider_kea_subnet_addresses) <= 0.1

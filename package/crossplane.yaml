@@ -19,6 +19,7 @@ metadata:
         address that the device leases. You can also set a host name, DHCP options and boot files.
       - **KeaReservation6** pins a device's IPv6 addresses, by its MAC address or its DUID.
       - **KeaSubnet** defines a subnet with its pools and DHCP options, and applies it to every server.
+      - **KeaSubnet6** does the same for an IPv6 subnet.
       - **ClusterProviderConfig** and **ProviderConfig** list the Kea servers. They support basic
         authentication, TLS and client certificates.
       - With [VitiStack](https://github.com/vitistack), each NetworkConfiguration gets a KeaReservation for
@@ -58,6 +59,7 @@ metadata:
     friendly-kind-name.meta.crossplane.io/keareservation.kea.crossplane.io: Kea Reservation
     friendly-kind-name.meta.crossplane.io/keareservation6.kea.crossplane.io: Kea IPv6 Reservation
     friendly-kind-name.meta.crossplane.io/keasubnet.kea.crossplane.io: Kea Subnet
+    friendly-kind-name.meta.crossplane.io/keasubnet6.kea.crossplane.io: Kea IPv6 Subnet
     friendly-kind-name.meta.crossplane.io/providerconfig.kea.crossplane.io: Provider Config
     friendly-kind-name.meta.crossplane.io/clusterproviderconfig.kea.crossplane.io: Cluster Provider Config
 spec:

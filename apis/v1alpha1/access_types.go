@@ -42,7 +42,7 @@ type Access struct {
 	Adopt Takeover `json:"adopt,omitempty"`
 
 	// ManageSubnets allows the namespaces to create, change and delete the subnets with
-	// KeaSubnets. Without it, they may only reserve addresses.
+	// KeaSubnets and KeaSubnet6s. Without it, they may only reserve addresses.
 	// +optional
 	ManageSubnets bool `json:"manageSubnets,omitempty"`
 
@@ -52,8 +52,8 @@ type Access struct {
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:items:MaxLength=15
-	// +kubebuilder:validation:items:XValidation:rule="isIP(self) && ip(self).family() == 4",message="a relay must be an IPv4 address: write for example 10.0.0.1"
+	// +kubebuilder:validation:items:MaxLength=45
+	// +kubebuilder:validation:items:XValidation:rule="isIP(self)",message="a relay must be an IPv4 or IPv6 address: write for example 10.0.0.1 or 2001:db8::1"
 	Relays []string `json:"relays,omitempty"`
 
 	// Interfaces lists network interfaces of the Kea servers that KeaSubnets in the selected

@@ -46,10 +46,13 @@ const (
 	// only some subnets of a server. In a single pair, remove haServerName from all
 	// subnets. On a server with several relationships, set it on every subnet.
 	ReasonHAServerName xpv2.ConditionReason = "HAServerName"
-	// ReasonPoolAddresses means that a pool contains the network or broadcast address, or
+	// ReasonPoolAddresses means that a pool contains the network, broadcast or anycast address, or
 	// that both servers of a load-balancing pair lease from the same pool. Change the pool
 	// as the message describes.
 	ReasonPoolAddresses xpv2.ConditionReason = "PoolAddresses"
+	// ReasonLifetimeMismatch means that the renew timer or the preferred lifetime of a KeaSubnet6
+	// exceeds its valid lifetime, because one of them is inherited. Set both in spec.forProvider.
+	ReasonLifetimeMismatch xpv2.ConditionReason = "LifetimeMismatch"
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
 	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
 	ReasonNestedSubnet xpv2.ConditionReason = "NestedSubnet"
@@ -58,7 +61,7 @@ const (
 	// lease-checks to warn in Kea, or set spec.hosts.persist to ConfigWrite in the provider
 	// configuration.
 	ReasonLeasesLostAtRestart xpv2.ConditionReason = "LeasesLostAtRestart"
-	// ReasonSharedNetworkConflict means that authoritative or interface differs between
+	// ReasonSharedNetworkConflict means that authoritative, rapid-commit or interface differs between
 	// the subnet and its shared network, so Kea could not start with this configuration.
 	// Set the field to the shared network's value.
 	ReasonSharedNetworkConflict xpv2.ConditionReason = "SharedNetworkConflict"

@@ -113,7 +113,7 @@ type KeaSubnetParameters struct {
 	// 10.64.3.7/24 names the same subnet, and an existing subnet keeps the spelling that it has in
 	// Kea. The prefix can be changed only to a wider prefix that contains it.
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24: define IPv6 subnets in the configuration of kea-dhcp6"
+	// +kubebuilder:validation:XValidation:rule="isCIDR(self) && cidr(self).ip().family() == 4",message="subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24: for IPv6, use a KeaSubnet6"
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) || cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength() <= cidr(oldSelf).prefixLength()",message="subnet can be changed only to a prefix that contains the current prefix: for a different network, create another KeaSubnet"
 	Subnet string `json:"subnet"`
 
@@ -397,7 +397,7 @@ type SubnetPoolObservation struct {
 	// +listType=atomic
 	EvaluateAdditionalClasses []string `json:"evaluateAdditionalClasses,omitempty"`
 
-	// OptionData lists the pool's DHCPv4 options.
+	// OptionData lists the pool's DHCP options.
 	// +optional
 	// +listType=atomic
 	OptionData []OptionObservation `json:"optionData,omitempty"`
@@ -410,7 +410,7 @@ type SubnetPoolObservation struct {
 
 // A SubnetRelayObservation lists the relay agents of a subnet as Kea reports them.
 type SubnetRelayObservation struct {
-	// IPAddresses lists the relay agent addresses (giaddr).
+	// IPAddresses lists the relay agent addresses.
 	// +optional
 	// +listType=atomic
 	IPAddresses []string `json:"ipAddresses,omitempty"`

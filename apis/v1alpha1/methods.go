@@ -16,6 +16,8 @@ var (
 	_ resource.ManagedList    = &KeaReservation6List{}
 	_ resource.ModernManaged  = &KeaSubnet{}
 	_ resource.ManagedList    = &KeaSubnetList{}
+	_ resource.ModernManaged  = &KeaSubnet6{}
+	_ resource.ManagedList    = &KeaSubnet6List{}
 	_ resource.ProviderConfig = &ProviderConfig{}
 	_ resource.ProviderConfig = &ClusterProviderConfig{}
 )
@@ -196,6 +198,67 @@ func (s *KeaSubnet) SetLastHandledReconcileAt(t string) { s.Status.SetLastHandle
 
 // GetItems of this list.
 func (l *KeaSubnetList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+	return items
+}
+
+// GetCondition of this KeaSubnet6.
+func (s *KeaSubnet6) GetCondition(ct xpv2.ConditionType) xpv2.Condition {
+	return s.Status.GetCondition(ct)
+}
+
+// SetConditions of this KeaSubnet6.
+func (s *KeaSubnet6) SetConditions(c ...xpv2.Condition) { s.Status.SetConditions(c...) }
+
+// GetManagementPolicies of this KeaSubnet6.
+func (s *KeaSubnet6) GetManagementPolicies() xpv2.ManagementPolicies {
+	return s.Spec.ManagementPolicies
+}
+
+// SetManagementPolicies of this KeaSubnet6.
+func (s *KeaSubnet6) SetManagementPolicies(p xpv2.ManagementPolicies) {
+	s.Spec.ManagementPolicies = p
+}
+
+// GetProviderConfigReference of this KeaSubnet6.
+func (s *KeaSubnet6) GetProviderConfigReference() *xpv2.ProviderConfigReference {
+	return s.Spec.ProviderConfigReference
+}
+
+// SetProviderConfigReference of this KeaSubnet6.
+func (s *KeaSubnet6) SetProviderConfigReference(p *xpv2.ProviderConfigReference) {
+	s.Spec.ProviderConfigReference = p
+}
+
+// GetWriteConnectionSecretToReference of this KeaSubnet6.
+func (s *KeaSubnet6) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference {
+	return s.Spec.WriteConnectionSecretToReference
+}
+
+// SetWriteConnectionSecretToReference of this KeaSubnet6.
+func (s *KeaSubnet6) SetWriteConnectionSecretToReference(r *xpv2.LocalSecretReference) {
+	s.Spec.WriteConnectionSecretToReference = r
+}
+
+// GetObservedGeneration of this KeaSubnet6.
+func (s *KeaSubnet6) GetObservedGeneration() int64 { return s.Status.GetObservedGeneration() }
+
+// SetObservedGeneration of this KeaSubnet6.
+func (s *KeaSubnet6) SetObservedGeneration(g int64) { s.Status.SetObservedGeneration(g) }
+
+// GetLastHandledReconcileAt of this KeaSubnet6.
+func (s *KeaSubnet6) GetLastHandledReconcileAt() string {
+	return s.Status.GetLastHandledReconcileAt()
+}
+
+// SetLastHandledReconcileAt of this KeaSubnet6.
+func (s *KeaSubnet6) SetLastHandledReconcileAt(t string) { s.Status.SetLastHandledReconcileAt(t) }
+
+// GetItems of this list.
+func (l *KeaSubnet6List) GetItems() []resource.Managed {
 	items := make([]resource.Managed, len(l.Items))
 	for i := range l.Items {
 		items[i] = &l.Items[i]

@@ -2,7 +2,10 @@
 
 package v1alpha1
 
-import xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+import (
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // Condition types of a provider configuration with spec.dhcp6. The kea-dhcp6 servers never affect
 // Ready and Healthy.
@@ -17,12 +20,12 @@ const (
 
 // Reasons of a provider configuration's DHCP6Ready condition, in addition to the reasons of Ready.
 const (
-	// ReasonDHCP6Removed means that spec.dhcp6 was removed while KeaReservation6s use the
-	// configuration. Restore spec.dhcp6. To stop using DHCPv6, delete the KeaReservation6s before
+	// ReasonDHCP6Removed means that spec.dhcp6 was removed while KeaReservation6s or KeaSubnet6s
+	// use the configuration. Restore spec.dhcp6. To stop using DHCPv6, delete those resources before
 	// you remove spec.dhcp6.
 	ReasonDHCP6Removed xpv2.ConditionReason = "DHCP6Removed"
-	// ReasonKindNotServed means that the CRD of KeaReservation6 is not installed, or the provider
-	// may not list and watch KeaReservation6s. Activate or install the CRD, and apply the RBAC
+	// ReasonKindNotServed means that the CRD of KeaReservation6, or with dhcp6.subnetTemplate that of
+	// KeaSubnet6, is not installed, or the provider may not list and watch the kind. Activate or install the CRD, and apply the RBAC
 	// manifests of the running version. The provider needs no restart.
 	ReasonKindNotServed xpv2.ConditionReason = "KindNotServed"
 )
@@ -45,6 +48,47 @@ type DHCP6 struct {
 	// +optional
 	// +kubebuilder:default={storage: Auto, shared: false, persist: Never}
 	Hosts DHCP6Hosts `json:"hosts,omitzero"`
+
+	// SubnetTemplate makes the provider create a KeaSubnet6 for status.ipv6Prefix of each VitiStack
+	// NetworkNamespace whose subnets it manages. Set {} for the defaults. Changing the template does not
+	// affect existing KeaSubnet6s.
+	// +optional
+	SubnetTemplate *SubnetTemplate6 `json:"subnetTemplate,omitempty"`
+}
+
+// A SubnetTemplate6 contains the settings of the KeaSubnet6s that the provider creates for VitiStack
+// NetworkNamespaces.
+//
+// +kubebuilder:validation:XValidation:rule="[?self.?preferredLifetime, ?self.?validLifetime].filter(d, type(d) == string && size(d) > 0 && d.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')).map(d, duration(d)).isSorted()",message="preferredLifetime must not exceed validLifetime, for example 45m and 1h"
+type SubnetTemplate6 struct {
+	// ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+	// 4294967295s never expires. By default, the subnet inherits Kea's setting.
+	// +optional
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="validLifetime must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
+
+	// PreferredLifetime is the time during which a client uses an address for new connections, for
+	// example 45m. Kea's default is 62.5% of validLifetime.
+	// +optional
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$') && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')",message="preferredLifetime must be from 1s to 4294967295s, in whole hours (h), minutes (m) or seconds (s): for example, write 4000s instead of 4000, and 24h instead of 1d"
+	PreferredLifetime *metav1.Duration `json:"preferredLifetime,omitempty"`
+
+	// Pool of addresses for devices without a reservation. The default is {first: 4096, last: 65535},
+	// which is ::1000 to ::ffff in each network.
+	// +optional
+	Pool *PoolTemplate `json:"pool,omitempty"`
+
+	// OptionData lists DHCPv6 options for the subnet, for example dns-servers.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	OptionData []OptionData6 `json:"optionData,omitempty"`
 }
 
 // DHCP6Hosts configures where the kea-dhcp6 servers store host reservations and how the
@@ -90,6 +134,11 @@ type DHCP6Status struct {
 	// remove orphaned reservations automatically.
 	// +optional
 	Orphans int64 `json:"orphans,omitempty"`
+
+	// OrphanSubnets is the number of subnets in kea-dhcp6 that carry this cluster's ownership marker
+	// although the owning KeaSubnet6 no longer exists.
+	// +optional
+	OrphanSubnets int64 `json:"orphanSubnets,omitempty"`
 }
 
 // GetStatus returns the status of this ProviderConfig.

@@ -177,8 +177,8 @@ type ProviderConfigSpec struct {
 	// +kubebuilder:default={storage: Auto, shared: false, persist: Never}
 	Hosts Hosts `json:"hosts,omitzero"`
 
-	// DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
-	// hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+	// DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
+	// except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
 	// +optional
 	DHCP6 *DHCP6 `json:"dhcp6,omitempty"`
 
@@ -335,8 +335,8 @@ type ClusterProviderConfigSpec struct {
 	ProviderConfigSpec `json:",inline"`
 
 	// Access lists which namespaces may use which subnets. A KeaReservation or KeaReservation6 is
-	// allowed if one entry matches both its namespace and its subnet. A KeaSubnet also requires
-	// manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
+	// allowed if one entry matches both its namespace and its subnet. A KeaSubnet or KeaSubnet6 also
+	// requires manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
 	// manage every subnet, with adopt: Any.
 	// +optional
 	// +listType=atomic

@@ -16,6 +16,7 @@ const (
 	KeaReservationKind        = "KeaReservation"
 	KeaReservation6Kind       = "KeaReservation6"
 	KeaSubnetKind             = "KeaSubnet"
+	KeaSubnet6Kind            = "KeaSubnet6"
 	ProviderConfigKind        = "ProviderConfig"
 	ClusterProviderConfigKind = "ClusterProviderConfig"
 )
@@ -28,6 +29,7 @@ var (
 	KeaReservationGroupVersionKind        = SchemeGroupVersion.WithKind(KeaReservationKind)
 	KeaReservation6GroupVersionKind       = SchemeGroupVersion.WithKind(KeaReservation6Kind)
 	KeaSubnetGroupVersionKind             = SchemeGroupVersion.WithKind(KeaSubnetKind)
+	KeaSubnet6GroupVersionKind            = SchemeGroupVersion.WithKind(KeaSubnet6Kind)
 	ProviderConfigGroupVersionKind        = SchemeGroupVersion.WithKind(ProviderConfigKind)
 	ClusterProviderConfigGroupVersionKind = SchemeGroupVersion.WithKind(ClusterProviderConfigKind)
 )
@@ -37,6 +39,7 @@ var (
 	KeaReservationGroupResource  = schema.GroupResource{Group: Group, Resource: "keareservations"}
 	KeaReservation6GroupResource = schema.GroupResource{Group: Group, Resource: "keareservation6s"}
 	KeaSubnetGroupResource       = schema.GroupResource{Group: Group, Resource: "keasubnets"}
+	KeaSubnet6GroupResource      = schema.GroupResource{Group: Group, Resource: "keasubnet6s"}
 )
 
 // SchemeBuilder collects the functions that add the kinds of this API group to a scheme.
@@ -50,6 +53,7 @@ func addKnownTypes(s *runtime.Scheme) error {
 		&KeaReservation{}, &KeaReservationList{},
 		&KeaReservation6{}, &KeaReservation6List{},
 		&KeaSubnet{}, &KeaSubnetList{},
+		&KeaSubnet6{}, &KeaSubnet6List{},
 		&ProviderConfig{}, &ProviderConfigList{},
 		&ClusterProviderConfig{}, &ClusterProviderConfigList{},
 	)

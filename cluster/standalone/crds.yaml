@@ -75,8 +75,8 @@ spec:
               access:
                 description: |-
                   Access lists which namespaces may use which subnets. A KeaReservation or KeaReservation6 is
-                  allowed if one entry matches both its namespace and its subnet. A KeaSubnet also requires
-                  manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
+                  allowed if one entry matches both its namespace and its subnet. A KeaSubnet or KeaSubnet6 also
+                  requires manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
                   manage every subnet, with adopt: Any.
                 items:
                   description: An Access entry grants a set of namespaces the use
@@ -120,7 +120,7 @@ spec:
                     manageSubnets:
                       description: |-
                         ManageSubnets allows the namespaces to create, change and delete the subnets with
-                        KeaSubnets. Without it, they may only reserve addresses.
+                        KeaSubnets and KeaSubnet6s. Without it, they may only reserve addresses.
                       type: boolean
                     namespaces:
                       description: |-
@@ -185,12 +185,12 @@ spec:
                         the address belongs to a subnet outside this entry. A KeaSubnet that uses such a relay
                         receives its clients.
                       items:
-                        maxLength: 15
+                        maxLength: 45
                         type: string
                         x-kubernetes-validations:
-                        - message: 'a relay must be an IPv4 address: write for example
-                            10.0.0.1'
-                          rule: isIP(self) && ip(self).family() == 4
+                        - message: 'a relay must be an IPv4 or IPv6 address: write
+                            for example 10.0.0.1 or 2001:db8::1'
+                          rule: isIP(self)
                       maxItems: 64
                       type: array
                       x-kubernetes-list-type: atomic
@@ -283,8 +283,8 @@ spec:
                   rule: self.source != 'Environment' || !has(self.secretRef)
               dhcp6:
                 description: |-
-                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
-                  hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
+                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:
@@ -485,6 +485,166 @@ spec:
                       rule: self.all(s, self.exists_one(t, t.name == s.name))
                     - message: 'server urls must be unique: list each server once'
                       rule: self.all(s, self.exists_one(t, t.url == s.url))
+                  subnetTemplate:
+                    description: |-
+                      SubnetTemplate makes the provider create a KeaSubnet6 for status.ipv6Prefix of each VitiStack
+                      NetworkNamespace whose subnets it manages. Set {} for the defaults. Changing the template does not
+                      affect existing KeaSubnet6s.
+                    properties:
+                      optionData:
+                        description: OptionData lists DHCPv6 options for the subnet,
+                          for example dns-servers.
+                        items:
+                          description: |-
+                            OptionData6 is a DHCPv6 option that Kea sends to a client. See "Standard DHCPv6 Options" in the
+                            Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                            defaults.
+                          properties:
+                            alwaysSend:
+                              description: |-
+                                AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                                is false.
+                              type: boolean
+                            clientClasses:
+                              description: |-
+                                ClientClasses restricts the option to clients in at least one of these classes. If the list
+                                is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                                later.
+                              items:
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                              maxItems: 16
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            code:
+                              description: |-
+                                Code is the option code, from 1 to 65535. It is required only for an option that has no name
+                                in Kea.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            csvFormat:
+                              description: |-
+                                CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                                (false). Kea's default is true for options that have a definition.
+                              type: boolean
+                            data:
+                              description: |-
+                                Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                                in "9000" and "true". Separate multiple values with commas, as in "2001:db8::2, 2001:db8::3".
+                                If csvFormat is false, use hexadecimal digits or text in single quotes.
+                              maxLength: 4096
+                              x-kubernetes-int-or-string: true
+                            name:
+                              description: Name is the option's name in Kea, for example
+                                dns-servers.
+                              maxLength: 128
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'an option name must not contain spaces:
+                                  use Kea''s name, such as dns-servers'
+                                rule: '!self.contains('' '')'
+                            neverSend:
+                              description: |-
+                                NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                                or a client class. Kea's default is false.
+                              type: boolean
+                            space:
+                              description: Space is the option space. Kea's default
+                                is dhcp6.
+                              maxLength: 128
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'space must be a DHCPv6 option space made
+                                  of letters, digits, hyphens and underscores, such
+                                  as vendor-4491: omit it to use dhcp6'
+                                rule: self == '' || (self != 'dhcp4' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'an option needs a name or a code, such as name:
+                              dns-servers or code: 23'
+                            rule: has(self.name) || has(self.code)
+                          - fieldPath: .data
+                            message: 'data must be a string: put a number in quotes,
+                              as in data: "9000"'
+                            rule: '[?self.?data].all(d, type(d) == string)'
+                          - fieldPath: .data
+                            message: 'data must not exceed 4096 bytes: shorten it
+                              (a non-ASCII character takes 2 to 4 bytes)'
+                            rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                              <= 4096)'
+                          - fieldPath: .data
+                            message: 'data must not contain a null character, at which
+                              Kea''s hosts database would truncate it: remove the
+                              character'
+                            rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                          - fieldPath: .data
+                            message: 'with csvFormat: false, data must be hexadecimal
+                              digits such as 0a000002, or text in single quotes: omit
+                              csvFormat to use comma-separated values'
+                            rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                              type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                              [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      pool:
+                        description: |-
+                          Pool of addresses for devices without a reservation. The default is {first: 4096, last: 65535},
+                          which is ::1000 to ::ffff in each network.
+                        properties:
+                          first:
+                            description: |-
+                              First is the offset of the pool's first address from the start of the network, or from its
+                              end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.
+                            format: int32
+                            type: integer
+                          last:
+                            description: |-
+                              Last is the offset of the pool's last address (inclusive) from the start of the network, or
+                              from its end if negative. In 10.64.3.0/24, -2 is 10.64.3.254.
+                            format: int32
+                            type: integer
+                        required:
+                        - first
+                        - last
+                        type: object
+                      preferredLifetime:
+                        description: |-
+                          PreferredLifetime is the time during which a client uses an address for new connections, for
+                          example 45m. Kea's default is 62.5% of validLifetime.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'preferredLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                      validLifetime:
+                        description: |-
+                          ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+                          4294967295s never expires. By default, the subnet inherits Kea's setting.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'validLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                    type: object
+                    x-kubernetes-validations:
+                    - message: preferredLifetime must not exceed validLifetime, for
+                        example 45m and 1h
+                      rule: '[?self.?preferredLifetime, ?self.?validLifetime].filter(d,
+                        type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                        duration(d)).isSorted()'
                 required:
                 - servers
                 type: object
@@ -1043,6 +1203,12 @@ spec:
               dhcp6:
                 description: DHCP6 is the observed state of the servers in spec.dhcp6.
                 properties:
+                  orphanSubnets:
+                    description: |-
+                      OrphanSubnets is the number of subnets in kea-dhcp6 that carry this cluster's ownership marker
+                      although the owning KeaSubnet6 no longer exists.
+                    format: int64
+                    type: integer
                   orphans:
                     description: |-
                       Orphans is the number of devices whose reservation in kea-dhcp6 carries this cluster's
@@ -2824,6 +2990,863 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     controller-gen.kubebuilder.io/version: v0.23.0
+  name: keasubnet6s.kea.crossplane.io
+spec:
+  group: kea.crossplane.io
+  names:
+    categories:
+    - crossplane
+    - managed
+    - kea
+    kind: KeaSubnet6
+    listKind: KeaSubnet6List
+    plural: keasubnet6s
+    singular: keasubnet6
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .status.conditions[?(@.type=='Ready')].status
+      name: READY
+      type: string
+    - jsonPath: .status.conditions[?(@.type=='Synced')].status
+      name: SYNCED
+      type: string
+    - jsonPath: .metadata.annotations.crossplane\.io/external-name
+      name: EXTERNAL-NAME
+      type: string
+    - jsonPath: .spec.forProvider.subnet
+      name: SUBNET
+      type: string
+    - jsonPath: .status.atProvider.subnetId
+      name: ID
+      type: integer
+    - jsonPath: .status.conditions[?(@.type=='Ready')].reason
+      name: REASON
+      priority: 1
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: AGE
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          A KeaSubnet6 is a DHCPv6 subnet on every kea-dhcp6 server of a provider configuration. An existing
+          subnet with the same prefix and no owner is adopted. Deleting the KeaSubnet6 removes the subnet
+          from Kea once it contains no reservations and no active leases of addresses or prefixes.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: A KeaSubnet6Spec defines the desired state of a KeaSubnet6.
+            properties:
+              forProvider:
+                description: ForProvider is the desired subnet.
+                properties:
+                  haServerName:
+                    description: |-
+                      HAServerName selects the high-availability relationship that serves the subnet, by the name
+                      of one of its servers. It is required if a server is in several relationships (hub and
+                      spoke). Set it on all subnets of a server or on none.
+                    maxLength: 128
+                    type: string
+                  interface:
+                    description: |-
+                      Interface is the network interface of the Kea host, for example eth1, whose directly
+                      connected clients select this subnet. Without it, Kea serves only relayed clients. It must exist
+                      on every server. An empty string removes the setting.
+                    maxLength: 64
+                    type: string
+                    x-kubernetes-validations:
+                    - message: interface must be an interface name without spaces
+                        or an address, such as eth1
+                      rule: self.matches('^[^/[:space:][:cntrl:]]*$')
+                  optionData:
+                    description: |-
+                      OptionData lists DHCPv6 options for the subnet's clients. Other options that the subnet has
+                      in Kea are kept.
+                    items:
+                      description: |-
+                        OptionData6 is a DHCPv6 option that Kea sends to a client. See "Standard DHCPv6 Options" in the
+                        Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                        defaults.
+                      properties:
+                        alwaysSend:
+                          description: |-
+                            AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                            is false.
+                          type: boolean
+                        clientClasses:
+                          description: |-
+                            ClientClasses restricts the option to clients in at least one of these classes. If the list
+                            is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                            later.
+                          items:
+                            maxLength: 128
+                            minLength: 1
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        code:
+                          description: |-
+                            Code is the option code, from 1 to 65535. It is required only for an option that has no name
+                            in Kea.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                        csvFormat:
+                          description: |-
+                            CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                            (false). Kea's default is true for options that have a definition.
+                          type: boolean
+                        data:
+                          description: |-
+                            Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                            in "9000" and "true". Separate multiple values with commas, as in "2001:db8::2, 2001:db8::3".
+                            If csvFormat is false, use hexadecimal digits or text in single quotes.
+                          maxLength: 4096
+                          x-kubernetes-int-or-string: true
+                        name:
+                          description: Name is the option's name in Kea, for example
+                            dns-servers.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'an option name must not contain spaces: use
+                              Kea''s name, such as dns-servers'
+                            rule: '!self.contains('' '')'
+                        neverSend:
+                          description: |-
+                            NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                            or a client class. Kea's default is false.
+                          type: boolean
+                        space:
+                          description: Space is the option space. Kea's default is
+                            dhcp6.
+                          maxLength: 128
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'space must be a DHCPv6 option space made of
+                              letters, digits, hyphens and underscores, such as vendor-4491:
+                              omit it to use dhcp6'
+                            rule: self == '' || (self != 'dhcp4' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'an option needs a name or a code, such as name:
+                          dns-servers or code: 23'
+                        rule: has(self.name) || has(self.code)
+                      - fieldPath: .data
+                        message: 'data must be a string: put a number in quotes, as
+                          in data: "9000"'
+                        rule: '[?self.?data].all(d, type(d) == string)'
+                      - fieldPath: .data
+                        message: 'data must not exceed 4096 bytes: shorten it (a non-ASCII
+                          character takes 2 to 4 bytes)'
+                        rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                          <= 4096)'
+                      - fieldPath: .data
+                        message: 'data must not contain a null character, at which
+                          Kea''s hosts database would truncate it: remove the character'
+                        rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                      - fieldPath: .data
+                        message: 'with csvFormat: false, data must be hexadecimal
+                          digits such as 0a000002, or text in single quotes: omit
+                          csvFormat to use comma-separated values'
+                        rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                          type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                          [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pools:
+                    description: |-
+                      Pools lists the address ranges for clients without a reservation, in any order. The ranges must not
+                      overlap. An empty list removes all pools. A client whose address is no longer in a pool gets a new
+                      address at its next renewal.
+                    items:
+                      description: |-
+                        A SubnetPool6 is a range of addresses that Kea leases to clients without a reservation. Settings that
+                        the pool already has in Kea and that are not set here are kept, even if the range changes.
+                      properties:
+                        clientClasses:
+                          description: |-
+                            ClientClasses restricts the pool to clients in at least one of these classes. If omitted,
+                            the pool keeps the classes that were set directly in Kea; an empty list removes them. In a
+                            load-balancing pair, a pool without classes is divided between the two servers.
+                          items:
+                            maxLength: 128
+                            minLength: 1
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          x-kubernetes-validations:
+                          - message: 'a class name must not contain commas or control
+                              characters: list each class as a separate item'
+                            rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
+                        evaluateAdditionalClasses:
+                          description: |-
+                            EvaluateAdditionalClasses lists classes that Kea evaluates after it selects this pool for a
+                            client. They do not restrict which clients are served.
+                          items:
+                            maxLength: 128
+                            minLength: 1
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          x-kubernetes-validations:
+                          - message: 'a class name must not contain commas or control
+                              characters: list each class as a separate item'
+                            rule: self.all(c, c.trim().matches('^[^,[:cntrl:]]*$'))
+                        optionData:
+                          description: |-
+                            OptionData lists DHCPv6 options for clients with an address in this pool. They take
+                            precedence over the subnet's options. Other options that the pool has in Kea are kept.
+                          items:
+                            description: |-
+                              OptionData6 is a DHCPv6 option that Kea sends to a client. See "Standard DHCPv6 Options" in the
+                              Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                              defaults.
+                            properties:
+                              alwaysSend:
+                                description: |-
+                                  AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                                  is false.
+                                type: boolean
+                              clientClasses:
+                                description: |-
+                                  ClientClasses restricts the option to clients in at least one of these classes. If the list
+                                  is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                                  later.
+                                items:
+                                  maxLength: 128
+                                  minLength: 1
+                                  type: string
+                                maxItems: 16
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              code:
+                                description: |-
+                                  Code is the option code, from 1 to 65535. It is required only for an option that has no name
+                                  in Kea.
+                                format: int32
+                                maximum: 65535
+                                minimum: 1
+                                type: integer
+                              csvFormat:
+                                description: |-
+                                  CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                                  (false). Kea's default is true for options that have a definition.
+                                type: boolean
+                              data:
+                                description: |-
+                                  Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                                  in "9000" and "true". Separate multiple values with commas, as in "2001:db8::2, 2001:db8::3".
+                                  If csvFormat is false, use hexadecimal digits or text in single quotes.
+                                maxLength: 4096
+                                x-kubernetes-int-or-string: true
+                              name:
+                                description: Name is the option's name in Kea, for
+                                  example dns-servers.
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'an option name must not contain spaces:
+                                    use Kea''s name, such as dns-servers'
+                                  rule: '!self.contains('' '')'
+                              neverSend:
+                                description: |-
+                                  NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                                  or a client class. Kea's default is false.
+                                type: boolean
+                              space:
+                                description: Space is the option space. Kea's default
+                                  is dhcp6.
+                                maxLength: 128
+                                type: string
+                                x-kubernetes-validations:
+                                - message: 'space must be a DHCPv6 option space made
+                                    of letters, digits, hyphens and underscores, such
+                                    as vendor-4491: omit it to use dhcp6'
+                                  rule: self == '' || (self != 'dhcp4' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                            type: object
+                            x-kubernetes-validations:
+                            - message: 'an option needs a name or a code, such as
+                                name: dns-servers or code: 23'
+                              rule: has(self.name) || has(self.code)
+                            - fieldPath: .data
+                              message: 'data must be a string: put a number in quotes,
+                                as in data: "9000"'
+                              rule: '[?self.?data].all(d, type(d) == string)'
+                            - fieldPath: .data
+                              message: 'data must not exceed 4096 bytes: shorten it
+                                (a non-ASCII character takes 2 to 4 bytes)'
+                              rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                                <= 4096)'
+                            - fieldPath: .data
+                              message: 'data must not contain a null character, at
+                                which Kea''s hosts database would truncate it: remove
+                                the character'
+                              rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                            - fieldPath: .data
+                              message: 'with csvFormat: false, data must be hexadecimal
+                                digits such as 0a000002, or text in single quotes:
+                                omit csvFormat to use comma-separated values'
+                              rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                                type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                                [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        pool:
+                          description: |-
+                            Pool is a prefix such as 2001:db8:66:0:1::/80, or a range such as
+                            "2001:db8:66::1000 - 2001:db8:66::ffff".
+                          maxLength: 96
+                          type: string
+                          x-kubernetes-validations:
+                          - message: pool must be an IPv6 prefix such as 2001:db8:66:0:1::/80,
+                              or a range such as 2001:db8:66::1000 - 2001:db8:66::ffff
+                            rule: 'isCIDR(self) ? cidr(self).ip().family() == 6 :
+                              self.matches(''^[0-9A-Fa-f:]+ *- *[0-9A-Fa-f:]+$'')
+                              && isIP(self.find(''^[0-9A-Fa-f:]+'')) && isIP(self.find(''[0-9A-Fa-f:]+$''))'
+                      required:
+                      - pool
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  preferredLifetime:
+                    description: |-
+                      PreferredLifetime is the time during which a client uses an address for new connections, for
+                      example 45m. Kea's default is 62.5% of validLifetime.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'preferredLifetime must be from 1s to 4294967295s,
+                        in whole hours (h), minutes (m) or seconds (s): for example,
+                        write 4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
+                  rebindTimer:
+                    description: |-
+                      RebindTimer is the time after which a client asks any server to renew the lease (T2), for
+                      example 50m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'rebindTimer must be from 1s to 4294967295s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
+                  relay:
+                    description: |-
+                      Relay lists the link addresses of the relay agents that select this subnet. Relays inside the subnet
+                      need no entry.
+                    properties:
+                      ipAddresses:
+                        description: IPAddresses lists the link addresses of relay
+                          agents, for example 2001:db8::1.
+                        items:
+                          maxLength: 64
+                          type: string
+                          x-kubernetes-validations:
+                          - message: a relay address must be an IPv6 address, such
+                              as 2001:db8::1
+                            rule: isIP(self) && ip(self).family() == 6
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: set
+                    type: object
+                  renewTimer:
+                    description: |-
+                      RenewTimer is the time after which a client asks its server to renew the lease (T1), for
+                      example 30m.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'renewTimer must be from 1s to 4294967295s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
+                  subnet:
+                    description: |-
+                      Subnet is the IPv6 prefix of the network, for example 2001:db8:66::/64. Host bits are ignored. The
+                      prefix can be changed only to a wider prefix that contains it.
+                    maxLength: 64
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'subnet must be a global or unique local IPv6 prefix
+                        in CIDR notation, such as 2001:db8:66::/64: for IPv4, use
+                        a KeaSubnet'
+                      rule: isCIDR(self) && cidr(self).ip().family() == 6 && cidr(self).masked().ip().isGlobalUnicast()
+                    - message: 'subnet can be changed only to a prefix that contains
+                        the current prefix: for a different network, create another
+                        KeaSubnet6'
+                      rule: self == oldSelf || !isCIDR(self) || !isCIDR(oldSelf) ||
+                        cidr(self).containsIP(cidr(oldSelf).ip()) && cidr(self).prefixLength()
+                        <= cidr(oldSelf).prefixLength()
+                  subnetId:
+                    description: |-
+                      SubnetID is Kea's subnet ID, which is the same on all servers. If omitted, an existing
+                      subnet keeps its ID, and a new subnet gets an ID derived from its prefix. Immutable once
+                      set.
+                    format: int64
+                    maximum: 4294967294
+                    minimum: 1
+                    type: integer
+                  validLifetime:
+                    description: |-
+                      ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+                      4294967295s never expires. Kea's default is 2h.
+                    maxLength: 32
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: 'validLifetime must be from 1s to 4294967295s, in whole
+                        hours (h), minutes (m) or seconds (s): for example, write
+                        4000s instead of 4000, and 24h instead of 1d'
+                      rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                        && duration(self) >= duration('1s') && duration(self) <= duration('4294967295s')
+                required:
+                - subnet
+                type: object
+                x-kubernetes-validations:
+                - message: 'subnetId is immutable: to use another ID, delete this
+                    KeaSubnet6 and create a new one'
+                  rule: '!has(oldSelf.subnetId) || (has(self.subnetId) && self.subnetId
+                    == oldSelf.subnetId)'
+                - message: 'pools must be inside the subnet: correct the pool or the
+                    subnet'
+                  rule: '!has(self.pools) || !isCIDR(self.subnet) || cidr(self.subnet).ip().family()
+                    != 6 || self.pools.all(p, isCIDR(p.pool) ? cidr(p.pool).ip().family()
+                    != 6 || cidr(self.subnet).containsIP(cidr(p.pool).ip()) && cidr(self.subnet).prefixLength()
+                    <= cidr(p.pool).prefixLength() : !isIP(p.pool.find(''^[0-9A-Fa-f:]+''))
+                    || !isIP(p.pool.find(''[0-9A-Fa-f:]+$'')) || cidr(self.subnet).containsIP(p.pool.find(''^[0-9A-Fa-f:]+''))
+                    && cidr(self.subnet).containsIP(p.pool.find(''[0-9A-Fa-f:]+$'')))'
+                - message: preferredLifetime must not exceed validLifetime, for example
+                    45m and 1h
+                  rule: '[?self.?preferredLifetime, ?self.?validLifetime].filter(d,
+                    type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                    duration(d)).isSorted()'
+                - message: timers must satisfy renewTimer <= rebindTimer <= validLifetime,
+                    for example 30m, 50m and 1h
+                  rule: '[?self.?renewTimer, ?self.?rebindTimer, ?self.?validLifetime].filter(d,
+                    type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                    duration(d)).isSorted()'
+              managementPolicies:
+                default:
+                - '*'
+                description: |-
+                  THIS IS A BETA FIELD. It is on by default but can be opted out
+                  through a Crossplane feature flag.
+                  ManagementPolicies specify the array of actions Crossplane is allowed to
+                  take on the managed and external resources.
+                  See the design doc for more information: https://github.com/crossplane/crossplane/blob/499895a25d1a1a0ba1604944ef98ac7a1a71f197/design/design-doc-observe-only-resources.md?plain=1#L223
+                  and this one: https://github.com/crossplane/crossplane/blob/444267e84783136daa93568b364a5f01228cacbe/design/one-pager-ignore-changes.md
+                items:
+                  description: |-
+                    A ManagementAction represents an action that the Crossplane controllers
+                    can take on an external resource.
+                  enum:
+                  - Observe
+                  - Create
+                  - Update
+                  - Delete
+                  - LateInitialize
+                  - '*'
+                  type: string
+                type: array
+              providerConfigRef:
+                default:
+                  kind: ClusterProviderConfig
+                  name: default
+                description: |-
+                  ProviderConfigReference specifies how the provider that will be used to
+                  create, observe, update, and delete this managed resource should be
+                  configured.
+                properties:
+                  kind:
+                    description: Kind of the referenced object.
+                    type: string
+                  name:
+                    description: Name of the referenced object.
+                    type: string
+                required:
+                - kind
+                - name
+                type: object
+              writeConnectionSecretToRef:
+                description: |-
+                  WriteConnectionSecretToReference specifies the namespace and name of a
+                  Secret to which any connection details for this managed resource should
+                  be written. Connection details frequently include the endpoint, username,
+                  and password required to connect to the managed resource.
+                properties:
+                  name:
+                    description: Name of the secret.
+                    type: string
+                required:
+                - name
+                type: object
+            required:
+            - forProvider
+            type: object
+          status:
+            default:
+              observedGeneration: -1
+            description: |-
+              A KeaSubnet6Status is the observed state of a KeaSubnet6. Its observedGeneration is -1
+              until the provider first reconciles the resource, so that Flux and Helm wait for the result.
+            properties:
+              atProvider:
+                description: AtProvider is the subnet as Kea last reported it. It
+                  is kept while Kea is unavailable.
+                properties:
+                  haServerName:
+                    description: HAServerName names a server of the high-availability
+                      relationship that serves the subnet.
+                    type: string
+                  inheritedFields:
+                    description: |-
+                      InheritedFields lists the settings that the subnet inherits from its shared network or from
+                      Kea's global configuration, by their names in Kea, for example valid-lifetime.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  interface:
+                    description: Interface is the network interface whose directly
+                      connected clients select this subnet.
+                    type: string
+                  lostOptions:
+                    description: |-
+                      LostOptions lists the options that the subnet was restored without, because Kea does not
+                      return their content.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  marked:
+                    description: Marked is true if the subnet carries this resource's
+                      ownership marker.
+                    type: boolean
+                  optionData:
+                    description: OptionData lists the subnet's DHCPv6 options.
+                    items:
+                      description: OptionObservation is a DHCP option of a reservation,
+                        as Kea returns it.
+                      properties:
+                        alwaysSend:
+                          description: AlwaysSend is true if Kea sends the option
+                            even when the device does not request it.
+                          type: boolean
+                        clientClasses:
+                          description: ClientClasses restricts the option to devices
+                            in these client classes.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        code:
+                          description: Code is the numeric option code.
+                          format: int32
+                          type: integer
+                        csvFormat:
+                          description: |-
+                            CSVFormat is true if data contains comma-separated values, and false if it contains
+                            hexadecimal digits.
+                          type: boolean
+                        data:
+                          description: |-
+                            Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                            digits. Kea never returns the data of an option whose definition has the type "empty", such
+                            as vendor-encapsulated-options (43).
+                          type: string
+                        name:
+                          description: Name is the option name. Empty if Kea has no
+                            definition for the option.
+                          type: string
+                        neverSend:
+                          description: NeverSend is true if Kea never sends the option
+                            to the device.
+                          type: boolean
+                        space:
+                          description: Space is the option space, for example dhcp4
+                            or dhcp6.
+                          type: string
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  otherSettings:
+                    description: |-
+                      OtherSettings is a JSON object, in Kea's format, with the subnet's settings that the other
+                      fields cannot represent, such as pd-pools and interface-id. The limit is 64 KiB for the
+                      subnet and its pools together. A setting that does not fit is omitted and cannot be restored
+                      from the status.
+                    type: string
+                  overlappingSubnets:
+                    description: |-
+                      OverlappingSubnets lists the other subnets in Kea that contain this subnet or lie inside
+                      it. The provider accepts these overlaps when it restores the subnet.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pools:
+                    description: |-
+                      Pools lists the pools in address order. A pool that is divided between two load-balancing
+                      servers appears as two pools.
+                    items:
+                      description: A SubnetPoolObservation is a pool as Kea reports
+                        it.
+                      properties:
+                        clientClasses:
+                          description: ClientClasses lists the classes that the pool
+                            is restricted to.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        evaluateAdditionalClasses:
+                          description: EvaluateAdditionalClasses lists the classes
+                            that Kea evaluates after it selects this pool.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        first:
+                          description: First is the first address of the pool.
+                          type: string
+                        last:
+                          description: Last is the last address of the pool (inclusive).
+                          type: string
+                        optionData:
+                          description: OptionData lists the pool's DHCP options.
+                          items:
+                            description: OptionObservation is a DHCP option of a reservation,
+                              as Kea returns it.
+                            properties:
+                              alwaysSend:
+                                description: AlwaysSend is true if Kea sends the option
+                                  even when the device does not request it.
+                                type: boolean
+                              clientClasses:
+                                description: ClientClasses restricts the option to
+                                  devices in these client classes.
+                                items:
+                                  type: string
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              code:
+                                description: Code is the numeric option code.
+                                format: int32
+                                type: integer
+                              csvFormat:
+                                description: |-
+                                  CSVFormat is true if data contains comma-separated values, and false if it contains
+                                  hexadecimal digits.
+                                type: boolean
+                              data:
+                                description: |-
+                                  Data is the option value: comma-separated values if csvFormat is true, otherwise hexadecimal
+                                  digits. Kea never returns the data of an option whose definition has the type "empty", such
+                                  as vendor-encapsulated-options (43).
+                                type: string
+                              name:
+                                description: Name is the option name. Empty if Kea
+                                  has no definition for the option.
+                                type: string
+                              neverSend:
+                                description: NeverSend is true if Kea never sends
+                                  the option to the device.
+                                type: boolean
+                              space:
+                                description: Space is the option space, for example
+                                  dhcp4 or dhcp6.
+                                type: string
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        otherSettings:
+                          description: |-
+                            OtherSettings is a JSON object, in Kea's format, with the pool's settings that the other
+                            fields cannot represent, such as its comment and pool-id.
+                          type: string
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  preferredLifetime:
+                    description: PreferredLifetime is the time during which a client
+                      uses an address for new connections.
+                    type: string
+                  rebindTimer:
+                    description: RebindTimer is the time after which a client asks
+                      any server to renew the lease (T2).
+                    type: string
+                  relay:
+                    description: Relay lists the relay agent addresses that select
+                      this subnet.
+                    properties:
+                      ipAddresses:
+                        description: IPAddresses lists the relay agent addresses.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  renewTimer:
+                    description: RenewTimer is the time after which a client asks
+                      its server to renew the lease (T1).
+                    type: string
+                  servers:
+                    description: Servers lists the state of the subnet on each Kea
+                      server.
+                    items:
+                      description: A SubnetServerObservation is the state of the subnet
+                        on one Kea server.
+                      properties:
+                        message:
+                          description: Message explains a state other than Served.
+                          type: string
+                        name:
+                          description: Name is the name of the server in the provider
+                            configuration.
+                          type: string
+                        state:
+                          description: State is the state of the subnet on this server.
+                          enum:
+                          - Served
+                          - OutOfDate
+                          - Absent
+                          - Unknown
+                          type: string
+                      required:
+                      - name
+                      - state
+                      type: object
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  sharedNetworkName:
+                    description: SharedNetworkName is the shared network that the
+                      subnet belongs to.
+                    type: string
+                  subnet:
+                    description: Subnet is the prefix, without host bits.
+                    type: string
+                  subnetId:
+                    description: SubnetID is Kea's subnet ID.
+                    format: int64
+                    type: integer
+                  validLifetime:
+                    description: ValidLifetime is the duration of a lease.
+                    type: string
+                type: object
+              conditions:
+                description: Conditions of the resource.
+                items:
+                  description: A Condition that may apply to a resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        LastTransitionTime is the last time this condition transitioned from one
+                        status to another.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        A Message containing details about this condition's last transition from
+                        one status to another, if any.
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        ObservedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      type: integer
+                    reason:
+                      description: A Reason for this condition's last transition from
+                        one status to another.
+                      type: string
+                    status:
+                      description: Status of this condition; is it currently True,
+                        False, or Unknown?
+                      type: string
+                    type:
+                      description: |-
+                        Type of this condition. At most one of each condition type may apply to
+                        a resource at any point in time.
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              lastHandledReconcileAt:
+                description: |-
+                  LastHandledReconcileAt holds the value of the most recent
+                  reconcile-requested-at annotation token that the controller has
+                  processed. Users can compare this to the annotation to determine
+                  whether a reconcile request has been handled.
+                type: string
+              observedGeneration:
+                description: |-
+                  ObservedGeneration is the latest metadata.generation
+                  which resulted in either a ready state, or stalled due to error
+                  it can not recover from without human intervention.
+                format: int64
+                type: integer
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: 'providerConfigRef is immutable once the subnet exists in Kea:
+            to move the subnet, delete this KeaSubnet6 and create a new one'
+          rule: self.spec.providerConfigRef == oldSelf.spec.providerConfigRef || !has(oldSelf.status)
+            || !has(oldSelf.status.atProvider) || !has(oldSelf.status.atProvider.subnetId)
+    selectableFields:
+    - jsonPath: .spec.providerConfigRef.kind
+    - jsonPath: .spec.providerConfigRef.name
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
   name: keasubnets.kea.crossplane.io
 spec:
   group: kea.crossplane.io
@@ -3496,8 +4519,7 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: 'subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.64.3.0/24: define IPv6 subnets in the configuration
-                        of kea-dhcp6'
+                        as 10.64.3.0/24: for IPv6, use a KeaSubnet6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
                         the current prefix: for a different network, create another
@@ -3859,7 +4881,7 @@ spec:
                           description: Last is the last address of the pool (inclusive).
                           type: string
                         optionData:
-                          description: OptionData lists the pool's DHCPv4 options.
+                          description: OptionData lists the pool's DHCP options.
                           items:
                             description: OptionObservation is a DHCP option of a reservation,
                               as Kea returns it.
@@ -3922,7 +4944,7 @@ spec:
                       this subnet.
                     properties:
                       ipAddresses:
-                        description: IPAddresses lists the relay agent addresses (giaddr).
+                        description: IPAddresses lists the relay agent addresses.
                         items:
                           type: string
                         type: array
@@ -4196,8 +5218,8 @@ spec:
                   rule: self.source != 'Environment' || !has(self.secretRef)
               dhcp6:
                 description: |-
-                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
-                  hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
+                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:
@@ -4398,6 +5420,166 @@ spec:
                       rule: self.all(s, self.exists_one(t, t.name == s.name))
                     - message: 'server urls must be unique: list each server once'
                       rule: self.all(s, self.exists_one(t, t.url == s.url))
+                  subnetTemplate:
+                    description: |-
+                      SubnetTemplate makes the provider create a KeaSubnet6 for status.ipv6Prefix of each VitiStack
+                      NetworkNamespace whose subnets it manages. Set {} for the defaults. Changing the template does not
+                      affect existing KeaSubnet6s.
+                    properties:
+                      optionData:
+                        description: OptionData lists DHCPv6 options for the subnet,
+                          for example dns-servers.
+                        items:
+                          description: |-
+                            OptionData6 is a DHCPv6 option that Kea sends to a client. See "Standard DHCPv6 Options" in the
+                            Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                            defaults.
+                          properties:
+                            alwaysSend:
+                              description: |-
+                                AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                                is false.
+                              type: boolean
+                            clientClasses:
+                              description: |-
+                                ClientClasses restricts the option to clients in at least one of these classes. If the list
+                                is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                                later.
+                              items:
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                              maxItems: 16
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            code:
+                              description: |-
+                                Code is the option code, from 1 to 65535. It is required only for an option that has no name
+                                in Kea.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            csvFormat:
+                              description: |-
+                                CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                                (false). Kea's default is true for options that have a definition.
+                              type: boolean
+                            data:
+                              description: |-
+                                Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                                in "9000" and "true". Separate multiple values with commas, as in "2001:db8::2, 2001:db8::3".
+                                If csvFormat is false, use hexadecimal digits or text in single quotes.
+                              maxLength: 4096
+                              x-kubernetes-int-or-string: true
+                            name:
+                              description: Name is the option's name in Kea, for example
+                                dns-servers.
+                              maxLength: 128
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'an option name must not contain spaces:
+                                  use Kea''s name, such as dns-servers'
+                                rule: '!self.contains('' '')'
+                            neverSend:
+                              description: |-
+                                NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                                or a client class. Kea's default is false.
+                              type: boolean
+                            space:
+                              description: Space is the option space. Kea's default
+                                is dhcp6.
+                              maxLength: 128
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'space must be a DHCPv6 option space made
+                                  of letters, digits, hyphens and underscores, such
+                                  as vendor-4491: omit it to use dhcp6'
+                                rule: self == '' || (self != 'dhcp4' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'an option needs a name or a code, such as name:
+                              dns-servers or code: 23'
+                            rule: has(self.name) || has(self.code)
+                          - fieldPath: .data
+                            message: 'data must be a string: put a number in quotes,
+                              as in data: "9000"'
+                            rule: '[?self.?data].all(d, type(d) == string)'
+                          - fieldPath: .data
+                            message: 'data must not exceed 4096 bytes: shorten it
+                              (a non-ASCII character takes 2 to 4 bytes)'
+                            rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                              <= 4096)'
+                          - fieldPath: .data
+                            message: 'data must not contain a null character, at which
+                              Kea''s hosts database would truncate it: remove the
+                              character'
+                            rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                          - fieldPath: .data
+                            message: 'with csvFormat: false, data must be hexadecimal
+                              digits such as 0a000002, or text in single quotes: omit
+                              csvFormat to use comma-separated values'
+                            rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                              type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                              [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      pool:
+                        description: |-
+                          Pool of addresses for devices without a reservation. The default is {first: 4096, last: 65535},
+                          which is ::1000 to ::ffff in each network.
+                        properties:
+                          first:
+                            description: |-
+                              First is the offset of the pool's first address from the start of the network, or from its
+                              end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.
+                            format: int32
+                            type: integer
+                          last:
+                            description: |-
+                              Last is the offset of the pool's last address (inclusive) from the start of the network, or
+                              from its end if negative. In 10.64.3.0/24, -2 is 10.64.3.254.
+                            format: int32
+                            type: integer
+                        required:
+                        - first
+                        - last
+                        type: object
+                      preferredLifetime:
+                        description: |-
+                          PreferredLifetime is the time during which a client uses an address for new connections, for
+                          example 45m. Kea's default is 62.5% of validLifetime.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'preferredLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                      validLifetime:
+                        description: |-
+                          ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+                          4294967295s never expires. By default, the subnet inherits Kea's setting.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'validLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                    type: object
+                    x-kubernetes-validations:
+                    - message: preferredLifetime must not exceed validLifetime, for
+                        example 45m and 1h
+                      rule: '[?self.?preferredLifetime, ?self.?validLifetime].filter(d,
+                        type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                        duration(d)).isSorted()'
                 required:
                 - servers
                 type: object
@@ -4773,6 +5955,12 @@ spec:
               dhcp6:
                 description: DHCP6 is the observed state of the servers in spec.dhcp6.
                 properties:
+                  orphanSubnets:
+                    description: |-
+                      OrphanSubnets is the number of subnets in kea-dhcp6 that carry this cluster's ownership marker
+                      although the owning KeaSubnet6 no longer exists.
+                    format: int64
+                    type: integer
                   orphans:
                     description: |-
                       Orphans is the number of devices whose reservation in kea-dhcp6 carries this cluster's

@@ -23,13 +23,13 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservation6s]
   verbs: [list, watch, create, patch]
-# Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
+# Create KeaSubnets and KeaSubnet6s for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
-  resources: [keasubnets]
+  resources: [keasubnets, keasubnet6s]
   verbs: [list, watch, create, patch]
 # Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations/status, keareservation6s/status, keasubnets/status]
+  resources: [keareservations/status, keareservation6s/status, keasubnets/status, keasubnet6s/status]
   verbs: [update]
 # Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]

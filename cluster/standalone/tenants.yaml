@@ -8,7 +8,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
 rules:
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -21,5 +21,5 @@ rules:
 # Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create
 # subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

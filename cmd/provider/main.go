@@ -52,7 +52,7 @@ func newParser() *kong.Kong {
 	parser := kong.Must(&commandLine{},
 		kong.Vars{"version": versionLine()},
 		kong.Name(cli.ProgramName()),
-		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and DHCPv4 subnets in ISC Kea.\n\n"+
+		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and subnets in ISC Kea.\n\n"+
 			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/cli/doctor"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
 	"github.com/vitistack/provider-kea/internal/kea"
@@ -63,7 +64,7 @@ func (c *DoctorCommand) Run(ctx context.Context, kinds lifecycle.Kinds) error {
 	}
 	var cluster []findings.Finding
 	if t.Kube != nil {
-		if cluster, err = checkCluster(ctx, kinds, account, t.DHCP6 != nil); err != nil {
+		if cluster, err = checkCluster(ctx, kinds, account, &t.Spec.ProviderConfigSpec); err != nil {
 			return err
 		}
 	}
@@ -94,7 +95,7 @@ func (c *DoctorCommand) account() (types.NamespacedName, error) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }
 
-func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, dhcp6 bool) ([]findings.Finding, error) {
+func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.NamespacedName, spec *v1alpha1.ProviderConfigSpec) ([]findings.Finding, error) {
 	cfg, err := LoadRESTConfig()
 	if err != nil {
 		return nil, err
@@ -105,10 +106,9 @@ func checkCluster(ctx context.Context, kinds lifecycle.Kinds, account types.Name
 		needs = append(needs, gate.ToManage(k.Info().CRD))
 	}
 	c := doctor.Cluster{Kinds: kinds, Account: account, Needs: slices.Concat(needs, []gate.Need{gate.ToGetNamespaces, gate.ToWatchNamespaces}, networkconfiguration.Needs())}
-	if !dhcp6 {
-		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool {
-			return slices.ContainsFunc(n.CRDs, func(crd gate.CRD) bool { return crd.Optional })
-		})
+	for _, k := range kinds {
+		isOwn := func(crd gate.CRD) bool { return crd.GroupResource() == k.Info().CRD.GroupResource() }
+		c.Needs = slices.DeleteFunc(c.Needs, func(n gate.Need) bool { return !k.Info().IsRequired(spec) && slices.ContainsFunc(n.CRDs, isOwn) })
 	}
 	if c.Kube, err = kubernetes.NewForConfig(cfg); err == nil {
 		c.CRDs, err = extclient.NewForConfig(cfg)

@@ -11,12 +11,13 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/ratelimiter"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/networkconfiguration"
 	"github.com/vitistack/provider-kea/internal/composition/networknamespace"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keareservation"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
@@ -45,18 +46,20 @@ type Policy struct {
 // Setup registers the controllers with the gate. Call it before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
 	networks := network.NewWatch(mgr)
-	err := networknamespace.Setup(mgr, g, networknamespace.Options{
-		Logger:                o.Logger,
-		DefaultProviderConfig: o.DefaultConfig,
-		StrictProvider:        o.StrictProvider,
-		Networks:              networks,
-		ManageSubnets:         o.ManageSubnets,
-		Sets:                  o.Families.DHCP4,
-		Subnets:               o.Controllers[keasubnet.V4].Lister,
-		RateLimiter:           ratelimiter.NewController(),
-	})
-	if err != nil {
-		return err
+	for _, family := range []kea.Family{kea.DHCPv4, kea.DHCPv6} {
+		err := networknamespace.Setup(mgr, g, networknamespace.Options{
+			Logger:                o.Logger,
+			DefaultProviderConfig: o.DefaultConfig,
+			StrictProvider:        o.StrictProvider,
+			Networks:              networks,
+			ManageSubnets:         o.ManageSubnets,
+			Sets:                  o.Families.Of(family),
+			Subnets:               o.Controllers[expand.SubnetKind(family)].Lister,
+			RateLimiter:           ratelimiter.NewController(),
+		})
+		if err != nil {
+			return err
+		}
 	}
 	return networkconfiguration.Setup(mgr, g, networkconfiguration.Options{
 		Logger:                  o.Logger,

@@ -54,7 +54,7 @@ var (
 	orphanSubnets = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "provider_kea_orphan_subnets",
 		Help: "Number of orphaned subnets: the ownership marker names this cluster, but the resource does not exist.",
-	}, []string{labelConfig})
+	}, []string{labelConfig, labelDaemon})
 )
 
 // SetOrphans sets the metric for the number of devices with an orphaned reservation.
@@ -68,17 +68,15 @@ func (sets *Sets) SetHeld(ref Ref, n int64) {
 }
 
 // SetOrphanSubnets sets the metric for the number of orphaned subnets.
-func SetOrphanSubnets(ref Ref, n int64) {
-	orphanSubnets.WithLabelValues(metricName(ref)).Set(float64(n))
+func (sets *Sets) SetOrphanSubnets(ref Ref, n int64) {
+	orphanSubnets.With(sets.labels(ref)).Set(float64(n))
 }
 
 // ForgetOrphans removes a provider configuration from the metrics for orphans and held reservations.
 func (sets *Sets) ForgetOrphans(ref Ref) {
 	orphans.Delete(sets.labels(ref))
 	heldReservations.Delete(sets.labels(ref))
-	if sets.family == kea.DHCPv4 {
-		orphanSubnets.DeleteLabelValues(metricName(ref))
-	}
+	orphanSubnets.Delete(sets.labels(ref))
 }
 
 // labels returns the labels that identify the set of a provider configuration.

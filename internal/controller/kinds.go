@@ -11,4 +11,4 @@ import (
 
 // Kinds is the only list of kinds. Subnets come first, because Kea refuses a reservation in a subnet that it
 // does not have.
-var Kinds = lifecycle.Kinds{keasubnet.V4, keareservation.V4, keareservation.V6}
+var Kinds = lifecycle.Kinds{keasubnet.V4, keasubnet.V6, keareservation.V4, keareservation.V6}

@@ -61,6 +61,9 @@ type Configuration struct {
 	Selectors map[uint32]Selector
 	// ClassPools contains the pools that have evaluate-additional-classes, by subnet ID.
 	ClassPools map[uint32][]Pool
+
+	// PrefixPools contains the prefixes of the pd-pools, by subnet ID.
+	PrefixPools map[uint32][]netip.Prefix
 	// OpaqueOptions lists the first thousand options, including those of reservations in memory,
 	// whose content Kea does not return (see OptionData.Opaque). config-write would empty them.
 	OpaqueOptions []ConfiguredOption
@@ -202,6 +205,7 @@ func configLimits(command string) *json.Unmarshalers {
 		upTo[*wireSubnet](maxSubnets, command, "subnets"),
 		upTo[*wireNetwork](maxSubnets, command, "shared networks"),
 		upTo[*wirePool](maxPools, command, "pools"),
+		upTo[*PrefixPool](maxPools, command, "prefix pools"),
 		upTo[*wireClass](maxSubnets, command, "client classes"),
 		upTo[*className](maxClassNames, command, "references to client classes"),
 		upTo[*OptionDefinition](maxSubnets, command, "option definitions"),
@@ -288,10 +292,12 @@ type wireLevel struct {
 	Authoritative *bool     `json:"authoritative"`
 	Relay         wireRelay `json:"relay"`
 	Interface     string    `json:"interface"`
+	InterfaceID   string    `json:"interface-id"`
+	RapidCommit   *bool     `json:"rapid-commit"`
 }
 
 func (w *wireLevel) selector() Selector {
-	return Selector{Relays: orNil(w.Relay.Addresses), Interface: w.Interface}
+	return Selector{Relays: orNil(w.Relay.Addresses), Interface: w.Interface, InterfaceID: w.InterfaceID}
 }
 
 // haContext is the part of a user-context that the high-availability hook reads. A user-context
@@ -321,7 +327,8 @@ type wireSubnet struct {
 	wireClassLists
 	Subnet
 
-	Pools []wirePool `json:"pools"`
+	Pools       []wirePool   `json:"pools"`
+	PrefixPools []PrefixPool `json:"pd-pools"`
 
 	digest SubnetDigest
 }
@@ -465,6 +472,17 @@ func (c *Configuration) addSubnets(subnets []wireSubnet, inherited SubnetPolicy,
 				c.ClassPools[w.ID] = append(c.ClassPools[w.ID], p.Pool)
 			}
 			c.addOpaque(name+", pool "+p.Pool.String(), p.Options)
+		}
+		for _, p := range w.PrefixPools {
+			if c.PrefixPools == nil {
+				c.PrefixPools = map[uint32][]netip.Prefix{}
+			}
+			c.PrefixPools[w.ID] = append(c.PrefixPools[w.ID], p.Prefix())
+			for _, o := range p.OptionData {
+				var options levelOptions
+				options.add(o)
+				c.addOpaque(name+", pd-pool "+p.Prefix().String(), options)
+			}
 		}
 		c.Subnets[w.ID] = policy
 		if selector := w.selector().Or(network); !selector.IsZero() {

@@ -10,10 +10,17 @@ import (
 
 // Members of a subnet that contain the lease lifetime and its bounds.
 const (
-	MemberValidLifetime    = "valid-lifetime"
-	MemberMinValidLifetime = "min-valid-lifetime"
-	MemberMaxValidLifetime = "max-valid-lifetime"
+	MemberValidLifetime     = "valid-lifetime"
+	MemberMinValidLifetime  = "min-valid-lifetime"
+	MemberMaxValidLifetime  = "max-valid-lifetime"
+	MemberPreferredLifetime = "preferred-lifetime"
 )
+
+// LifetimeBounds contains the members with the minimum and the maximum of each lifetime.
+var LifetimeBounds = map[string][]string{
+	MemberValidLifetime:     {MemberMinValidLifetime, MemberMaxValidLifetime},
+	MemberPreferredLifetime: {"min-preferred-lifetime", "max-preferred-lifetime"},
+}
 
 // Defaults are the settings that Kea copies into a subnet that does not set them, by member name.
 // The values are JSON text.
@@ -23,25 +30,44 @@ const (
 // copy them from the global level only, even for a member of a shared network.
 type Defaults map[string]string
 
-// copiedMembers are the copied settings (INHERIT_TO_SUBNET4 in Kea's simple_parser4.cc) that
-// SubnetConfig keeps in Extra. The others are the lifetimes.
+// copiedMembers are the copied settings (INHERIT_TO_SUBNET4 and INHERIT_TO_SUBNET6 in Kea's
+// source) that SubnetConfig keeps in Extra. The others are the lifetimes.
 var copiedMembers = []string{
 	"adaptive-lease-time-threshold", "allocator", "cache-max-age", "cache-threshold",
-	"calculate-tee-times", "offer-lifetime", "store-extended-info", "t1-percent", "t2-percent",
+	"calculate-tee-times", "offer-lifetime", "store-extended-info", "t1-percent", "t2-percent", "pd-allocator",
 }
 
 func (s *SubnetConfig) lifetimes() map[string]**uint32 {
 	return map[string]**uint32{
 		MemberValidLifetime: &s.ValidLifetime, MemberMinValidLifetime: &s.MinValidLifetime,
 		MemberMaxValidLifetime: &s.MaxValidLifetime, "renew-timer": &s.RenewTimer, "rebind-timer": &s.RebindTimer,
+		MemberPreferredLifetime: &s.PreferredLifetime, "min-preferred-lifetime": &s.MinPreferredLifetime, "max-preferred-lifetime": &s.MaxPreferredLifetime,
 	}
+}
+
+// fillBounds sets each unset bound to its lifetime.
+func (s *SubnetConfig) fillBounds() {
+	all := s.lifetimes()
+	for lifetime, bounds := range LifetimeBounds {
+		for _, bound := range bounds {
+			*all[bound] = cmp.Or(*all[bound], clonePointer(*all[lifetime]))
+		}
+	}
+}
+
+// WithLifetimesOf returns the subnet with its unset lifetimes and timers taken from another subnet.
+func (s SubnetConfig) WithLifetimesOf(other SubnetConfig) SubnetConfig {
+	from := other.lifetimes()
+	for name, seconds := range s.lifetimes() {
+		*seconds = cmp.Or(*seconds, *from[name])
+	}
+	return s
 }
 
 // Defaults returns the subnet's values of the settings that Kea copies. A lifetime without bounds
 // is its own minimum and maximum, as in the subnets that Kea returns.
 func (s SubnetConfig) Defaults() Defaults {
-	s.MinValidLifetime = cmp.Or(s.MinValidLifetime, s.ValidLifetime)
-	s.MaxValidLifetime = cmp.Or(s.MaxValidLifetime, s.ValidLifetime)
+	s.fillBounds()
 	out := Defaults{}
 	for name, seconds := range s.lifetimes() {
 		if *seconds != nil {
@@ -94,17 +120,22 @@ type wireDefaults struct {
 	StoreExtendedInfo stdjson.RawMessage `json:"store-extended-info"`
 	T1Percent         stdjson.RawMessage `json:"t1-percent"`
 	T2Percent         stdjson.RawMessage `json:"t2-percent"`
+	PDAllocator       stdjson.RawMessage `json:"pd-allocator"`
+	Preferred         *uint32            `json:"preferred-lifetime"`
+	MinPreferred      *uint32            `json:"min-preferred-lifetime"`
+	MaxPreferred      *uint32            `json:"max-preferred-lifetime"`
 }
 
 func (w *wireDefaults) defaults() Defaults {
 	s := SubnetConfig{
 		ValidLifetime: w.ValidLifetime, MinValidLifetime: w.MinValidLifetime, MaxValidLifetime: w.MaxValidLifetime,
+		PreferredLifetime: w.Preferred, MinPreferredLifetime: w.MinPreferred, MaxPreferredLifetime: w.MaxPreferred,
 		RenewTimer: w.RenewTimer, RebindTimer: w.RebindTimer, Extra: map[string]stdjson.RawMessage{},
 	}
 	// In the order of copiedMembers.
 	for i, raw := range []stdjson.RawMessage{
 		w.Adaptive, w.Allocator, w.CacheMaxAge, w.CacheThreshold,
-		w.CalculateTeeTimes, w.OfferLifetime, w.StoreExtendedInfo, w.T1Percent, w.T2Percent,
+		w.CalculateTeeTimes, w.OfferLifetime, w.StoreExtendedInfo, w.T1Percent, w.T2Percent, w.PDAllocator,
 	} {
 		if len(raw) > 0 {
 			s.Extra[copiedMembers[i]] = raw

@@ -4,6 +4,7 @@ package kea
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	stdjson "encoding/json"
 	"maps"
@@ -56,8 +57,8 @@ type Hook struct {
 	HasParameters present `json:"parameters"`
 }
 
-// clientSettings are the members of kea-dhcp4's global level, shared networks and subnets that affect clients,
-// with Kea's defaults. "" stands for a member that is not set by default (TestImportDefaults).
+// clientSettings are the members of the global level, shared networks and subnets that affect clients,
+// with kea-dhcp4's defaults. "" stands for a member that is not set by default (TestImportDefaults).
 var clientSettings = map[string]string{
 	MemberValidLifetime: "7200", MemberMinValidLifetime: "", MemberMaxValidLifetime: "", "renew-timer": "", "rebind-timer": "",
 	"calculate-tee-times": "false", "t1-percent": "0.5", "t2-percent": "0.875", "offer-lifetime": "0",
@@ -74,8 +75,13 @@ var clientSettings = map[string]string{
 	"ddns-qualifying-suffix": "", "ddns-conflict-resolution-mode": `"check-with-dhcid"`,
 	"ddns-ttl": "", "ddns-ttl-percent": "", "ddns-ttl-min": "", "ddns-ttl-max": "",
 	"hostname-char-set": `"[^A-Za-z0-9.-]"`, "hostname-char-replacement": "",
+	MemberPreferredLifetime: "", "min-preferred-lifetime": "", "max-preferred-lifetime": "",
+	"pd-pools": "", "pd-allocator": `"iterative"`, "interface-id": "", "rapid-commit": "false",
 	memberUserContext: "",
 }
+
+// defaults6 contains the defaults in which kea-dhcp6 differs from clientSettings.
+var defaults6 = map[string]string{"calculate-tee-times": "true", "t2-percent": "0.8", "host-reservation-identifiers": `["hw-address","duid"]`}
 
 // Effective returns the settings that affect the clients of a subnet and differ from Kea's defaults, whichever
 // level sets them. network is the subnet's shared network, or "". The result omits the user-context.
@@ -89,13 +95,19 @@ func (d *Document) Effective(s SubnetConfig, network string) Members {
 		}
 	}
 	delete(out, memberUserContext)
-	for _, bound := range []string{MemberMinValidLifetime, MemberMaxValidLifetime} {
-		if bytes.Equal(out[bound], out[MemberValidLifetime]) {
-			delete(out, bound)
+	for lifetime, bounds := range LifetimeBounds {
+		for _, bound := range bounds {
+			if bytes.Equal(out[bound], out[lifetime]) {
+				delete(out, bound)
+			}
 		}
 	}
 	for name, value := range out {
-		if string(value) == clientSettings[name] {
+		byDefault := clientSettings[name]
+		if s.Prefix.Addr().Is6() {
+			byDefault = cmp.Or(defaults6[name], byDefault)
+		}
+		if string(value) == byDefault {
 			delete(out, name)
 		}
 	}

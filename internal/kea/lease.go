@@ -29,8 +29,8 @@ const (
 // 2131, section 3.3).
 const InfiniteLifetime = 4294967295 * time.Second
 
-// Lease is the lease of an address. Kea also lists expired and released leases; see Active. This
-// package never returns the lease of a delegated prefix.
+// Lease is the lease of an address. Kea also lists expired and released leases; see Active. Only
+// LeasesIn returns the leases of delegated prefixes.
 type Lease struct {
 	// IPAddress can be outside the subnet with SubnetID if subnets have been renumbered.
 	IPAddress netip.Addr
@@ -53,6 +53,8 @@ type Lease struct {
 	// ValidLifetime is the lease's duration from CLTT, or InfiniteLifetime.
 	ValidLifetime time.Duration
 	Hostname      string
+	// PrefixLength is 0 unless the lease is for the delegated prefix that begins at IPAddress.
+	PrefixLength uint8
 }
 
 // Infinite reports whether the lease never ends.
@@ -260,8 +262,15 @@ func nameLease(raw []byte) string {
 	return "the lease of " + Printable(string(lease.IPAddress), maxName)
 }
 
-// isPrefix reports whether wireLease.lease found the lease of a delegated prefix.
-func (l Lease) isPrefix() bool { return !l.IPAddress.IsValid() }
+func (l Lease) isPrefix() bool { return l.PrefixLength > 0 }
+
+// Subject returns the leased address or prefix.
+func (l Lease) Subject() string {
+	if l.isPrefix() {
+		return netip.PrefixFrom(l.IPAddress, int(l.PrefixLength)).String()
+	}
+	return l.IPAddress.String()
+}
 
 // emptyDUID is the DUID that Kea stores in a declined lease.
 const emptyDUID = "00:00:00"
@@ -274,6 +283,7 @@ type wireLease struct {
 	DUID      string     `json:"duid"`
 	IAID      uint32     `json:"iaid"`
 	Type      string     `json:"type"`
+	PrefixLen uint8      `json:"prefix-len"`
 	SubnetID  uint32     `json:"subnet-id"`
 	State     int        `json:"state"`
 	CLTT      int64      `json:"cltt"`
@@ -294,14 +304,10 @@ func (f Family) leaseParser() func(raw []byte) (Lease, error) {
 	}
 }
 
-// lease converts w. For a delegated prefix it returns the zero Lease, which still counts towards the
-// size of a page.
 func (w *wireLease) lease(f Family) (Lease, error) {
 	switch {
 	case !f.Has(w.IPAddress):
 		return Lease{}, errors.New("the lease has no " + f.Name("IPv4") + " address")
-	case w.Type == "IA_PD":
-		return Lease{}, nil
 	case w.DUID == emptyDUID:
 		w.DUID = ""
 	}
@@ -319,6 +325,9 @@ func (w *wireLease) lease(f Family) (Lease, error) {
 	}
 	if f == DHCPv6 {
 		l.HWAddress = l.holderMAC()
+	}
+	if w.Type == "IA_PD" {
+		l.PrefixLength = max(w.PrefixLen, 1)
 	}
 	return l, nil
 }

@@ -3,6 +3,7 @@
 package kea
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -13,6 +14,9 @@ type SharedNetwork struct {
 	Name string
 	// Authoritative is nil if the network inherits the global value.
 	Authoritative *bool
+
+	// RapidCommit applies to the members that do not set it.
+	RapidCommit bool
 	// Selector applies to the members that have no relay addresses or interface of their own.
 	Selector Selector
 	// ClientClasses limits the network, and therefore all its members, to these classes.
@@ -30,27 +34,29 @@ type NetworkMember struct {
 	ID        uint32
 	Prefix    netip.Prefix
 	Interface string
+	// RapidCommit is the member's own or the inherited value.
+	RapidCommit bool
 }
 
 // A Selector contains the settings, other than the prefix, by which Kea selects a subnet for a
-// client (Kea ARM, "How the DHCPv4 Server Selects a Subnet for the Client"). Both take precedence
+// client (Kea ARM, "How the DHCPv4 Server Selects a Subnet for the Client"). All take precedence
 // over the prefixes of all subnets.
 type Selector struct {
-	Relays    []netip.Addr
-	Interface string
+	Relays                 []netip.Addr
+	Interface, InterfaceID string
 }
 
 // IsZero reports whether the subnet is selected by its prefix alone.
-func (s Selector) IsZero() bool { return len(s.Relays) == 0 && s.Interface == "" }
+func (s Selector) IsZero() bool {
+	return len(s.Relays) == 0 && s.Interface == "" && s.InterfaceID == ""
+}
 
 // Or returns the selector, with the settings that it lacks taken from the selector of its network.
 func (s Selector) Or(network Selector) Selector {
 	if len(s.Relays) == 0 {
 		s.Relays = network.Relays
 	}
-	if s.Interface == "" {
-		s.Interface = network.Interface
-	}
+	s.Interface, s.InterfaceID = cmp.Or(s.Interface, network.Interface), cmp.Or(s.InterfaceID, network.InterfaceID)
 	return s
 }
 
@@ -69,6 +75,7 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 		return SharedNetwork{}, shapeError(command, errors.New("expected exactly one shared network"))
 	}
 	w := &answer.Networks[0]
+	w.Subnets = append(w.Subnets, w.Subnets6...)
 	for i := range w.Subnets {
 		if err := w.Subnets[i].normalize(); err != nil {
 			return SharedNetwork{}, shapeError(command, err)
@@ -81,11 +88,11 @@ func (c *Client) SharedNetwork(ctx context.Context, name string) (SharedNetwork,
 func (w *wireNetwork) sharedNetwork(name string) SharedNetwork {
 	out := SharedNetwork{
 		Name: name, Authoritative: w.Authoritative, Selector: w.selector(), ClientClasses: w.lists().Admitted,
-		HAServerName: w.Context.name(), Defaults: w.defaults(),
+		HAServerName: w.Context.name(), Defaults: w.defaults(), RapidCommit: w.RapidCommit != nil && *w.RapidCommit,
 	}
 	for i := range w.Subnets {
 		member := &w.Subnets[i]
-		out.Members = append(out.Members, NetworkMember{ID: member.ID, Prefix: member.Prefix, Interface: member.Interface})
+		out.Members = append(out.Members, NetworkMember{ID: member.ID, Prefix: member.Prefix, Interface: member.Interface, RapidCommit: *cmp.Or(member.RapidCommit, &out.RapidCommit)})
 	}
 	return out
 }

@@ -5,6 +5,7 @@ package kea
 import (
 	stdjson "encoding/json"
 	"maps"
+	"net/netip"
 )
 
 const memberExcludedPrefixes = "excluded-prefixes"
@@ -59,4 +60,20 @@ func (r *Reservation) SetDelegatedPrefixes(all []DelegatedPrefix) {
 	extra[memberPrefixes], _ = encode(prefixes)
 	extra[memberExcludedPrefixes], _ = encode(excluded)
 	r.Extra = extra
+}
+
+// A PrefixPool is an entry of a subnet's pd-pools.
+type PrefixPool struct {
+	Address    netip.Addr   `json:"prefix"`
+	Bits       int          `json:"prefix-len"`
+	OptionData []OptionData `json:"option-data"`
+}
+
+// Prefix returns the prefix from which Kea delegates.
+func (p PrefixPool) Prefix() netip.Prefix { return netip.PrefixFrom(p.Address, p.Bits).Masked() }
+
+// PrefixPools returns the subnet's pd-pools, which are stored in Extra.
+func (s SubnetConfig) PrefixPools() (out []PrefixPool) {
+	Members(s.Extra).Get("pd-pools", &out)
+	return out
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/big"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -137,6 +138,21 @@ func LastAddress(p netip.Prefix) netip.Addr {
 	last, _ := netip.AddrFromSlice(raw)
 	return last
 }
+
+func number(a netip.Addr) *big.Int { return new(big.Int).SetBytes(a.AsSlice()) }
+
+// Offset returns the address that follows another address at a distance, or the zero Addr if there is none.
+func Offset(a netip.Addr, distance *big.Int) netip.Addr {
+	n := number(a)
+	if n.Add(n, distance); n.Sign() < 0 || n.BitLen() > a.BitLen() {
+		return netip.Addr{}
+	}
+	out, _ := netip.AddrFromSlice(n.FillBytes(make([]byte, a.BitLen()/8)))
+	return out
+}
+
+// Span returns the distance from the first address of the pool to the last.
+func (p Pool) Span() *big.Int { return new(big.Int).Sub(number(p.Last), number(p.First)) }
 
 // SubnetOptions are the DHCP options that Kea sends to every client with a reservation in a subnet.
 // A nil list means unknown, and an empty list means none. To save memory with up to 100,000

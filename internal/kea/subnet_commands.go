@@ -62,7 +62,7 @@ func (c *Client) UpdateSubnet(ctx context.Context, s SubnetConfig) error {
 const noSuchSubnet = "Can't find subnet"
 
 func (c *Client) writeSubnet(ctx context.Context, command string, s SubnetConfig) error {
-	return c.run(ctx, request{Command: command, Arguments: map[string]any{"subnet4": []SubnetConfig{s.AsKept()}}, effect: once}, nil)
+	return c.run(ctx, request{Command: command, Arguments: map[string]any{c.family.Name("subnet4"): []SubnetConfig{s.AsKept()}}, effect: once}, nil)
 }
 
 // DeleteSubnet deletes a subnet and its host reservations in memory, even if the subnet is in use
@@ -114,7 +114,7 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	for _, s := range subnets {
 		members = append(members, s.AsKept())
 	}
-	network := map[string]any{memberName: TemporaryNetwork, "subnet4": members}
+	network := map[string]any{memberName: TemporaryNetwork, c.family.Name("subnet4"): members}
 	add := request{Command: "network4-add", Arguments: map[string]any{"shared-networks": []any{network}}, effect: once}
 	period := int(math.Ceil((2 * c.timeout).Seconds())) // The pause covers two commands.
 	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period, "origin-id": pauseOrigin}, effect: once}
@@ -155,7 +155,8 @@ func (c *Client) ReservationsIn(ctx context.Context, subnetID uint32) ([]Reserva
 	return c.hosts(ctx, "reservation-get-all", map[string]any{memberSubnetID: subnetID}, maxContent)
 }
 
-// LeasesIn returns the leases with a subnet ID, in any state (lease4-get-all).
+// LeasesIn returns the leases with a subnet ID, in any state (lease4-get-all). They include the leases
+// of delegated prefixes.
 func (c *Client) LeasesIn(ctx context.Context, subnetID uint32) ([]Lease, error) {
 	list, err := c.leases(ctx, "lease4-get-all", map[string]any{"subnets": []uint32{subnetID}}, maxContent, nil, nil)
 	if err != nil {

@@ -3,7 +3,6 @@
 package kea
 
 import (
-	"cmp"
 	stdjson "encoding/json"
 	"fmt"
 	"net/netip"
@@ -30,8 +29,12 @@ type SubnetConfig struct {
 	// them.
 	MinValidLifetime *uint32 `json:"min-valid-lifetime,omitzero"`
 	MaxValidLifetime *uint32 `json:"max-valid-lifetime,omitzero"`
-	RenewTimer       *uint32 `json:"renew-timer,omitzero"`
-	RebindTimer      *uint32 `json:"rebind-timer,omitzero"`
+	// PreferredLifetime and its bounds exist only in DHCPv6, and follow the same rules.
+	PreferredLifetime    *uint32 `json:"preferred-lifetime,omitzero"`
+	MinPreferredLifetime *uint32 `json:"min-preferred-lifetime,omitzero"`
+	MaxPreferredLifetime *uint32 `json:"max-preferred-lifetime,omitzero"`
+	RenewTimer           *uint32 `json:"renew-timer,omitzero"`
+	RebindTimer          *uint32 `json:"rebind-timer,omitzero"`
 
 	// NextServer is an IPv4 address. "0.0.0.0" overrides the global value.
 	NextServer     string `json:"next-server,omitempty"`
@@ -50,6 +53,12 @@ type SubnetConfig struct {
 	Interface string `json:"interface,omitempty"`
 	// Authoritative makes Kea answer a request for an unknown address with DHCPNAK.
 	Authoritative *bool `json:"authoritative,omitzero"`
+
+	// InterfaceID selects a DHCPv6 subnet by the relay's option 18.
+	InterfaceID string `json:"interface-id,omitempty"`
+	// RapidCommit exists only in DHCPv6. If it is not set, the subnet commands set it to false, even for a
+	// member of a shared network that enables it.
+	RapidCommit *bool `json:"rapid-commit,omitzero"`
 
 	// The host reservation modes; see SubnetPolicy.
 	ReservationsGlobal    *bool `json:"reservations-global,omitzero"`
@@ -80,10 +89,10 @@ func (s SubnetConfig) Clone() SubnetConfig {
 		p.OptionData, p.UserContext, p.Extra = cloneOptions(p.OptionData), cloneMap(p.UserContext), cloneExtra(p.Extra)
 		p.ClientClasses, p.AdditionalClasses = slices.Clone(p.ClientClasses), slices.Clone(p.AdditionalClasses)
 	}
-	for _, seconds := range []**uint32{&s.ValidLifetime, &s.MinValidLifetime, &s.MaxValidLifetime, &s.RenewTimer, &s.RebindTimer} {
+	for _, seconds := range s.lifetimes() {
 		*seconds = clonePointer(*seconds)
 	}
-	for _, flag := range []**bool{&s.MatchClientID, &s.Authoritative, &s.ReservationsGlobal, &s.ReservationsInSubnet, &s.ReservationsOutOfPool} {
+	for _, flag := range []**bool{&s.MatchClientID, &s.Authoritative, &s.RapidCommit, &s.ReservationsGlobal, &s.ReservationsInSubnet, &s.ReservationsOutOfPool} {
 		*flag = clonePointer(*flag)
 	}
 	s.RelayAddresses = slices.Clone(s.RelayAddresses)
@@ -96,7 +105,7 @@ func (s SubnetConfig) Clone() SubnetConfig {
 // compared. It does not add what Kea fills in: copied lifetimes, members of Extra and unset
 // attributes of options. It makes these changes (contract suite, SubnetConfig):
 //   - Pools are sorted by address.
-//   - Unset bounds of the lifetime are set to ValidLifetime.
+//   - Unset bounds of a lifetime are set to that lifetime.
 //   - Class names are deduplicated and trimmed. A name with surrounding spaces would match no
 //     client.
 func (s SubnetConfig) AsKept() SubnetConfig {
@@ -107,8 +116,7 @@ func (s SubnetConfig) AsKept() SubnetConfig {
 		p.ClientClasses, p.AdditionalClasses = ClassNames(p.ClientClasses), ClassNames(p.AdditionalClasses)
 	}
 	s.ClientClasses, s.AdditionalClasses = ClassNames(s.ClientClasses), ClassNames(s.AdditionalClasses)
-	s.MinValidLifetime = clonePointer(cmp.Or(s.MinValidLifetime, s.ValidLifetime))
-	s.MaxValidLifetime = clonePointer(cmp.Or(s.MaxValidLifetime, s.ValidLifetime))
+	s.fillBounds()
 	return s
 }
 

@@ -18,7 +18,6 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube"
 )
 
@@ -61,9 +60,9 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 			}
 			return []KindCount{{Kind: k.Info().Name}}, nil
 		}
-		// The roles of earlier versions cover no kind for DHCPv6. A provider with these roles
-		// has never reconciled such a kind, so the kind must not block a configuration without DHCPv6.
-		if kerrors.IsForbidden(err) && k.Info().Family == kea.DHCPv6 && !hasDHCP6(pc) && !u.IsCounted(k.Info().Name) {
+		// The roles of earlier versions cover no optional kind. A provider with these roles has never
+		// reconciled such a kind, so the kind must not block a configuration that does not require it.
+		if kerrors.IsForbidden(err) && !requires(pc, k) && !u.IsCounted(k.Info().Name) {
 			continue
 		}
 		failed = cmp.Or(failed, err)
@@ -71,12 +70,12 @@ func (u *UsageTracker) InUse(ctx context.Context, reader client.Reader, ref conn
 	return nil, failed
 }
 
-// hasDHCP6 reports whether a provider configuration lists kea-dhcp6 servers.
-func hasDHCP6(pc resource.ProviderConfig) bool {
+// requires reports whether a provider configuration needs a kind.
+func requires(pc resource.ProviderConfig, k Kind) bool {
 	c, ok := pc.(interface {
 		GetSpec() *v1alpha1.ProviderConfigSpec
 	})
-	return ok && c.GetSpec().DHCP6 != nil
+	return !ok || k.Info().IsRequired(c.GetSpec())
 }
 
 // kind reports whether any resource of a kind is a user. A kind without a CRD has no users.

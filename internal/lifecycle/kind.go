@@ -140,6 +140,15 @@ type Info struct {
 	IsBlocked func(reason string) bool
 	// Allows reports whether an entry of spec.access applies to the kind. If it is nil, all entries do.
 	Allows func(v1alpha1.Access) bool
+
+	// RequiredBy is set if the CRD is optional. It reports whether a provider configuration needs the kind.
+	RequiredBy func(*v1alpha1.ProviderConfigSpec) bool
+}
+
+// IsRequired reports whether a provider configuration needs the kind's CRD and permissions. Installations
+// that predate an optional kind have neither.
+func (i *Info) IsRequired(spec *v1alpha1.ProviderConfigSpec) bool {
+	return i.RequiredBy == nil || i.RequiredBy(spec)
 }
 
 // An ExternalClient manages one object in Kea during one reconcile.

@@ -25,7 +25,7 @@ type Owner struct {
 }
 
 // KindOf returns the Owner.Kind of the resources that own the reservations of a family. The markers
-// of KeaReservations and KeaSubnets name no kind.
+// of KeaReservations and of subnets name no kind.
 func KindOf(f kea.Family) string {
 	if f == kea.DHCPv6 {
 		return "KeaReservation6"

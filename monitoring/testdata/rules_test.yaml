@@ -36,7 +36,7 @@ tests:
     - exp_labels: {severity: warning}
       exp_annotations:
         summary: "1 KeaSubnets are not Ready, or cannot be deleted"
-        runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+        runbook: "List the resources with `kubectl get keasubnets -A` or `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
 - name: A blocked KeaSubnet is reported after 30 minutes with its reason. KeaSubnets that are being created or deleted are not.
   input_series:
@@ -45,6 +45,7 @@ tests:
   - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Ready",status="False",reason="Creating"}', values: 1x600}
   - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Ready",status="False",reason="Deleting"}', values: 1x600}
   - {series: 'provider_kea_keasubnet_conditions{config="a",condition="Persisted",status="False",reason="OnlyInMemory"}', values: 1x600}
+  - {series: 'provider_kea_keasubnet6_conditions{config="a",condition="Ready",status="False",reason="Refused"}', values: 3x600}
   promql_expr_test:
   - {expr: 'ALERTS{alertstate="firing"}', eval_time: 25m}
   alert_rule_test:
@@ -55,6 +56,13 @@ tests:
       exp_annotations:
         summary: "2 KeaSubnets of a are not Ready: SubnetOverlaps"
         runbook: "List the resources with `kubectl get keasubnets -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
+  - alertname: KeaSubnet6sBlocked
+    eval_time: 35m
+    exp_alerts:
+    - exp_labels: {severity: warning, config: a, reason: Refused}
+      exp_annotations:
+        summary: "3 KeaSubnet6s of a are not Ready: Refused"
+        runbook: "List the resources with `kubectl get keasubnet6s -A`, and look up their reasons in docs/reference/conditions.md#keasubnet-conditions."
 
 - name: Without a provider there are no metrics.
   interval: 1m

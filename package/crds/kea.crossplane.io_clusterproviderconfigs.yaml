@@ -75,8 +75,8 @@ spec:
               access:
                 description: |-
                   Access lists which namespaces may use which subnets. A KeaReservation or KeaReservation6 is
-                  allowed if one entry matches both its namespace and its subnet. A KeaSubnet also requires
-                  manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
+                  allowed if one entry matches both its namespace and its subnet. A KeaSubnet or KeaSubnet6 also
+                  requires manageSubnets in that entry. If the list is empty or omitted, every namespace may use and
                   manage every subnet, with adopt: Any.
                 items:
                   description: An Access entry grants a set of namespaces the use
@@ -120,7 +120,7 @@ spec:
                     manageSubnets:
                       description: |-
                         ManageSubnets allows the namespaces to create, change and delete the subnets with
-                        KeaSubnets. Without it, they may only reserve addresses.
+                        KeaSubnets and KeaSubnet6s. Without it, they may only reserve addresses.
                       type: boolean
                     namespaces:
                       description: |-
@@ -185,12 +185,12 @@ spec:
                         the address belongs to a subnet outside this entry. A KeaSubnet that uses such a relay
                         receives its clients.
                       items:
-                        maxLength: 15
+                        maxLength: 45
                         type: string
                         x-kubernetes-validations:
-                        - message: 'a relay must be an IPv4 address: write for example
-                            10.0.0.1'
-                          rule: isIP(self) && ip(self).family() == 4
+                        - message: 'a relay must be an IPv4 or IPv6 address: write
+                            for example 10.0.0.1 or 2001:db8::1'
+                          rule: isIP(self)
                       maxItems: 64
                       type: array
                       x-kubernetes-list-type: atomic
@@ -283,8 +283,8 @@ spec:
                   rule: self.source != 'Environment' || !has(self.secretRef)
               dhcp6:
                 description: |-
-                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s use. All other settings except
-                  hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
+                  DHCP6 lists the kea-dhcp6 servers, which KeaReservation6s and KeaSubnet6s use. All other settings
+                  except hosts also apply to these servers. If omitted, the provider does not connect to kea-dhcp6.
                 properties:
                   hosts:
                     default:
@@ -485,6 +485,166 @@ spec:
                       rule: self.all(s, self.exists_one(t, t.name == s.name))
                     - message: 'server urls must be unique: list each server once'
                       rule: self.all(s, self.exists_one(t, t.url == s.url))
+                  subnetTemplate:
+                    description: |-
+                      SubnetTemplate makes the provider create a KeaSubnet6 for status.ipv6Prefix of each VitiStack
+                      NetworkNamespace whose subnets it manages. Set {} for the defaults. Changing the template does not
+                      affect existing KeaSubnet6s.
+                    properties:
+                      optionData:
+                        description: OptionData lists DHCPv6 options for the subnet,
+                          for example dns-servers.
+                        items:
+                          description: |-
+                            OptionData6 is a DHCPv6 option that Kea sends to a client. See "Standard DHCPv6 Options" in the
+                            Kea manual. Each listed option is managed as a whole: omitted attributes are reset to Kea's
+                            defaults.
+                          properties:
+                            alwaysSend:
+                              description: |-
+                                AlwaysSend makes Kea send the option even if the client does not request it. Kea's default
+                                is false.
+                              type: boolean
+                            clientClasses:
+                              description: |-
+                                ClientClasses restricts the option to clients in at least one of these classes. If the list
+                                is empty, all clients get the option. A hosts database stores the list only with Kea 3.1 or
+                                later.
+                              items:
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                              maxItems: 16
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            code:
+                              description: |-
+                                Code is the option code, from 1 to 65535. It is required only for an option that has no name
+                                in Kea.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            csvFormat:
+                              description: |-
+                                CSVFormat selects the format of data: comma-separated values (true) or hexadecimal digits
+                                (false). Kea's default is true for options that have a definition.
+                              type: boolean
+                            data:
+                              description: |-
+                                Data is the option's value as a string of at most 4096 bytes. Quote numbers and booleans, as
+                                in "9000" and "true". Separate multiple values with commas, as in "2001:db8::2, 2001:db8::3".
+                                If csvFormat is false, use hexadecimal digits or text in single quotes.
+                              maxLength: 4096
+                              x-kubernetes-int-or-string: true
+                            name:
+                              description: Name is the option's name in Kea, for example
+                                dns-servers.
+                              maxLength: 128
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'an option name must not contain spaces:
+                                  use Kea''s name, such as dns-servers'
+                                rule: '!self.contains('' '')'
+                            neverSend:
+                              description: |-
+                                NeverSend makes Kea withhold the option, even if it is set elsewhere, such as in the subnet
+                                or a client class. Kea's default is false.
+                              type: boolean
+                            space:
+                              description: Space is the option space. Kea's default
+                                is dhcp6.
+                              maxLength: 128
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'space must be a DHCPv6 option space made
+                                  of letters, digits, hyphens and underscores, such
+                                  as vendor-4491: omit it to use dhcp6'
+                                rule: self == '' || (self != 'dhcp4' && self.matches('^[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?$'))
+                          type: object
+                          x-kubernetes-validations:
+                          - message: 'an option needs a name or a code, such as name:
+                              dns-servers or code: 23'
+                            rule: has(self.name) || has(self.code)
+                          - fieldPath: .data
+                            message: 'data must be a string: put a number in quotes,
+                              as in data: "9000"'
+                            rule: '[?self.?data].all(d, type(d) == string)'
+                          - fieldPath: .data
+                            message: 'data must not exceed 4096 bytes: shorten it
+                              (a non-ASCII character takes 2 to 4 bytes)'
+                            rule: '[?self.?data].all(d, type(d) != string || size(bytes(d))
+                              <= 4096)'
+                          - fieldPath: .data
+                            message: 'data must not contain a null character, at which
+                              Kea''s hosts database would truncate it: remove the
+                              character'
+                            rule: '[?self.?data].all(d, type(d) != string || !d.contains(''\u0000''))'
+                          - fieldPath: .data
+                            message: 'with csvFormat: false, data must be hexadecimal
+                              digits such as 0a000002, or text in single quotes: omit
+                              csvFormat to use comma-separated values'
+                            rule: '!has(self.csvFormat) || self.csvFormat || [?self.?data].all(d,
+                              type(d) != string || d.matches(r''^((0x)?[0-9A-Fa-f]+|[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2})+|[0-9A-Fa-f]{1,2}(
+                              [0-9A-Fa-f]{1,2})+|(?s:\s*\x27.*\S.*\x27\s*))?$''))'
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      pool:
+                        description: |-
+                          Pool of addresses for devices without a reservation. The default is {first: 4096, last: 65535},
+                          which is ::1000 to ::ffff in each network.
+                        properties:
+                          first:
+                            description: |-
+                              First is the offset of the pool's first address from the start of the network, or from its
+                              end if negative. In 10.64.3.0/24, 4 is 10.64.3.4.
+                            format: int32
+                            type: integer
+                          last:
+                            description: |-
+                              Last is the offset of the pool's last address (inclusive) from the start of the network, or
+                              from its end if negative. In 10.64.3.0/24, -2 is 10.64.3.254.
+                            format: int32
+                            type: integer
+                        required:
+                        - first
+                        - last
+                        type: object
+                      preferredLifetime:
+                        description: |-
+                          PreferredLifetime is the time during which a client uses an address for new connections, for
+                          example 45m. Kea's default is 62.5% of validLifetime.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'preferredLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                      validLifetime:
+                        description: |-
+                          ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
+                          4294967295s never expires. By default, the subnet inherits Kea's setting.
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: 'validLifetime must be from 1s to 4294967295s,
+                            in whole hours (h), minutes (m) or seconds (s): for example,
+                            write 4000s instead of 4000, and 24h instead of 1d'
+                          rule: type(self) == string && size(self) > 0 && self.matches('^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$')
+                            && duration(self) >= duration('1s') && duration(self)
+                            <= duration('4294967295s')
+                    type: object
+                    x-kubernetes-validations:
+                    - message: preferredLifetime must not exceed validLifetime, for
+                        example 45m and 1h
+                      rule: '[?self.?preferredLifetime, ?self.?validLifetime].filter(d,
+                        type(d) == string && size(d) > 0 && d.matches(''^(1?[0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,9}s)?$|^[1-4][0-9]{9}s$'')).map(d,
+                        duration(d)).isSorted()'
                 required:
                 - servers
                 type: object
@@ -1043,6 +1203,12 @@ spec:
               dhcp6:
                 description: DHCP6 is the observed state of the servers in spec.dhcp6.
                 properties:
+                  orphanSubnets:
+                    description: |-
+                      OrphanSubnets is the number of subnets in kea-dhcp6 that carry this cluster's ownership marker
+                      although the owning KeaSubnet6 no longer exists.
+                    format: int64
+                    type: integer
                   orphans:
                     description: |-
                       Orphans is the number of devices whose reservation in kea-dhcp6 carries this cluster's

@@ -101,7 +101,7 @@ func edgeSubnets(t *testing.T) (out []kea.SubnetConfig) {
 			values = []any{"0.0.0.0", "255.255.255.255"} // Kea accepts only addresses.
 		}
 		jsonName, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		_, manages, err := keasubnet.SubnetSpec(reencode[subnetParams](t, object{jsonName: sample}))
+		_, manages, err := keasubnet.SubnetSpec(reencode[keasubnet.Spec](t, object{jsonName: sample}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -222,7 +222,7 @@ func TestImportRules(t *testing.T) {
 		for i, p := range s.Pools {
 			literal.Pools[i].OptionData = literalOptions(p.OptionData)
 		}
-		check(s, fx.network("imported", spec), fx.network("literal", literal), omitted)
+		check(s, fx.network("imported", spec.KeaSubnetParameters), fx.network("literal", literal), omitted)
 	}
 	for _, r := range edgeReservations() {
 		r.SubnetID, r.Identifier, r.IPAddress = 1, kea.HWAddress(mac), addr("10.123.0.10")

@@ -676,8 +676,7 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: 'subnet must be an IPv4 prefix in CIDR notation, such
-                        as 10.64.3.0/24: define IPv6 subnets in the configuration
-                        of kea-dhcp6'
+                        as 10.64.3.0/24: for IPv6, use a KeaSubnet6'
                       rule: isCIDR(self) && cidr(self).ip().family() == 4
                     - message: 'subnet can be changed only to a prefix that contains
                         the current prefix: for a different network, create another
@@ -1039,7 +1038,7 @@ spec:
                           description: Last is the last address of the pool (inclusive).
                           type: string
                         optionData:
-                          description: OptionData lists the pool's DHCPv4 options.
+                          description: OptionData lists the pool's DHCP options.
                           items:
                             description: OptionObservation is a DHCP option of a reservation,
                               as Kea returns it.
@@ -1102,7 +1101,7 @@ spec:
                       this subnet.
                     properties:
                       ipAddresses:
-                        description: IPAddresses lists the relay agent addresses (giaddr).
+                        description: IPAddresses lists the relay agent addresses.
                         items:
                           type: string
                         type: array

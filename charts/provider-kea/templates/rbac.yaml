@@ -69,13 +69,13 @@ rules:
 - apiGroups: [kea.crossplane.io]
   resources: [keareservation6s]
   verbs: [list, watch, create, patch]
-# Create KeaSubnets for NetworkNamespaces, and set their external name and finalizer.
+# Create KeaSubnets and KeaSubnet6s for NetworkNamespaces, and set their external name and finalizer.
 - apiGroups: [kea.crossplane.io]
-  resources: [keasubnets]
+  resources: [keasubnets, keasubnet6s]
   verbs: [list, watch, create, patch]
 # Report the status of managed resources.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations/status, keareservation6s/status, keasubnets/status]
+  resources: [keareservations/status, keareservation6s/status, keasubnets/status, keasubnet6s/status]
   verbs: [update]
 # Watch provider configurations, and add the in-use finalizer.
 - apiGroups: [kea.crossplane.io]
@@ -155,7 +155,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"} # edit includes view, and admin includes edit
 rules:
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -168,5 +168,5 @@ rules:
 # Crossplane's role, this role covers reservations as well as KeaSubnets. To control who may create
 # subnets, use spec.access of the ClusterProviderConfig.
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keareservation6s, keasubnets, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, providerconfigs]
   verbs: [create, update, patch, delete, deletecollection]

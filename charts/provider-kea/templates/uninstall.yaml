@@ -19,7 +19,7 @@ metadata:
     {{- include "provider-kea.hook" $hook | nindent 4 }}
 rules:
 - apiGroups: [kea.crossplane.io]
-  resources: [keareservations, keareservation6s, keasubnets, clusterproviderconfigs, providerconfigs]
+  resources: [keareservations, keareservation6s, keasubnets, keasubnet6s, clusterproviderconfigs, providerconfigs]
   verbs: [list, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 )
 
@@ -17,8 +16,7 @@ import (
 var ownHooks = []string{kea.HookHostCmds, kea.HookSubnetCmds, kea.HookLeaseCmds, "libdhcp_pgsql.so", "libdhcp_mysql.so", "libdhcp_stat_cmds.so"}
 
 // addServerDependencies adds the parts of the servers' configurations that no kind describes.
-func addServerDependencies(out *imports.Result, from imports.Source, kinds lifecycle.Kinds) {
-	hasSubnets := slices.ContainsFunc(kinds.In(from.Set.Family()), func(k lifecycle.Kind) bool { return k.Info().Object == lifecycle.Subnet })
+func addServerDependencies(out *imports.Result, from imports.Source) {
 	for _, s := range from.Servers {
 		d := s.Document()
 		if d == nil {
@@ -43,17 +41,6 @@ func addServerDependencies(out *imports.Result, from imports.Source, kinds lifec
 		}
 		if d.UpdatesDNS {
 			out.Depend(imports.Settings, "dhcp-ddns")
-		}
-		if hasSubnets {
-			continue // The kind knows what its specs lack.
-		}
-		for _, o := range d.Global.Options {
-			out.Depend(imports.InheritedOptions, kea.OptionName(o))
-		}
-		for _, sub := range s.Subnets {
-			if from.Selects(sub.ID, sub.Prefix) {
-				out.Depend(imports.Subnets, sub.Prefix.String())
-			}
 		}
 	}
 }

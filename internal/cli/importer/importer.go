@@ -127,7 +127,7 @@ func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error)
 			all.Merge(imported)
 		}
 		if len(result.Manifests) > before {
-			addServerDependencies(&all, from, o.Kinds)
+			addServerDependencies(&all, from)
 			result.Dependencies += noteDependencies(&all)
 		}
 		result.addNotes(from.Set.Family(), all.Notes)

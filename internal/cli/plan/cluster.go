@@ -51,8 +51,8 @@ func ReadResources(ctx context.Context, t *connection.CommandTarget, kinds lifec
 	stored := map[manifest.Key]lifecycle.Resource{}
 	for _, k := range kinds {
 		err := list(ctx, t.Kube, k.Info().Name+"s", k.Info().NewList(), func(r lifecycle.Resource) { stored[manifest.KeyOf(r)] = r })
-		// A user without the servers of a family needs no permission for its kinds.
-		if err != nil && (t.Of(k.Info().Family) != nil || !kerrors.IsForbidden(err)) {
+		// A user without the servers of a family needs no permission for its kinds, nor for an optional kind.
+		if err != nil && (t.Of(k.Info().Family) != nil && k.Info().IsRequired(&t.Spec.ProviderConfigSpec) || !kerrors.IsForbidden(err)) {
 			return nil, err
 		}
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
-	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/servers"
 )
 
@@ -94,10 +94,16 @@ func (e *expansion) remark(kind string, o client.Object, action Action, message 
 
 func (e *expansion) expand(c composition.Policy) error {
 	strictNetworks := c.StrictProvider && e.stack.hasIPAllocation
-	e.expandNetworks(expand.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets})
+	subnets := expand.SubnetPolicy{Policy: network.Policy{Strict: strictNetworks, Config: c.DefaultConfig}, All: c.ManageSubnets}
+	e.expandNetworks(subnets)
+	subnets.Family = kea.DHCPv6
+	subnets6 := e.expandNetworks(subnets)
 
 	policy := expand.Policy{Strict: c.StrictProvider, StrictNetworks: strictNetworks, Config: c.DefaultConfig}
 	from, from6 := newSource(e.Options, e.stack, kea.DHCPv4), newSource(e.Options, e.stack, kea.DHCPv6)
+	for _, s := range subnets6 {
+		from6.planned[expand.SubnetPrefix(s)] = from6.planned[expand.SubnetPrefix(s)] || connection.RefOf(s) == e.Config && !meta.WasDeleted(s)
+	}
 	for _, nc := range e.stack.machines {
 		if meta.WasDeleted(nc) {
 			continue
@@ -134,7 +140,7 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 		case expand.SubnetUnknown:
 			remark(Unknown, "no kea-dhcp6 server could be read, so the reservations in "+at.Subnet+" cannot be planned")
 		case expand.SubnetMissing:
-			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
+			remark(Waiting, "kea-dhcp6 has no subnet "+at.Subnet+": create a KeaSubnet6, set spec.dhcp6.subnetTemplate in the provider configuration, or correct status.ipv6Prefix of NetworkNamespace "+at.Network)
 		case expand.SubnetFound, expand.NoDHCPv6:
 		}
 		for _, mac := range s.Attachment().MACs() {
@@ -146,10 +152,19 @@ func (e *expansion) expandIPv6(policy expand.Policy, from *source, ipv4 *expand.
 	return e.expandMachine(nc, p)
 }
 
-func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
-	subnets := expand.Subnets(convert.Each(e.sortedItems(), func(it *item) lifecycle.Resource { return it.resource }))
-	template := e.Cluster.config.SubnetTemplate
+// expandNetworks plans the subnets of one family, and returns the stored and the new resources.
+func (e *expansion) expandNetworks(policy expand.SubnetPolicy) (subnets []lifecycle.Resource) {
+	for _, it := range e.sortedItems() {
+		if it.kind == expand.SubnetKind(policy.Family) {
+			subnets = append(subnets, it.resource)
+		}
+	}
+	template, set := expand.TemplatesOf(e.Cluster.config), e.serversOf(policy.Family)
 	for _, nn := range e.stack.networks {
+		// The template of another provider configuration is unknown.
+		if config, _ := policy.ConfigOf(nn); policy.Family == kea.DHCPv6 && (config != e.Config || set == nil || template.IPv6 == nil) {
+			continue
+		}
 		at, wrong := policy.TargetOf(nn)
 		if e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, wrong); at == nil {
 			continue
@@ -158,7 +173,7 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
 		switch p := policy.Decide(nn, *at, nil, subnets); {
 		case p.Existing != nil && expand.Widens(nn, p.Existing, *at):
 			wider := expand.UpdatedSubnet(nn, p.Existing, *at, template)
-			wider.Generation++
+			wider.SetGeneration(wider.GetGeneration() + 1)
 			subnets[slices.Index(subnets, p.Existing)] = wider
 			e.put(wider)
 		case p.Replacement != nil:
@@ -166,7 +181,7 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
 			e.create(p.Replacement)
 		case p.Create != "":
 			s, err := expand.AdoptingSubnet(nn, p.Create, *at), error(nil)
-			if at.Config == e.Config && !e.hasSubnet(at.Prefix) {
+			if at.Config == e.Config && !hasSubnet(set, at.Prefix) {
 				s, err = expand.NewSubnet(nn, p.Create, *at, template)
 			}
 			if err != nil {
@@ -179,12 +194,13 @@ func (e *expansion) expandNetworks(policy expand.SubnetPolicy) {
 			e.remark(vitistack.NetworkNamespaceKind, nn, Blocked, p.Overlap)
 		}
 	}
+	return subnets
 }
 
 // hasSubnet reports whether any server has a prefix.
-func (e *expansion) hasSubnet(prefix netip.Prefix) bool {
-	return slices.ContainsFunc(e.Servers.All(), func(s *servers.Server) bool {
-		_, found := e.Servers.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
+func hasSubnet(set *servers.Set, prefix netip.Prefix) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		_, found := set.Mirror.Resolve(s.Name, kea.SubnetRef{Prefix: prefix})
 		return found
 	})
 }

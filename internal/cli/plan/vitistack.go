@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -79,11 +80,13 @@ type source struct {
 	machinesByMAC       map[kea.Identifier][]*vitistack.NetworkConfiguration
 	reservationsByMAC   map[kea.Identifier][]expand.Child
 	reservationsByOwner map[types.UID][]expand.Child
+	// planned contains the prefixes that a resource is going to create if Kea lacks them.
+	planned map[netip.Prefix]bool
 }
 
 func newSource(o Options, v *VitiStack, family kea.Family) *source {
 	s := &source{
-		Options: o, family: family,
+		Options: o, family: family, planned: map[netip.Prefix]bool{},
 		networks: map[string][]vitistack.NetworkNamespace{}, machines: map[client.ObjectKey]*vitistack.NetworkConfiguration{},
 		machinesByMAC:     map[kea.Identifier][]*vitistack.NetworkConfiguration{},
 		reservationsByMAC: map[kea.Identifier][]expand.Child{}, reservationsByOwner: map[types.UID][]expand.Child{},
@@ -147,9 +150,12 @@ func (s *source) SubnetState(at *expand.Target) expand.SubnetState {
 		return expand.SubnetUnknown
 	case s.Servers6 == nil:
 		return expand.NoDHCPv6
-	default:
-		return expand.SubnetStateOf(s.Servers6, at)
 	}
+	state := expand.SubnetStateOf(s.Servers6, at)
+	if state == expand.SubnetMissing && s.planned[expand.PrefixOf(at.Subnet)] {
+		return expand.SubnetFound
+	}
+	return state
 }
 
 func (s *source) Leases(at *expand.Target, device kea.Identifier) []kea.Lease {

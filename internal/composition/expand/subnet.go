@@ -20,6 +20,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
@@ -35,11 +37,25 @@ type SubnetPolicy struct {
 
 	// All creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
 	All bool
+
+	// Family selects the prefix and the kind. In this package's comments, KeaSubnet stands for both kinds.
+	Family kea.Family
 }
 
 // TargetOf returns the target of a NetworkNamespace that needs a KeaSubnet. It returns nil if none
-// is needed or the target is not known yet. wrong describes a mistake that the user has to correct.
+// is needed or the target is not known yet. wrong describes a mistake that the user has to correct. A
+// mistake that affects both families is reported only for IPv4.
 func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.NamespaceTarget, wrong string) {
+	at, wrong = p.targetIn(p.Family, nn)
+	if p.Family == kea.DHCPv6 && wrong != "" {
+		if _, inIPv4 := p.targetIn(kea.DHCPv4, nn); inIPv4 == wrong {
+			return nil, ""
+		}
+	}
+	return at, wrong
+}
+
+func (p SubnetPolicy) targetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at *network.NamespaceTarget, wrong string) {
 	value, annotated := nn.Annotations[AnnotationSubnet]
 	switch {
 	case annotated && !strings.EqualFold(strings.TrimSpace(value), SubnetManaged):
@@ -53,21 +69,19 @@ func (p SubnetPolicy) TargetOf(nn *vitistack.NetworkNamespace) (at *network.Name
 		}
 		return nil, wrong
 	}
-	found, waiting, wrong := p.Policy.TargetOf(nn)
+	found, waiting, wrong := p.TargetIn(family, nn)
 	if waiting != "" || wrong != "" {
 		return nil, wrong
 	}
 	return &found, ""
 }
 
-// Subnets returns the KeaSubnets among some resources.
-func Subnets(resources []lifecycle.Resource) (out []*v1alpha1.KeaSubnet) {
-	for _, r := range resources {
-		if s, ok := r.(*v1alpha1.KeaSubnet); ok {
-			out = append(out, s)
-		}
-	}
-	return out
+// SubnetPrefix returns the prefix of a KeaSubnet or a KeaSubnet6; see PrefixOf.
+func SubnetPrefix(s lifecycle.Resource) netip.Prefix { return PrefixOf(*keasubnet.PrefixField(s)) }
+
+// SubnetKind returns the kind that manages the subnets of a family.
+func SubnetKind(family kea.Family) lifecycle.Kind {
+	return [...]lifecycle.Kind{kea.DHCPv4: keasubnet.V4, kea.DHCPv6: keasubnet.V6}[family]
 }
 
 // findSubnet returns the network's KeaSubnet, which may need widening, or nil. It returns a KeaSubnet
@@ -77,9 +91,9 @@ func Subnets(resources []lifecycle.Resource) (out []*v1alpha1.KeaSubnet) {
 // findSubnet considers only KeaSubnets of the same provider configuration. It ignores a KeaSubnet that
 // spec.access denies, unless the NetworkNamespace controls it, because any tenant can create such a
 // KeaSubnet.
-func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []*v1alpha1.KeaSubnet) (observed *v1alpha1.KeaSubnet, others []*v1alpha1.KeaSubnet) {
+func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []lifecycle.Resource) (observed lifecycle.Resource, others []lifecycle.Resource) {
 	for _, s := range all {
-		prefix := PrefixOf(s.Spec.ForProvider.Subnet)
+		prefix := SubnetPrefix(s)
 		switch {
 		case !prefix.Overlaps(at.Prefix), connection.RefOf(s) != at.Config, isDenied(s) && !controlsSubnet(nn, s):
 		case prefix != at.Prefix:
@@ -90,7 +104,7 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 			observed = s // The newest KeaSubnet has the latest edits.
 		}
 	}
-	if len(others) == 1 && controlsSubnet(nn, others[0]) && !meta.WasDeleted(others[0]) && at.Prefix.Bits() < PrefixOf(others[0].Spec.ForProvider.Subnet).Bits() {
+	if len(others) == 1 && controlsSubnet(nn, others[0]) && !meta.WasDeleted(others[0]) && at.Prefix.Bits() < SubnetPrefix(others[0]).Bits() {
 		return others[0], nil
 	}
 	if observed != nil {
@@ -101,12 +115,12 @@ func findSubnet(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all 
 
 // mayReplace reports whether a NetworkNamespace replaces a KeaSubnet that is being deleted. Only a
 // generated KeaSubnet is replaced, and only in its own namespace, where the successor inherits the subnet.
-func mayReplace(nn *vitistack.NetworkNamespace, s *v1alpha1.KeaSubnet) bool {
-	_, generated := s.Labels[LabelNetworkNamespace]
+func mayReplace(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
+	_, generated := s.GetLabels()[LabelNetworkNamespace]
 	if c := metav1.GetControllerOfNoCopy(s); c != nil {
 		generated = c.Kind == vitistack.NetworkNamespaceKind
 	}
-	return generated && meta.WasDeleted(s) && s.Namespace == nn.Namespace
+	return generated && meta.WasDeleted(s) && s.GetNamespace() == nn.Namespace
 }
 
 // PrefixOf parses a prefix and clears its host bits. For invalid text it returns the zero Prefix,
@@ -120,44 +134,44 @@ func PrefixOf(text string) netip.Prefix {
 }
 
 // isDenied reports whether spec.access denies the KeaSubnet's namespace this subnet.
-func isDenied(s *v1alpha1.KeaSubnet) bool {
+func isDenied(s lifecycle.Resource) bool {
 	return s.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonNotAllowed
 }
 
 // controlsSubnet reports whether a NetworkNamespace controls a KeaSubnet, or adopts it because it was
 // generated for a NetworkNamespace of this name and has lost its owner reference. A reference from
 // another namespace is forged.
-func controlsSubnet(nn *vitistack.NetworkNamespace, s *v1alpha1.KeaSubnet) bool {
-	orphaned := metav1.GetControllerOfNoCopy(s) == nil && s.Labels[LabelNetworkNamespace] == LabelValue(nn.Name)
-	return (metav1.IsControlledBy(s, nn) || orphaned) && s.Namespace == nn.Namespace
+func controlsSubnet(nn *vitistack.NetworkNamespace, s lifecycle.Resource) bool {
+	orphaned := metav1.GetControllerOfNoCopy(s) == nil && s.GetLabels()[LabelNetworkNamespace] == LabelValue(nn.Name)
+	return (metav1.IsControlledBy(s, nn) || orphaned) && s.GetNamespace() == nn.Namespace
 }
 
 // A SubnetPlan says what to do for a network. At most one field is set. If none is set, an older
 // NetworkNamespace creates the KeaSubnet.
 type SubnetPlan struct {
 	// Existing is the network's KeaSubnet. See UpdatedSubnet.
-	Existing *v1alpha1.KeaSubnet
+	Existing lifecycle.Resource
 	// Create is the name of the KeaSubnet to create. See NewSubnet and AdoptingSubnet.
 	Create string
 	// Replacement is the KeaSubnet to create in place of a generated KeaSubnet that is being deleted.
-	Replacement *v1alpha1.KeaSubnet
+	Replacement lifecycle.Resource
 	// Overlap explains why another KeaSubnet prevents the creation.
 	Overlap string
 }
 
 // Decide returns the plan for a NetworkNamespace that needs a KeaSubnet in a target. networks and
 // all are the NetworkNamespaces and KeaSubnets of all namespaces.
-func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) SubnetPlan {
+func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) SubnetPlan {
 	observed, others := findSubnet(nn, at, all)
 	switch {
 	case observed != nil && mayReplace(nn, observed):
-		return SubnetPlan{Replacement: replacementOf(observed, nn, subnetName(nn, at, all, observed.UID), at)}
+		return SubnetPlan{Replacement: replacementOf(observed, nn, subnetName(nn, at, all, observed.GetUID()), at)}
 	case observed != nil:
 		return SubnetPlan{Existing: observed}
 	case len(others) > 0:
 		o := others[0]
-		return SubnetPlan{Overlap: fmt.Sprintf("cannot create a KeaSubnet for %s: KeaSubnet %s/%s has the overlapping prefix %s; "+
-			"delete that KeaSubnet if it is no longer needed, or correct the prefix", at.Prefix, o.Namespace, o.Name, o.Spec.ForProvider.Subnet)}
+		return SubnetPlan{Overlap: fmt.Sprintf("cannot create a %s for %s: %[1]s %[3]s has the overlapping prefix %s; "+
+			"delete that %[1]s if it is no longer needed, or correct the prefix", lifecycle.KindName(o), at.Prefix, lifecycle.Name(o), *keasubnet.PrefixField(o))}
 	case !p.isFirst(nn, at, networks, all):
 		return SubnetPlan{}
 	}
@@ -166,7 +180,7 @@ func (p SubnetPolicy) Decide(nn *vitistack.NetworkNamespace, at network.Namespac
 
 // isFirst reports whether a NetworkNamespace is the oldest one that needs a KeaSubnet for this
 // target. Only the oldest creates the KeaSubnet.
-func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []*v1alpha1.KeaSubnet) bool {
+func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, networks []*vitistack.NetworkNamespace, all []lifecycle.Resource) bool {
 	for _, other := range networks {
 		if !lifecycle.Older(other, nn) {
 			continue
@@ -185,8 +199,8 @@ func (p SubnetPolicy) isFirst(nn *vitistack.NetworkNamespace, at network.Namespa
 // subnetName returns the name of a new KeaSubnet, which normally is the name of its NetworkNamespace.
 // If another KeaSubnet has that name, subnetName appends a hash of the target and of the KeaSubnet that
 // is replaced, if any. The hash is deterministic, so a stale cache cannot cause a second KeaSubnet.
-func subnetName(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []*v1alpha1.KeaSubnet, replaced types.UID) string {
-	if !slices.ContainsFunc(all, func(s *v1alpha1.KeaSubnet) bool { return s.Namespace == nn.Namespace && s.Name == nn.Name }) {
+func subnetName(nn *vitistack.NetworkNamespace, at network.NamespaceTarget, all []lifecycle.Resource, replaced types.UID) string {
+	if !slices.ContainsFunc(all, func(s lifecycle.Resource) bool { return s.GetNamespace() == nn.Namespace && s.GetName() == nn.Name }) {
 		return nn.Name
 	}
 	sum := sha256.Sum256([]byte(nn.Name + " " + at.Config.Key() + " " + at.Prefix.String() + string(replaced)))

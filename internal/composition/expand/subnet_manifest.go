@@ -11,63 +11,82 @@ import (
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 // NewSubnet returns the KeaSubnet of a network that Kea does not have yet. It returns an error if
 // the template does not fit the network.
-func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t v1alpha1.SubnetTemplate) (s *v1alpha1.KeaSubnet, err error) {
+func NewSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t SubnetTemplates) (s lifecycle.Resource, err error) {
 	s = emptySubnet(nn, name, at)
-	s.Spec.ForProvider, err = valuesOf(t, at.Prefix)
+	switch s := s.(type) {
+	case *v1alpha1.KeaSubnet:
+		s.Spec.ForProvider, err = valuesOf(t.IPv4, at.Prefix)
+	case *v1alpha1.KeaSubnet6:
+		s.Spec.ForProvider, err = valuesOf6(*t.IPv6, at.Prefix)
+	}
 	return s, err
 }
 
 // AdoptingSubnet returns the KeaSubnet of a network that someone else, usually kea-operator, has
 // created in Kea. It keeps the subnet's settings, and leaves the subnet in Kea when the network is
 // deleted.
-func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
+func AdoptingSubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
 	s := emptySubnet(nn, name, at)
-	s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: "all settings"}
-	s.Spec.ForProvider.Subnet = at.Prefix.String()
-	s.Spec.ManagementPolicies = xpv2.ManagementPolicies{
+	s.SetAnnotations(map[string]string{v1alpha1.AnnotationKeySettingsInKea: "all settings"})
+	*keasubnet.PrefixField(s) = at.Prefix.String()
+	s.SetManagementPolicies(xpv2.ManagementPolicies{
 		xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
-	}
+	})
 	return s
 }
 
 // replacementOf returns the successor of a KeaSubnet that is being deleted. It has the same spec, so
 // that the user's edits and the management policies still apply.
-func replacementOf(deleted *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
+func replacementOf(deleted lifecycle.Resource, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
 	s := emptySubnet(nn, name, at)
-	s.Spec = *deleted.Spec.DeepCopy()
-	if value, ok := deleted.Annotations[v1alpha1.AnnotationKeySettingsInKea]; ok {
-		s.Annotations = map[string]string{v1alpha1.AnnotationKeySettingsInKea: value}
+	switch s := s.(type) {
+	case *v1alpha1.KeaSubnet:
+		s.Spec = *deleted.(*v1alpha1.KeaSubnet).Spec.DeepCopy()
+	case *v1alpha1.KeaSubnet6:
+		s.Spec = *deleted.(*v1alpha1.KeaSubnet6).Spec.DeepCopy()
+	}
+	if value, ok := deleted.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea]; ok {
+		s.SetAnnotations(map[string]string{v1alpha1.AnnotationKeySettingsInKea: value})
 	}
 	return s
 }
 
-func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) *v1alpha1.KeaSubnet {
-	s := &v1alpha1.KeaSubnet{}
-	s.Namespace, s.Name = nn.Namespace, name
+func emptySubnet(nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget) lifecycle.Resource {
+	s := SubnetKind(kea.FamilyOf(at.Prefix.Addr())).Info().New()
+	s.SetNamespace(nn.Namespace)
+	s.SetName(name)
 	setController(s, nn)
-	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name}
+	s.SetProviderConfigReference(&xpv2.ProviderConfigReference{Kind: at.Config.Kind, Name: at.Config.Name})
 	return s
 }
 
 // Widens reports whether a NetworkNamespace widens its KeaSubnet.
-func Widens(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget) bool {
-	return controlsSubnet(nn, observed) && PrefixOf(observed.Spec.ForProvider.Subnet) != at.Prefix
+func Widens(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget) bool {
+	return controlsSubnet(nn, observed) && SubnetPrefix(observed) != at.Prefix
 }
 
 // UpdatedSubnet returns a copy of a network's KeaSubnet with the changes that the NetworkNamespace
 // makes, or nil if it makes none. The template is used only if Widens is true.
-func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget, t v1alpha1.SubnetTemplate) *v1alpha1.KeaSubnet {
+func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t SubnetTemplates) lifecycle.Resource {
 	if !controlsSubnet(nn, observed) || meta.WasDeleted(observed) {
 		return nil
 	}
-	with := observed.DeepCopy()
+	with := observed.DeepCopyObject().(lifecycle.Resource)
 	setController(with, nn)
 	if Widens(nn, observed, at) {
-		widen(&with.Spec.ForProvider, at.Prefix, t)
+		switch s := with.(type) {
+		case *v1alpha1.KeaSubnet:
+			widen(&s.Spec.ForProvider, at.Prefix, t.IPv4)
+		case *v1alpha1.KeaSubnet6:
+			s.Spec.ForProvider.Subnet = at.Prefix.String() // The pool does not depend on the network's size.
+		}
 	}
 	if equality.Semantic.DeepEqual(observed, with) {
 		return nil
@@ -78,7 +97,7 @@ func UpdatedSubnet(nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet,
 // setController sets the owner reference and the label of a generated KeaSubnet. It also updates an
 // existing reference, because the garbage collector cannot find an owner by a version that is no longer
 // served. The label identifies the owner after a backup has dropped the reference.
-func setController(s *v1alpha1.KeaSubnet, nn *vitistack.NetworkNamespace) {
+func setController(s lifecycle.Resource, nn *vitistack.NetworkNamespace) {
 	meta.AddOwnerReference(s, networkRef(nn))
 	meta.AddLabels(s, map[string]string{LabelNetworkNamespace: LabelValue(nn.Name)})
 }

@@ -3,8 +3,8 @@
 package expand
 
 import (
-	"encoding/binary"
 	"fmt"
+	"math/big"
 	"net/netip"
 	"slices"
 	"time"
@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // Defaults of kea-operator for new subnets.
@@ -26,6 +27,28 @@ var (
 	keaOperatorPool    = v1alpha1.PoolTemplate{First: 4, Last: -2}
 	keaOperatorClasses = []string{"biosclients", "ueficlients", "ipxeclients"}
 )
+
+// defaultPool6 leaves the lowest addresses to routers and servers.
+var defaultPool6 = v1alpha1.PoolTemplate{First: 0x1000, Last: 0xffff}
+
+// SubnetTemplates are the templates of a provider configuration.
+type SubnetTemplates struct {
+	IPv4 v1alpha1.SubnetTemplate
+	// IPv6 is nil if no KeaSubnet6 is to be created, because the router decides whether clients use DHCPv6.
+	IPv6 *v1alpha1.SubnetTemplate6
+}
+
+// TemplatesOf returns the templates in the spec of a provider configuration.
+func TemplatesOf(spec v1alpha1.ClusterProviderConfigSpec) SubnetTemplates {
+	out := SubnetTemplates{IPv4: spec.SubnetTemplate}
+	if spec.DHCP6 != nil {
+		out.IPv6 = spec.DHCP6.SubnetTemplate
+	}
+	return out
+}
+
+// Cover reports whether the subnets of a family are to be created.
+func (t SubnetTemplates) Cover(family kea.Family) bool { return family == kea.DHCPv4 || t.IPv6 != nil }
 
 // defaultClasses are kea-operator's classes with iPXE first. iPXE also matches the architecture
 // tests of the other two, and Kea takes the boot file from the first class that matches.
@@ -64,20 +87,31 @@ func valuesOf(t v1alpha1.SubnetTemplate, of netip.Prefix) (v1alpha1.KeaSubnetPar
 	return out, nil
 }
 
+// valuesOf6 is valuesOf for IPv6.
+func valuesOf6(t v1alpha1.SubnetTemplate6, of netip.Prefix) (v1alpha1.KeaSubnet6Parameters, error) {
+	pool := ptr.Deref(t.Pool, defaultPool6)
+	first, last := addressIn(of, pool.First), addressIn(of, pool.Last)
+	if !first.IsValid() || last.Less(first) {
+		return v1alpha1.KeaSubnet6Parameters{}, fmt.Errorf("%s has no addresses for spec.dhcp6.subnetTemplate.pool {first: %d, last: %d}: "+
+			"change the template in the provider configuration, or create a KeaSubnet6 for this network", of, pool.First, pool.Last)
+	}
+	return v1alpha1.KeaSubnet6Parameters{
+		Subnet: of.String(), Pools: []v1alpha1.SubnetPool6{{Pool: kea.Pool{First: first, Last: last}.String()}},
+		ValidLifetime: t.ValidLifetime, PreferredLifetime: t.PreferredLifetime, OptionData: slices.Clone(t.OptionData),
+	}, nil
+}
+
 // addressIn returns the address at a template's offset, or the zero Addr if the offset lies outside
 // the network.
 func addressIn(of netip.Prefix, n int32) netip.Addr {
-	offset, size := int64(n), int64(1)<<(of.Addr().BitLen()-of.Bits())
-	if offset < 0 {
-		offset += size
+	from, distance := of.Masked().Addr(), int64(n)
+	if n < 0 {
+		from, distance = kea.LastAddress(of), distance+1
 	}
-	if offset < 0 || offset >= size {
-		return netip.Addr{}
+	if a := kea.Offset(from, big.NewInt(distance)); of.Contains(a) {
+		return a
 	}
-	network := of.Masked().Addr().As4()
-	var out [4]byte
-	binary.BigEndian.PutUint32(out[:], binary.BigEndian.Uint32(network[:])+uint32(offset)) //nolint:gosec // It is less than size.
-	return netip.AddrFrom4(out)
+	return netip.Addr{}
 }
 
 // widen sets a wider prefix in a KeaSubnet. The pool grows with the prefix only if it still is the

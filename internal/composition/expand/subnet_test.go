@@ -18,6 +18,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
 func target(prefix string) network.NamespaceTarget {
@@ -109,34 +110,34 @@ func TestFind(t *testing.T) {
 	}
 	cases := map[string]struct {
 		reason string
-		all    []*v1alpha1.KeaSubnet
+		all    []lifecycle.Resource
 		want   string
 		others []string
 	}{
-		"None":      {reason: "A KeaSubnet with a disjoint prefix is ignored.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "former", "10.0.1.0/24")}},
-		"OtherKea":  {reason: "A KeaSubnet of another provider configuration is ignored.", all: []*v1alpha1.KeaSubnet{otherKea}},
-		"Has":       {reason: "The NetworkNamespace's own KeaSubnet with the same prefix is found.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/24")}, want: "a"},
-		"Shares":    {reason: "Another NetworkNamespace's KeaSubnet with the same prefix is shared.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/24")}, want: "a"},
-		"Wider":     {reason: "The NetworkNamespace's own narrower KeaSubnet is selected for widening.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.128/25")}, want: "a"},
-		"Narrower":  {reason: "A wider KeaSubnet is reported as an overlap, because a KeaSubnet cannot be narrowed.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/23")}, others: []string{"a"}},
-		"Two":       {reason: "Two KeaSubnets inside the prefix are reported as overlaps, and neither is widened.", all: []*v1alpha1.KeaSubnet{subnetOf(net, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.128/25")}, others: []string{"a", "b"}},
-		"Others":    {reason: "Another NetworkNamespace's KeaSubnet is not widened.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/25")}, others: []string{"a"}},
-		"NoOwner":   {reason: "A KeaSubnet that a user created is not widened.", all: []*v1alpha1.KeaSubnet{subnetOf(nil, "a", "10.0.0.0/25")}, others: []string{"a"}},
-		"Forged":    {reason: "An owner reference from another namespace is ignored.", all: []*v1alpha1.KeaSubnet{elsewhere}, others: []string{"forged"}},
-		"Going":     {reason: "A KeaSubnet that is being deleted is not widened.", all: []*v1alpha1.KeaSubnet{going}, others: []string{"going"}},
-		"Denied":    {reason: "Other owners' KeaSubnets with reason NotAllowed are ignored.", all: []*v1alpha1.KeaSubnet{denied(subnetOf(other, "a", "10.0.0.0/24")), denied(subnetOf(nil, "b", "10.0.0.0/8"))}},
-		"DeniedOwn": {reason: "The NetworkNamespace's own KeaSubnet is used despite reason NotAllowed, because a second one would be denied too.", all: []*v1alpha1.KeaSubnet{denied(subnetOf(net, "a", "10.0.0.0/24"))}, want: "a"},
-		"Several":   {reason: "A KeaSubnet with the exact prefix is used even if another KeaSubnet overlaps it.", all: []*v1alpha1.KeaSubnet{subnetOf(other, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.0/24")}, want: "b"},
+		"None":      {reason: "A KeaSubnet with a disjoint prefix is ignored.", all: []lifecycle.Resource{subnetOf(net, "former", "10.0.1.0/24")}},
+		"OtherKea":  {reason: "A KeaSubnet of another provider configuration is ignored.", all: []lifecycle.Resource{otherKea}},
+		"Has":       {reason: "The NetworkNamespace's own KeaSubnet with the same prefix is found.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/24")}, want: "a"},
+		"Shares":    {reason: "Another NetworkNamespace's KeaSubnet with the same prefix is shared.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/24")}, want: "a"},
+		"Wider":     {reason: "The NetworkNamespace's own narrower KeaSubnet is selected for widening.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.128/25")}, want: "a"},
+		"Narrower":  {reason: "A wider KeaSubnet is reported as an overlap, because a KeaSubnet cannot be narrowed.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/23")}, others: []string{"a"}},
+		"Two":       {reason: "Two KeaSubnets inside the prefix are reported as overlaps, and neither is widened.", all: []lifecycle.Resource{subnetOf(net, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.128/25")}, others: []string{"a", "b"}},
+		"Others":    {reason: "Another NetworkNamespace's KeaSubnet is not widened.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25")}, others: []string{"a"}},
+		"NoOwner":   {reason: "A KeaSubnet that a user created is not widened.", all: []lifecycle.Resource{subnetOf(nil, "a", "10.0.0.0/25")}, others: []string{"a"}},
+		"Forged":    {reason: "An owner reference from another namespace is ignored.", all: []lifecycle.Resource{elsewhere}, others: []string{"forged"}},
+		"Going":     {reason: "A KeaSubnet that is being deleted is not widened.", all: []lifecycle.Resource{going}, others: []string{"going"}},
+		"Denied":    {reason: "Other owners' KeaSubnets with reason NotAllowed are ignored.", all: []lifecycle.Resource{denied(subnetOf(other, "a", "10.0.0.0/24")), denied(subnetOf(nil, "b", "10.0.0.0/8"))}},
+		"DeniedOwn": {reason: "The NetworkNamespace's own KeaSubnet is used despite reason NotAllowed, because a second one would be denied too.", all: []lifecycle.Resource{denied(subnetOf(net, "a", "10.0.0.0/24"))}, want: "a"},
+		"Several":   {reason: "A KeaSubnet with the exact prefix is used even if another KeaSubnet overlaps it.", all: []lifecycle.Resource{subnetOf(other, "a", "10.0.0.0/25"), subnetOf(net, "b", "10.0.0.0/24")}, want: "b"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			observed, others := findSubnet(net, target("10.0.0.0/24"), tc.all)
 			got, names := "", []string(nil)
 			if observed != nil {
-				got = observed.Name
+				got = observed.GetName()
 			}
 			for _, o := range others {
-				names = append(names, o.Name)
+				names = append(names, o.GetName())
 			}
 			if diff := cmp.Diff(tc.others, names); got != tc.want || diff != "" {
 				t.Errorf("%s\nwant %q, got %q; others: -want, +got:\n%s", tc.reason, tc.want, got, diff)
@@ -163,19 +164,19 @@ func TestReplacement(t *testing.T) {
 	cases := map[string]struct {
 		reason string
 		// all starts with the KeaSubnet that is replaced, if one is.
-		all      []*v1alpha1.KeaSubnet
+		all      []lifecycle.Resource
 		replaced bool
 	}{
-		"Deleted":          {reason: "A deleted KeaSubnet is replaced while its NetworkNamespace exists.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix))}, replaced: true},
-		"NetworkRecreated": {reason: "A deleted KeaSubnet is replaced even if its owner reference has the UID of a deleted NetworkNamespace.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(former, "net", prefix))}, replaced: true},
-		"WithoutOwner":     {reason: "The label identifies a generated KeaSubnet.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix), labeled)}, replaced: true},
+		"Deleted":          {reason: "A deleted KeaSubnet is replaced while its NetworkNamespace exists.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix))}, replaced: true},
+		"NetworkRecreated": {reason: "A deleted KeaSubnet is replaced even if its owner reference has the UID of a deleted NetworkNamespace.", all: []lifecycle.Resource{deleted(subnetOf(former, "net", prefix))}, replaced: true},
+		"WithoutOwner":     {reason: "The label identifies a generated KeaSubnet.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix), labeled)}, replaced: true},
 		"DeletedTwice": {
 			reason: "The newest generated KeaSubnet has the latest edits.", replaced: true,
-			all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
+			all: []lifecycle.Resource{deleted(subnetOf(net, "second", prefix), newer), deleted(subnetOf(net, "net", prefix)), deleted(subnetOf(nil, "written", prefix), newer)},
 		},
-		"HasSuccessor":   {reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
-		"Written":        {reason: "A user's KeaSubnet is not replaced.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(nil, "net", prefix))}},
-		"OtherNamespace": {reason: "Another tenant's spec is not copied.", all: []*v1alpha1.KeaSubnet{deleted(subnetOf(net, "net", prefix), elsewhere)}},
+		"HasSuccessor":   {reason: "A deleted KeaSubnet is not replaced if another KeaSubnet has its prefix.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix)), subnetOf(nil, "written", prefix)}},
+		"Written":        {reason: "A user's KeaSubnet is not replaced.", all: []lifecycle.Resource{deleted(subnetOf(nil, "net", prefix))}},
+		"OtherNamespace": {reason: "Another tenant's spec is not copied.", all: []lifecycle.Resource{deleted(subnetOf(net, "net", prefix), elsewhere)}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -186,11 +187,11 @@ func TestReplacement(t *testing.T) {
 			if got == nil {
 				return
 			}
-			if diff := cmp.Diff(tc.all[0].Spec, got.Spec); diff != "" {
+			if diff := cmp.Diff(tc.all[0].(*v1alpha1.KeaSubnet).Spec, got.(*v1alpha1.KeaSubnet).Spec); diff != "" {
 				t.Errorf("%s\nspec: -want, +got:\n%s", tc.reason, diff)
 			}
-			if taken := slices.ContainsFunc(tc.all, func(s *v1alpha1.KeaSubnet) bool { return s.Name == got.Name }); taken || !metav1.IsControlledBy(got, net) {
-				t.Errorf("%s\nthe replacement needs a free name and the NetworkNamespace as its controller: %+v", tc.reason, got.ObjectMeta)
+			if taken := slices.ContainsFunc(tc.all, func(s lifecycle.Resource) bool { return s.GetName() == got.GetName() }); taken || !metav1.IsControlledBy(got, net) {
+				t.Errorf("%s\nthe replacement needs a free name and the NetworkNamespace as its controller: %+v", tc.reason, got)
 			}
 		})
 	}
@@ -206,7 +207,7 @@ func TestOwnerRestored(t *testing.T) {
 	complete := labeled(subnetOf(net, "net", prefix), "net")
 	cases := map[string]struct {
 		reason         string
-		observed, want *v1alpha1.KeaSubnet
+		observed, want lifecycle.Resource
 	}{
 		"Complete":        {reason: "A KeaSubnet with its owner reference and label is not updated.", observed: complete},
 		"WithoutOwner":    {reason: "An owner reference that a backup dropped is restored.", observed: labeled(subnetOf(nil, "net", prefix), "net"), want: complete},
@@ -217,7 +218,7 @@ func TestOwnerRestored(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), v1alpha1.SubnetTemplate{})); diff != "" {
+			if diff := cmp.Diff(tc.want, UpdatedSubnet(net, tc.observed, target(prefix), SubnetTemplates{})); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -53,13 +53,6 @@ type NamespaceTarget struct {
 	Prefix netip.Prefix // without host bits
 }
 
-// TargetOf returns the IPv4 target of a NetworkNamespace that Kea serves. If the target cannot be
-// determined, one of two messages is set: waiting for a temporary state, or wrong for a mistake
-// that a user must correct.
-func (p Policy) TargetOf(nn *vitistack.NetworkNamespace) (at NamespaceTarget, waiting, wrong string) {
-	return p.TargetIn(kea.DHCPv4, nn)
-}
-
 // PrefixOf returns a NetworkNamespace's prefix in a family, as written in its status.
 func PrefixOf(family kea.Family, nn *vitistack.NetworkNamespace) string {
 	if family == kea.DHCPv6 {
@@ -68,13 +61,15 @@ func PrefixOf(family kea.Family, nn *vitistack.NetworkNamespace) string {
 	return strings.TrimSpace(nn.Status.IPv4Prefix)
 }
 
-// TargetIn is TargetOf for either family.
+// TargetIn returns the target of a NetworkNamespace that Kea serves. If the target cannot be
+// determined, one of two messages is set: waiting for a temporary state, or wrong for a mistake
+// that a user must correct.
 func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at NamespaceTarget, waiting, wrong string) {
 	if p.Strict && nn.Spec.IPAllocation == nil {
 		return NamespaceTarget{}, "", fmt.Sprintf("NetworkNamespace %s has no spec.ipAllocation, and --strict-provider refuses to default to DHCP: "+
 			"set its spec.ipAllocation.type to dhcp", nn.Name)
 	}
-	config, err := p.configOf(nn)
+	config, err := p.ConfigOf(nn)
 	if err != nil {
 		return NamespaceTarget{}, "", err.Error()
 	}
@@ -96,8 +91,8 @@ func (p Policy) TargetIn(family kea.Family, nn *vitistack.NetworkNamespace) (at 
 	return NamespaceTarget{Config: config, Prefix: parsed.Masked()}, "", ""
 }
 
-// configOf returns the provider configuration of a NetworkNamespace.
-func (p Policy) configOf(nn *vitistack.NetworkNamespace) (connection.Ref, error) {
+// ConfigOf returns the provider configuration of a NetworkNamespace.
+func (p Policy) ConfigOf(nn *vitistack.NetworkNamespace) (connection.Ref, error) {
 	value, ok := nn.Annotations[AnnotationProviderConfig]
 	if !ok {
 		return p.Config.In(nn.Namespace), nil

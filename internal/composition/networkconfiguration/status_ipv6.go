@@ -125,7 +125,7 @@ func serverCondition(p *familyPlan) *metav1.Condition {
 		return unreserved(metav1.ConditionUnknown, vitistack.ReasonIPv6AwaitingServer, "waiting for kea-dhcp6 to answer: see the status of "+config)
 	case expand.SubnetMissing:
 		return unreserved(metav1.ConditionFalse, vitistack.ReasonIPv6SubnetNotFound, fmt.Sprintf(
-			"kea-dhcp6 has no subnet %s: add the subnet to kea-dhcp6, or correct status.ipv6Prefix of NetworkNamespace %s", at.Subnet, at.Network))
+			"kea-dhcp6 has no subnet %s: create a KeaSubnet6, set spec.dhcp6.subnetTemplate in the provider configuration, or correct status.ipv6Prefix of NetworkNamespace %s", at.Subnet, at.Network))
 	case expand.SubnetFound:
 	}
 	return nil

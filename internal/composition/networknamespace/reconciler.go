@@ -16,6 +16,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -23,7 +24,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/expand"
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
-	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 	"github.com/vitistack/provider-kea/internal/servers"
@@ -32,8 +32,8 @@ import (
 // Reasons of events about a NetworkNamespace.
 const (
 	// reasonMisconfigured means that the NetworkNamespace or the subnet template is invalid.
-	// Correct the NetworkNamespace's annotations or prefix, or spec.subnetTemplate of the
-	// ClusterProviderConfig.
+	// Correct the NetworkNamespace's annotations or prefix, or the subnetTemplate of the
+	// provider configuration.
 	reasonMisconfigured event.Reason = "Misconfigured"
 	// reasonOverlap means that the network gets no KeaSubnet because an existing KeaSubnet overlaps
 	// with it. Delete that KeaSubnet if it is no longer needed, or correct the network's prefix.
@@ -89,28 +89,32 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 // that prevent this.
 func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespace) ([]event.Event, error) {
 	at, wrong := r.policy.TargetOf(nn)
-	if wrong != "" {
-		return warning(reasonMisconfigured, wrong), nil
-	}
-	if at == nil {
+	if at == nil && wrong == "" {
 		return nil, nil
 	}
+	templates, err := r.templatesOf(ctx, nn)
+	switch {
+	case err != nil || !ptr.Deref(templates, expand.SubnetTemplates{}).Cover(r.policy.Family):
+		return nil, err
+	case wrong != "":
+		return warning(reasonMisconfigured, wrong), nil
+	}
 	set := r.unread.serversOf(at.Config, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
-	if set == nil {
+	if set == nil || templates == nil {
 		return nil, nil
 	}
 	// The cache is read once. A KeaSubnet that arrived between two reads would appear to be missing
 	// although its name is taken.
-	all := expand.Subnets(r.subnets.All())
+	all := r.subnets.All()
 	switch p := r.policy.Decide(nn, *at, r.allNetworks(), all); {
 	case p.Existing != nil:
-		return nil, r.update(ctx, nn, p.Existing, *at)
+		return nil, r.update(ctx, nn, p.Existing, *at, *templates)
 	case p.Overlap != "":
 		return warning(reasonOverlap, p.Overlap), nil
 	case p.Replacement != nil:
 		return nil, r.create(ctx, p.Replacement)
 	case p.Create != "":
-		return r.generate(ctx, nn, p.Create, *at, set)
+		return r.generate(ctx, nn, p.Create, *at, *templates, set)
 	}
 	return nil, nil
 }
@@ -130,13 +134,10 @@ func warning(reason event.Reason, message string) []event.Event {
 }
 
 // generate creates the first KeaSubnet of a network.
-func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, set *servers.Set) ([]event.Event, error) {
+func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespace, name string, at network.NamespaceTarget, t expand.SubnetTemplates, set *servers.Set) ([]event.Event, error) {
 	s := expand.AdoptingSubnet(nn, name, at)
 	if !subnetExists(ctx, set, at.Prefix) {
-		t, err := r.templateOf(ctx, at.Config)
-		if err != nil {
-			return nil, err
-		}
+		var err error
 		if s, err = expand.NewSubnet(nn, name, at, t); err != nil {
 			return warning(reasonMisconfigured, err.Error()), nil
 		}
@@ -144,11 +145,11 @@ func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespac
 	return nil, r.create(ctx, s)
 }
 
-func (r *reconciler) create(ctx context.Context, s *v1alpha1.KeaSubnet) error {
+func (r *reconciler) create(ctx context.Context, s lifecycle.Resource) error {
 	if err := r.kube.Create(ctx, s, client.FieldOwner(fieldOwner)); err != nil {
-		return fmt.Errorf("cannot create KeaSubnet %s: %w", s.Name, err)
+		return fmt.Errorf("cannot create %s %s: %w", lifecycle.KindName(s), s.GetName(), err)
 	}
-	r.log.Debug("Created KeaSubnet", "namespace", s.Namespace, "name", s.Name, "subnet", s.Spec.ForProvider.Subnet)
+	r.log.Debug("Created "+lifecycle.KindName(s), "namespace", s.GetNamespace(), "name", s.GetName(), "subnet", expand.SubnetPrefix(s).String())
 	r.awaitCached(ctx, s)
 	return nil
 }
@@ -156,10 +157,10 @@ func (r *reconciler) create(ctx context.Context, s *v1alpha1.KeaSubnet) error {
 // awaitCached waits until the cache contains a new KeaSubnet, so that the next reconcile finds it.
 // This usually takes milliseconds. A timeout is not an error, because a KeaSubnet that is deleted
 // immediately may never appear.
-func (r *reconciler) awaitCached(ctx context.Context, s *v1alpha1.KeaSubnet) {
+func (r *reconciler) awaitCached(ctx context.Context, s lifecycle.Resource) {
 	const poll, limit = 2 * time.Millisecond, 10 * time.Second
 	_ = wait.PollUntilContextTimeout(ctx, poll, limit, true, func(ctx context.Context) (bool, error) {
-		return r.kube.Get(ctx, client.ObjectKeyFromObject(s), &v1alpha1.KeaSubnet{}, client.UnsafeDisableDeepCopy) == nil, nil
+		return r.kube.Get(ctx, client.ObjectKeyFromObject(s), expand.SubnetKind(r.policy.Family).Info().New(), client.UnsafeDisableDeepCopy) == nil, nil
 	})
 }
 
@@ -178,37 +179,43 @@ func subnetExists(ctx context.Context, set *servers.Set, prefix netip.Prefix) bo
 	})
 }
 
-// templateOf returns the template of a provider configuration. A ProviderConfig has none.
-func (r *reconciler) templateOf(ctx context.Context, ref connection.Ref) (v1alpha1.SubnetTemplate, error) {
-	pc := &v1alpha1.ClusterProviderConfig{}
-	if ref.Kind != v1alpha1.ClusterProviderConfigKind {
-		return v1alpha1.SubnetTemplate{}, nil
+// templatesOf returns the templates of a network's provider configuration, or nil if that does not exist.
+// A ProviderConfig has no template for IPv4.
+func (r *reconciler) templatesOf(ctx context.Context, nn *vitistack.NetworkNamespace) (*expand.SubnetTemplates, error) {
+	ref, wrong := r.policy.ConfigOf(nn)
+	if wrong != nil {
+		return nil, nil //nolint:nilerr // TargetOf reports the annotation.
 	}
-	if err := r.kube.Get(ctx, client.ObjectKey{Name: ref.Name}, pc); err != nil {
-		return v1alpha1.SubnetTemplate{}, fmt.Errorf("cannot get the template for KeaSubnets: %w", err)
+	var pc v1alpha1.ClusterProviderConfig
+	var err error
+	if key := (client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}); ref.Kind == v1alpha1.ClusterProviderConfigKind {
+		err = r.kube.Get(ctx, key, &pc)
+	} else {
+		var namespaced v1alpha1.ProviderConfig
+		err = r.kube.Get(ctx, key, &namespaced)
+		pc.Spec.ProviderConfigSpec = namespaced.Spec
 	}
-	return pc.Spec.SubnetTemplate, nil
+	switch {
+	case kerrors.IsNotFound(err):
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("cannot get the subnet templates of %s: %w", ref, err)
+	}
+	return new(expand.TemplatesOf(pc.Spec)), nil
 }
 
 // update widens a KeaSubnet with its network and restores its owner reference, if the NetworkNamespace
 // controls it.
-func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed *v1alpha1.KeaSubnet, at network.NamespaceTarget) error {
-	var template v1alpha1.SubnetTemplate
-	if expand.Widens(nn, observed, at) {
-		var err error
-		if template, err = r.templateOf(ctx, at.Config); err != nil {
-			return err
-		}
-	}
-	with := expand.UpdatedSubnet(nn, observed, at, template)
+func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace, observed lifecycle.Resource, at network.NamespaceTarget, t expand.SubnetTemplates) error {
+	with := expand.UpdatedSubnet(nn, observed, at, t)
 	if with == nil {
 		return nil
 	}
 	// A merge patch replaces whole lists. The optimistic lock protects concurrent changes to them.
 	patch := client.MergeFromWithOptions(observed, client.MergeFromWithOptimisticLock{})
 	if err := r.kube.Patch(ctx, with, patch, client.FieldOwner(fieldOwner)); err != nil {
-		return fmt.Errorf("cannot change KeaSubnet %s: %w", observed.Name, err)
+		return fmt.Errorf("cannot change %s %s: %w", lifecycle.KindName(with), with.GetName(), err)
 	}
-	r.log.Debug("Changed KeaSubnet", "namespace", observed.Namespace, "name", observed.Name, "subnet", with.Spec.ForProvider.Subnet)
+	r.log.Debug("Changed "+lifecycle.KindName(with), "namespace", with.GetNamespace(), "name", with.GetName(), "subnet", expand.SubnetPrefix(with).String())
 	return nil
 }

@@ -5,6 +5,7 @@ package networknamespace
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -21,14 +23,14 @@ import (
 	"github.com/vitistack/provider-kea/internal/composition/network"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
 	"github.com/vitistack/provider-kea/internal/connection"
-	"github.com/vitistack/provider-kea/internal/controller/keasubnet"
+	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kube/cached"
 	"github.com/vitistack/provider-kea/internal/kube/gate"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
 )
 
-// controllerName identifies the controller in logs, metrics and events.
-const controllerName = "networknamespace"
+// controllerNames identify the controllers in logs, metrics and events.
+var controllerNames = [...]string{kea.DHCPv4: "networknamespace", kea.DHCPv6: "networknamespace6"}
 
 // Options of the controller.
 type Options struct {
@@ -45,12 +47,13 @@ type Options struct {
 	// ManageSubnets creates a KeaSubnet for every NetworkNamespace, with or without the annotation.
 	ManageSubnets bool
 
-	// Sets has the Kea servers of each provider configuration that this process serves.
+	// Sets has the Kea servers of each provider configuration that this process serves. Its family selects
+	// the kind of subnet.
 	Sets *connection.Sets
 
 	Networks *network.Watch
 
-	// Subnets are all KeaSubnets.
+	// Subnets are all resources of that kind.
 	Subnets *lifecycle.Lister
 
 	// RateLimiter of the controller's queue; nil is controller-runtime's default.
@@ -60,18 +63,19 @@ type Options struct {
 // Setup registers the controller with the gate, which runs it while the required CRDs and
 // permissions exist. Call Setup before the manager starts.
 func Setup(mgr ctrl.Manager, g *gate.Gate, o Options) error {
-	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerName)
+	family := o.Sets.Family()
+	recorder, err := lifecycle.NewOneTimeRecorder(mgr, controllerNames[family])
 	if err != nil {
 		return err
 	}
 	s := &starter{Options: o, mgr: mgr, unread: newUnread(o.Sets), events: network.NewRecorder(vitistack.NetworkNamespaceKind, recorder, o.Logger)}
-	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), keasubnet.V4.Info().CRD
+	networks, subnets := network.CRD(vitistack.NetworkNamespaceResource, vitistack.NetworkNamespaceVersions...), expand.SubnetKind(family).Info().CRD
 	networks.Remedy = "" // The controller of NetworkConfigurations reports it.
 	subnets.Created = true
 	g.AddWhileServed(gate.Part{
-		Name: "subnets of NetworkNamespaces",
+		Name: [...]string{kea.DHCPv4: "subnets", kea.DHCPv6: "IPv6 subnets"}[family] + " of NetworkNamespaces",
 		Need: gate.Need{
-			CRDs:        []gate.CRD{networks, subnets},
+			CRDs:        []gate.CRD{networks, subnets, gate.ProviderConfigs, gate.ClusterProviderConfigs},
 			Permissions: slices.Concat(gate.MayWatch(networks.GroupResource()), gate.MayWatch(subnets.GroupResource())),
 		},
 		Run: s.run,
@@ -99,18 +103,22 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	if err != nil {
 		return err
 	}
+	family := s.Sets.Family()
 	r := &reconciler{
 		vitistack: networks, networks: networks.Store, kube: s.mgr.GetClient(), subnets: s.Subnets,
 		policy: expand.SubnetPolicy{
 			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
-			All:    s.ManageSubnets,
+			All:    s.ManageSubnets, Family: family,
 		},
-		unread: s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerName),
+		unread: s.unread, events: s.events, log: s.Logger.WithValues("controller", controllerNames[family]),
 	}
-	changed := handler.EnqueueRequestsFromMapFunc(r.concerned)
-	c, err := network.NewController(s.mgr, controllerName, controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
+	changed, configured := handler.EnqueueRequestsFromMapFunc(r.concerned), handler.EnqueueRequestsFromMapFunc(r.usersOf)
+	shared := cached.SharedCache{Cache: s.mgr.GetCache()}
+	c, err := network.NewController(s.mgr, controllerNames[family], controller.Options{Reconciler: r, RateLimiter: s.RateLimiter},
 		source.Kind[client.Object](networks, &vitistack.NetworkNamespace{}, changed),
-		source.Kind[client.Object](cached.SharedCache{Cache: s.mgr.GetCache()}, &v1alpha1.KeaSubnet{}, changed),
+		source.Kind[client.Object](shared, expand.SubnetKind(family).Info().New(), changed),
+		source.Kind[client.Object](shared, &v1alpha1.ClusterProviderConfig{}, configured, predicate.GenerationChangedPredicate{}),
+		source.Kind[client.Object](shared, &v1alpha1.ProviderConfig{}, configured, predicate.GenerationChangedPredicate{}),
 		s.unread,
 	)
 	if err != nil {
@@ -126,17 +134,30 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 // NetworkNamespace or KeaSubnet.
 func (r *reconciler) concerned(_ context.Context, o client.Object) []reconcile.Request {
 	var out []reconcile.Request
-	text := ""
+	var prefix netip.Prefix
 	switch o := o.(type) {
-	case *v1alpha1.KeaSubnet:
-		text = o.Spec.ForProvider.Subnet
+	case lifecycle.Resource:
+		prefix = expand.SubnetPrefix(o)
 	case *vitistack.NetworkNamespace:
-		text = o.Status.IPv4Prefix
+		prefix = r.prefixOf(o)
 		out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)}) // It may have no prefix.
 	}
-	prefix := expand.PrefixOf(text)
 	for _, nn := range r.allNetworks() {
-		if prefix.Overlaps(expand.PrefixOf(nn.Status.IPv4Prefix)) {
+		if prefix.Overlaps(r.prefixOf(nn)) {
+			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
+		}
+	}
+	return out
+}
+
+func (r *reconciler) prefixOf(nn *vitistack.NetworkNamespace) netip.Prefix {
+	return expand.PrefixOf(network.PrefixOf(r.policy.Family, nn))
+}
+
+// usersOf returns the NetworkNamespaces of a provider configuration, whose templates may have changed.
+func (r *reconciler) usersOf(_ context.Context, pc client.Object) (out []reconcile.Request) {
+	for _, nn := range r.allNetworks() {
+		if ref, err := r.policy.ConfigOf(nn); err == nil && ref.Namespace == pc.GetNamespace() && ref.Name == pc.GetName() {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(nn)})
 		}
 	}

@@ -3,7 +3,6 @@
 package keareservation
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -98,10 +97,7 @@ func settingsOf6(p *v1alpha1.KeaReservation6Parameters) v1alpha1.KeaReservationP
 	return v1alpha1.KeaReservationParameters{
 		Subnet: p.Subnet, SubnetID: p.SubnetID, HWAddress: p.HWAddress, Identifier: (*v1alpha1.Identifier)(p.Identifier),
 		Hostname: p.Hostname, ClientClasses: p.ClientClasses,
-		OptionData: convert.Each(p.OptionData, func(o v1alpha1.OptionData6) v1alpha1.OptionData {
-			o.Space = cmp.Or(o.Space, kea.DHCPv6.Space())
-			return v1alpha1.OptionData(o)
-		}),
+		OptionData: convert.Each(p.OptionData, convert.FromOption6),
 	}
 }
 
@@ -116,12 +112,7 @@ func newResource(family kea.Family, p v1alpha1.KeaReservationParameters, address
 	r := &v1alpha1.KeaReservation6{Spec: v1alpha1.KeaReservation6Spec{ForProvider: v1alpha1.KeaReservation6Parameters{
 		Subnet: p.Subnet, SubnetID: p.SubnetID, HWAddress: p.HWAddress, Identifier: (*v1alpha1.Identifier6)(p.Identifier),
 		IPAddresses: convert.Each(addresses, netip.Addr.String), Hostname: p.Hostname, ClientClasses: p.ClientClasses,
-		OptionData: convert.Each(p.OptionData, func(o v1alpha1.OptionData) v1alpha1.OptionData6 {
-			if o.Space == kea.DHCPv6.Space() {
-				o.Space = ""
-			}
-			return v1alpha1.OptionData6(o)
-		}),
+		OptionData: convert.Each(p.OptionData, convert.ToOption6),
 	}}}
 	return r, &r.Spec.ForProvider
 }

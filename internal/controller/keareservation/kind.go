@@ -36,10 +36,8 @@ type kind struct {
 }
 
 func newKind(family kea.Family, resource schema.GroupResource, emptyList client.ObjectList) *kind {
-	crd := gate.Managed(resource)
-	crd.Optional = family == kea.DHCPv6
-	return &kind{info: lifecycle.Info{
-		Name: decide.NamesOf(family).Kind, CRD: crd, Definition: charts.CRD(resource),
+	k := &kind{info: lifecycle.Info{
+		Name: decide.NamesOf(family).Kind, CRD: gate.Managed(resource), Definition: charts.CRD(resource),
 		New: func() lifecycle.Resource {
 			r, _ := newResource(family, v1alpha1.KeaReservationParameters{}, nil)
 			return r
@@ -50,6 +48,11 @@ func newKind(family kea.Family, resource schema.GroupResource, emptyList client.
 		Conditions: []xpv2.ConditionType{v1alpha1.TypeLeaseConfirmed},
 		IsBlocked:  decide.Blocks,
 	}}
+	if family == kea.DHCPv6 {
+		k.info.CRD.Optional = true
+		k.info.RequiredBy = func(spec *v1alpha1.ProviderConfigSpec) bool { return spec.DHCP6 != nil }
+	}
+	return k
 }
 
 // Info implements lifecycle.Kind.

@@ -15,7 +15,7 @@ import (
 )
 
 // Check implements lifecycle.Hooks. It returns the warnings of a KeaSubnet that only observes each subnet.
-func (kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
+func (*kind) Check(ctx context.Context, from *imports.Source) (out []imports.Problem, _ error) {
 	reserved := map[netip.Addr]bool{}
 	for _, s := range from.Servers {
 		for _, hosts := range from.Set.Mirror.AllHosts(s.Name) {
@@ -33,7 +33,7 @@ func (kind) Check(ctx context.Context, from *imports.Source) (out []imports.Prob
 				out = append(out, imports.Problem{Subject: subject, Message: w.Message, Harmful: w.Ineffective || w.Router.IsValid()})
 			}
 		}
-		if c := views[0].Config; !timersAscend(c.RenewTimer, c.RebindTimer, c.ValidLifetime) {
+		if c := views[0].Config; prefix.Addr().Is4() && !timersAscend(c.RenewTimer, c.RebindTimer, c.ValidLifetime) {
 			out = append(out, imports.Problem{Subject: subject, Message: "the timers must satisfy renew-timer <= rebind-timer <= valid-lifetime, or Kea does not send them"})
 		}
 		_, differing := commonConfig(views, nil)

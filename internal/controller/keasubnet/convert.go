@@ -26,9 +26,9 @@ const (
 // SubnetSpec returns the settings of a spec, and Kea's names for the members that it manages. A
 // pool's list of classes is nil if the spec omits it. SubnetSpec fails only for a spec that the API
 // server rejects.
-func SubnetSpec(spec v1alpha1.KeaSubnetParameters) (want kea.SubnetConfig, manages []string, err error) {
+func SubnetSpec(spec Spec) (want kea.SubnetConfig, manages []string, err error) {
 	members := kea.Members{}
-	for _, f := range subnetFields(&spec, &v1alpha1.KeaSubnetObservation{}) {
+	for _, f := range subnetFields(&spec, &Status{}) {
 		f.fromSpec(members)
 	}
 	manages = slices.Sorted(maps.Keys(members))
@@ -42,7 +42,7 @@ func SubnetSpec(spec v1alpha1.KeaSubnetParameters) (want kea.SubnetConfig, manag
 	for i, p := range spec.Pools {
 		addresses, ok := poolRange(cmp.Or(p.Pool, p.First+"-"+p.Last))
 		if !ok {
-			return kea.SubnetConfig{}, nil, fmt.Errorf("spec.forProvider.pools[%d] is not an IPv4 range: set either first and last, or pool", i)
+			return kea.SubnetConfig{}, nil, fmt.Errorf("spec.forProvider.pools[%d] is not a range of addresses: set either first and last, or pool", i)
 		}
 		want.Pools = append(want.Pools, kea.PoolConfig{
 			Range: addresses, OptionData: convert.Each(p.OptionData, convert.OptionOf),
@@ -54,21 +54,22 @@ func SubnetSpec(spec v1alpha1.KeaSubnetParameters) (want kea.SubnetConfig, manag
 
 func poolRange(text string) (out kea.Pool, ok bool) {
 	err := out.UnmarshalText([]byte(text))
-	return out, err == nil && out.First.Is4() && out.Last.Is4()
+	return out, err == nil && out.First.Is4() == out.Last.Is4()
 }
 
 // SubnetStatus returns a subnet from Kea for the status. Members that the typed fields cannot
 // reproduce exactly go into otherSettings. The ownership marker is omitted, because it can name
 // another cluster.
-func SubnetStatus(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
-	out := v1alpha1.KeaSubnetObservation{
-		SubnetID: new(int64(s.ID)), Subnet: s.Prefix.Masked().String(), OptionData: convert.Each(s.OptionData, convert.ObservedOption),
-	}
+func SubnetStatus(s kea.SubnetConfig) Status {
+	var out Status
+	out.SubnetID, out.Subnet, out.OptionData = new(int64(s.ID)), s.Prefix.Masked().String(), convert.Each(s.OptionData, convert.ObservedOption)
 	pools := s.Pools
 	s.Pools, s.UserContext = nil, ownership.WithMarkOf(s.UserContext, nil)
 	members := s.Members()
-	for _, f := range subnetFields(&v1alpha1.KeaSubnetParameters{}, &out) {
-		f.toStatus(members)
+	for _, f := range subnetFields(&Spec{}, &out) {
+		if hasField(s.Prefix, f.name) {
+			f.toStatus(members)
+		}
 	}
 	room := maxOtherSettings
 	out.OtherSettings = otherSettings(members, subnetMembers(out), &room)
@@ -86,7 +87,7 @@ func SubnetStatus(s kea.SubnetConfig) v1alpha1.KeaSubnetObservation {
 // SubnetFromStatus is the inverse of SubnetStatus. When Kea and the provider restart together, the
 // status is the only record of a subnet's unmanaged settings. Options whose data is not in the
 // status are omitted, so that clients do not receive them empty or garbled.
-func SubnetFromStatus(status v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
+func SubnetFromStatus(status Status) kea.SubnetConfig {
 	out := withOtherSettings(subnetMembers(status), status.OtherSettings, kea.Members.Subnet)
 	out.OptionData = completeOptions(out.OptionData)
 	for _, p := range status.Pools {
@@ -99,9 +100,9 @@ func SubnetFromStatus(status v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
 }
 
 // subnetMembers returns the members in the typed fields of a status, except for the pools.
-func subnetMembers(status v1alpha1.KeaSubnetObservation) kea.Members {
+func subnetMembers(status Status) kea.Members {
 	out := kea.Members{}
-	for _, f := range subnetFields(&v1alpha1.KeaSubnetParameters{}, &status) {
+	for _, f := range subnetFields(&Spec{}, &status) {
 		f.fromStatus(out)
 	}
 	if status.SubnetID != nil {

@@ -4,6 +4,8 @@ package keasubnet
 
 import (
 	"encoding/json"
+	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,13 +20,14 @@ import (
 // subnetFields is the table of a subnet's settings. Each row has the member's name in Kea, which is
 // also its name in the ownership marker, and the fields of the spec and the status.
 //
-// Pools and options are lists that are managed entry by entry, so subnet.go converts them. The
+// Pools and options are lists that are managed entry by entry, so convert.go converts them. The
 // prefix, the ID and the shared network identify or place the subnet and are not settings.
-func subnetFields(spec *v1alpha1.KeaSubnetParameters, status *v1alpha1.KeaSubnetObservation) []field {
+func subnetFields(spec *Spec, status *Status) []field {
 	return []field{
 		duration("valid-lifetime", spec.ValidLifetime, &status.ValidLifetime),
 		duration("min-valid-lifetime", spec.MinValidLifetime, &status.MinValidLifetime),
 		duration("max-valid-lifetime", spec.MaxValidLifetime, &status.MaxValidLifetime),
+		duration(kea.MemberPreferredLifetime, spec.PreferredLifetime, &status.PreferredLifetime),
 		duration("renew-timer", spec.RenewTimer, &status.RenewTimer),
 		duration("rebind-timer", spec.RebindTimer, &status.RebindTimer),
 		text("next-server", spec.NextServer, &status.NextServer),
@@ -54,6 +57,17 @@ func subnetFields(spec *v1alpha1.KeaSubnetParameters, status *v1alpha1.KeaSubnet
 		text(kea.MemberHAServer, spec.HAServerName, &status.HAServerName),
 		text(kea.MemberComment, spec.Comment, &status.Comment),
 	}
+}
+
+// fields6 are the rows of subnetFields that a KeaSubnet6 has.
+var fields6 = []string{kea.MemberValidLifetime, kea.MemberPreferredLifetime, "renew-timer", "rebind-timer", "relay", "interface", kea.MemberHAServer}
+
+// hasField reports whether the kind that manages a prefix has a row of subnetFields.
+func hasField(prefix netip.Prefix, name string) bool {
+	if prefix.Addr().Is6() {
+		return slices.Contains(fields6, name)
+	}
+	return name != kea.MemberPreferredLifetime
 }
 
 // A field connects a member of Kea's configuration to a spec and a status.

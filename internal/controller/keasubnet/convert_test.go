@@ -93,7 +93,7 @@ func TestRoundTrip(t *testing.T) {
 	for name, spec := range specs() {
 		t.Run(name, func(t *testing.T) {
 			written := server.write(t, spec, nil, kea.SubnetConfig{})
-			status := viaJSON[v1alpha1.KeaSubnetObservation](t, keasubnet.SubnetStatus(written))
+			status := viaJSON[keasubnet.Status](t, keasubnet.SubnetStatus(written))
 			got := viaJSON[map[string]any](t, status)
 			for field, want := range viaJSON[map[string]any](t, spec) {
 				if diff := cmp.Diff(want, got[field]); diff != "" {
@@ -136,7 +136,7 @@ func TestSettingsWithoutField(t *testing.T) {
 	}
 	spec := v1alpha1.KeaSubnetParameters{Subnet: "10.20.0.0/24", SubnetID: new(int64(20))}
 	adopted := server.write(t, spec, &original, kea.SubnetConfig{})
-	status := viaJSON[v1alpha1.KeaSubnetObservation](t, keasubnet.SubnetStatus(adopted))
+	status := viaJSON[keasubnet.Status](t, keasubnet.SubnetStatus(adopted))
 	if status.Comment != "office" || status.Subnet != spec.Subnet || strings.Contains(status.OtherSettings, owner.Resource) {
 		t.Errorf("want the comment, the masked prefix and no marker in the status, got %+v", status)
 	}
@@ -179,7 +179,7 @@ func TestSubnetFromStatus(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tc.observed.ID, tc.observed.Prefix = 3, netip.MustParsePrefix("10.64.3.0/24")
 			tc.want.ID, tc.want.Prefix = tc.observed.ID, tc.observed.Prefix
-			got := keasubnet.SubnetFromStatus(viaJSON[v1alpha1.KeaSubnetObservation](t, keasubnet.SubnetStatus(tc.observed)))
+			got := keasubnet.SubnetFromStatus(viaJSON[keasubnet.Status](t, keasubnet.SubnetStatus(tc.observed)))
 			if diff := cmp.Diff(tc.want, got, addresses); diff != "" {
 				t.Errorf("%s\n-want +got:\n%s", tc.reason, diff)
 			}
@@ -190,7 +190,7 @@ func TestSubnetFromStatus(t *testing.T) {
 // TestInvalidOtherSettings: a status that was edited by hand still restores its typed fields.
 func TestInvalidOtherSettings(t *testing.T) {
 	for _, other := range []string{"", "{", "null", "[1]", `{"valid-lifetime": "long"}`} {
-		got := keasubnet.SubnetFromStatus(v1alpha1.KeaSubnetObservation{BootFileName: "a", OtherSettings: other})
+		got := keasubnet.SubnetFromStatus(keasubnet.Status{KeaSubnetObservation: v1alpha1.KeaSubnetObservation{BootFileName: "a", OtherSettings: other}})
 		if diff := cmp.Diff(kea.SubnetConfig{BootFileName: "a"}, got, addresses); diff != "" {
 			t.Errorf("%q: -want +got:\n%s", other, diff)
 		}
@@ -200,7 +200,7 @@ func TestInvalidOtherSettings(t *testing.T) {
 func TestPoolNotation(t *testing.T) {
 	want := []kea.PoolConfig{{Range: kea.Pool{First: netip.MustParseAddr("10.64.3.64"), Last: netip.MustParseAddr("10.64.3.127")}}}
 	for _, p := range []v1alpha1.SubnetPool{{First: "10.64.3.64", Last: "10.64.3.127"}, {Pool: "10.64.3.64 - 10.64.3.127"}, {Pool: "10.64.3.64/26"}} {
-		got, _, err := keasubnet.SubnetSpec(v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{p}})
+		got, _, err := keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: v1alpha1.KeaSubnetParameters{Pools: []v1alpha1.SubnetPool{p}}})
 		if diff := cmp.Diff(want, got.Pools, addresses); err != nil || diff != "" {
 			t.Errorf("%+v: %v, -want +got:\n%s", p, err, diff)
 		}
@@ -232,7 +232,7 @@ func plan(t *testing.T, spec v1alpha1.KeaSubnetParameters, observed *kea.SubnetC
 		desired.ID = uint32(*spec.SubnetID)
 	}
 	var err error
-	if desired.Want, desired.Manages, err = keasubnet.SubnetSpec(spec); err != nil {
+	if desired.Want, desired.Manages, err = keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: spec}); err != nil {
 		t.Fatal(err)
 	}
 	view := decide.View{Server: "kea1", Config: observed}

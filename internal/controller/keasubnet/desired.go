@@ -16,16 +16,16 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
-// desiredOf returns the desired state of a KeaSubnet, with its history.
-func desiredOf(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
+// desiredOf returns the desired state of a resource, with its history.
+func desiredOf(mg lifecycle.Resource) (decide.Desired, error) {
 	desired, err := DesiredSubnet(mg)
-	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, V4.CreationState(mg))
-	desired.SettingsInKea = mg.Annotations[v1alpha1.AnnotationKeySettingsInKea]
+	desired.LostOptions, desired.History = lostOptionsOf(mg), lifecycle.HistoryOf(mg, creationStateOf(mg))
+	desired.SettingsInKea = mg.GetAnnotations()[v1alpha1.AnnotationKeySettingsInKea]
 	return desired, err
 }
 
 // noteSettingsInKea updates the annotation that names the settings that the spec omits.
-func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p decide.Plan) {
+func noteSettingsInKea(mg lifecycle.Resource, p decide.Plan) {
 	switch {
 	case p.Observed == nil || p.Foreign || lifecycle.ObserveOnly(mg):
 	case len(p.Unmanaged) == 0:
@@ -35,13 +35,13 @@ func noteSettingsInKea(mg *v1alpha1.KeaSubnet, p decide.Plan) {
 	}
 }
 
-// DesiredSubnet returns the subnet that a KeaSubnet specifies, with its last observation but without
+// DesiredSubnet returns the subnet that a resource specifies, with its last observation but without
 // the rights of the resource. It returns an error for a spec that the API server rejects.
-func DesiredSubnet(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
-	p, last := mg.Spec.ForProvider, mg.Status.AtProvider
-	desired := decide.Desired{Resource: mg.Namespace + "/" + mg.Name, ID: convert.SubnetID(p.SubnetID), SharedNetwork: p.SharedNetworkName}
+func DesiredSubnet(mg lifecycle.Resource) (decide.Desired, error) {
+	p, last := specOf(mg), statusOf(mg)
+	desired := decide.Desired{Resource: lifecycle.Name(mg), ID: convert.SubnetID(p.SubnetID), SharedNetwork: p.SharedNetworkName}
 	var err error
-	if desired.Prefix, err = SubnetPrefix(p.Subnet); err != nil {
+	if desired.Prefix, err = prefixOf(mg); err != nil {
 		return desired, err
 	}
 	desired.Last.ID, desired.Last.SharedNetwork = convert.SubnetID(last.SubnetID), last.SharedNetworkName
@@ -57,17 +57,19 @@ func DesiredSubnet(mg *v1alpha1.KeaSubnet) (decide.Desired, error) {
 	return desired, err
 }
 
-// SubnetPrefix parses spec.forProvider.subnet and clears its host bits.
-func SubnetPrefix(text string) (netip.Prefix, error) {
+// prefixOf parses spec.forProvider.subnet and clears its host bits.
+func prefixOf(mg lifecycle.Resource) (netip.Prefix, error) {
+	text, family := *PrefixField(mg), familyOf(mg)
 	prefix, err := netip.ParsePrefix(text)
-	if err != nil || !prefix.Addr().Is4() {
-		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an IPv4 prefix: use CIDR notation, such as 10.64.3.0/24", text)
+	if err != nil || !family.Has(prefix.Addr()) {
+		example := [...]string{kea.DHCPv4: "10.64.3.0/24", kea.DHCPv6: "2001:db8:66::/64"}[family]
+		return netip.Prefix{}, fmt.Errorf("spec.forProvider.subnet %q is not an %s prefix: use CIDR notation, such as %s", text, family.Name("IPv4"), example)
 	}
 	return prefix.Masked(), nil
 }
 
 // lastOpaque returns the options in a status whose content Kea does not return.
-func lastOpaque(last v1alpha1.KeaSubnetObservation) kea.SubnetConfig {
+func lastOpaque(last Status) kea.SubnetConfig {
 	out := kea.SubnetConfig{OptionData: opaqueOptions(last.OptionData)}
 	for _, p := range last.Pools {
 		if options := opaqueOptions(p.OptionData); len(options) > 0 {
@@ -91,8 +93,8 @@ func opaqueOptions(all []v1alpha1.OptionObservation) (out []kea.OptionData) {
 
 // lostOptionsOf returns the lost options in the status. If Kea and the provider restart together, the
 // status is the only remaining record of them.
-func lostOptionsOf(mg *v1alpha1.KeaSubnet) []string {
-	if names := mg.Status.AtProvider.LostOptions; len(names) > 0 {
+func lostOptionsOf(mg lifecycle.Resource) []string {
+	if names := statusOf(mg).LostOptions; len(names) > 0 {
 		return names
 	}
 	// Releases without status.atProvider.lostOptions stored the names only in a message with this wording.

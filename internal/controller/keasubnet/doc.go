@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package keasubnet is the kind KeaSubnet. kind.go and markers.go implement lifecycle.Kind, and
-// external.go is the external client. Package decide plans a change, and package apply sends it to Kea.
+// Package keasubnet is the kinds KeaSubnet and KeaSubnet6, whose API types only resource.go knows. kind.go
+// and markers.go implement lifecycle.Kind, and external.go is the external client. Package decide plans a
+// change, and package apply sends it to Kea.
 //
 //	spec ──desired.go──▶ decide.Desired ──external.go──▶ package apply ──▶ decide.Plan ──status.go──▶ status
 //

@@ -11,7 +11,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
@@ -20,8 +19,8 @@ import (
 )
 
 // Connect implements lifecycle.Kind.
-func (k kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resource) (lifecycle.ExternalClient, error) {
-	mg, rivals := r.(*v1alpha1.KeaSubnet), env.RivalsOf(k, r)
+func (k *kind) Connect(ctx context.Context, env lifecycle.Env, mg lifecycle.Resource) (lifecycle.ExternalClient, error) {
+	rivals := env.RivalsOf(k, mg)
 	desired, err := desiredOf(mg)
 	desired.IsGone = rivals.InheritsFrom
 	if meta.WasDeleted(mg) && k.CreationState(mg) == lifecycle.NotCreated {
@@ -55,8 +54,7 @@ type external struct {
 
 // Observe compares the subnet in Kea with the spec. A blocked subnet is reported as existing and up
 // to date, with the reason in the Ready condition, unless it must be restored or retried.
-func (e *external) Observe(ctx context.Context, r lifecycle.Resource) (managed.ExternalObservation, error) {
-	mg := r.(*v1alpha1.KeaSubnet)
+func (e *external) Observe(ctx context.Context, mg lifecycle.Resource) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		remains, err := e.remains(ctx, mg)
 		return managed.ExternalObservation{ResourceExists: remains}, err
@@ -90,12 +88,12 @@ func (e *external) Observe(ctx context.Context, r lifecycle.Resource) (managed.E
 
 // Create adds the subnet to every server.
 func (e *external) Create(ctx context.Context, mg lifecycle.Resource) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.applySpec(ctx, mg.(*v1alpha1.KeaSubnet))
+	return managed.ExternalCreation{}, e.applySpec(ctx, mg)
 }
 
 // Update adopts or corrects the subnet, and adds it to the servers that lack it.
 func (e *external) Update(ctx context.Context, mg lifecycle.Resource) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.applySpec(ctx, mg.(*v1alpha1.KeaSubnet))
+	return managed.ExternalUpdate{}, e.applySpec(ctx, mg)
 }
 
 // Delete removes the subnet from every server, unless a successor inherits it. It fails while the
@@ -136,7 +134,7 @@ func (e *external) toRelease() decide.Desired {
 	return desired
 }
 
-// hasSuccessor reports whether another KeaSubnet inherits the subnet of a deleted resource.
+// hasSuccessor reports whether another resource inherits the subnet of a deleted resource.
 func (e *external) hasSuccessor() bool {
 	_, allowed := e.desired.Grant.Allows(e.desired.Prefix)
 	return allowed && e.rivals.HasSuccessor(e.scope)
@@ -183,7 +181,7 @@ func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 }
 
 // applySpec writes the subnet and reads it back into the status, even if the write fails.
-func (e *external) applySpec(ctx context.Context, mg *v1alpha1.KeaSubnet) error {
+func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
 	adopted, err := apply.Apply(ctx, e.scope.Servers, e.desired)
 	if adopted {
 		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
@@ -194,7 +192,7 @@ func (e *external) applySpec(ctx context.Context, mg *v1alpha1.KeaSubnet) error 
 	return err
 }
 
-func (e *external) setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan) {
+func (e *external) setStatus(mg lifecycle.Resource, p decide.Plan) {
 	lifecycle.ReportLosses(e.recorder, mg, lifecycle.Subnet, e.desired.LostOptions, p.LostOptions)
 	setStatus(mg, p, p.Observed != nil && apply.IsSaved(e.scope.Servers, p.ID))
 }

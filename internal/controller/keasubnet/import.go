@@ -11,7 +11,6 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
@@ -21,7 +20,7 @@ import (
 )
 
 // Import implements lifecycle.Kind.
-func (kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
+func (*kind) Import(ctx context.Context, from *imports.Source) (out imports.Result, _ error) {
 	listed := true
 	for _, s := range from.Servers {
 		switch {
@@ -115,7 +114,7 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	}
 	for i, v := range all {
 		if uses := from.Servers[i].Uses[prefix]; uses > 1 {
-			return fmt.Errorf("server %s has %d subnets with this prefix, and a KeaSubnet cannot tell them apart", v.Server, uses)
+			return fmt.Errorf("server %s has %d subnets with this prefix, and a %s cannot tell them apart", v.Server, uses, from.Kind)
 		}
 		if v.Config == nil && owner.Resource == "" {
 			return fmt.Errorf("%s: server %s does not have it, and the provider would create it there", imports.ServersDisagree, v.Server)
@@ -148,11 +147,12 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	out.NoteOmissions(subject, append(omitted, unfit...))
 	if from.SelfContained && len(views[0].Networks[network].Members) > 1 {
 		out.Note(imports.Caution, subject, fmt.Sprintf("outside shared network %q, clients get addresses only from the subnet that their relay or interface selects: "+
-			"to keep the network, define it in the other Kea, and add sharedNetworkName to the spec", network))
+			"to keep the network, define it in the other Kea, and add the subnet to it", network))
 	}
 	out.NoteUnmarkable(from, subject, allOptions(views))
 	parents.addDependencies(out, spec)
-	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: spec, Owner: owner})
+	_, forProvider := newResource(from.Set.Family(), spec)
+	out.Specs = append(out.Specs, imports.Spec{Name: "subnet-" + imports.PrefixInName(prefix), ForProvider: forProvider, Owner: owner})
 	return nil
 }
 
@@ -168,8 +168,9 @@ func allOptions(views []decide.View) (out []kea.OptionData) {
 }
 
 // checkServed returns an error unless a spec changes nothing and leaves its resource Ready.
-func checkServed(views []decide.View, spec v1alpha1.KeaSubnetParameters) error {
-	desired, err := DesiredSubnet(&v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{ForProvider: spec}})
+func checkServed(views []decide.View, spec Spec) error {
+	r, _ := newResource(kea.FamilyOf(views[0].Config.Prefix.Addr()), spec)
+	desired, err := DesiredSubnet(r)
 	if err != nil {
 		return err
 	}
@@ -241,8 +242,10 @@ func commonConfig(views []decide.View, inherited []string) (kea.SubnetConfig, []
 			}
 		}
 	}
-	if differing[kea.MemberMinValidLifetime] || differing[kea.MemberMaxValidLifetime] {
-		differing[kea.MemberValidLifetime] = true // Setting the lifetime would reset an omitted bound.
+	for lifetime, bounds := range kea.LifetimeBounds {
+		if differing[bounds[0]] || differing[bounds[1]] {
+			differing[lifetime] = true // Setting the lifetime would reset an omitted bound.
+		}
 	}
 	var omitted []imports.Omission
 	for _, name := range slices.Sorted(maps.Keys(differing)) {

@@ -5,7 +5,6 @@ package keasubnet
 import (
 	"slices"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/kea/option"
@@ -48,7 +47,7 @@ func (p parents) copiedInto(config kea.SubnetConfig, omitted []imports.Omission)
 	fromNetwork, global := p.document.InheritedOptions(p.subnet, p.network)
 	for _, o := range slices.Concat(fromNetwork, slices.DeleteFunc(global, p.classOverrides)) {
 		// A Kea without the option's definition would refuse the whole subnet.
-		if _, isStandard := o.Definition(nil); isStandard || o.Name == "" && o.Space == kea.DefaultSpace {
+		if _, isStandard := o.Definition(nil); isStandard || o.Name == "" && o.Space == kea.FamilyOf(config.Prefix.Addr()).Space() {
 			out.OptionData = append(out.OptionData, o)
 		}
 	}
@@ -64,7 +63,7 @@ func (p parents) classOverrides(global kea.OptionData) bool {
 }
 
 // addDependencies adds everything that affects the subnet's clients and that a spec lacks.
-func (p parents) addDependencies(out *imports.Result, spec v1alpha1.KeaSubnetParameters) {
+func (p parents) addDependencies(out *imports.Result, spec Spec) {
 	out.DependOnContext("subnets", p.subnet.UserContext, kea.MemberComment, kea.MemberHAServer)
 	for _, pool := range p.subnet.Pools {
 		out.DependOnContext("pools", pool.UserContext)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -23,33 +24,53 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// V4 is the kind KeaSubnet.
-var V4 lifecycle.Kind = kind{}
+// V4 is the kind KeaSubnet, and V6 is KeaSubnet6.
+var (
+	V4 lifecycle.Kind = newKind(kea.DHCPv4, v1alpha1.KeaSubnetKind, v1alpha1.KeaSubnetGroupResource, &v1alpha1.KeaSubnetList{})
+	V6 lifecycle.Kind = newKind(kea.DHCPv6, v1alpha1.KeaSubnet6Kind, v1alpha1.KeaSubnet6GroupResource, &v1alpha1.KeaSubnet6List{})
+)
 
-type kind struct{ lifecycle.NoHooks }
+type kind struct {
+	lifecycle.NoHooks
 
-var info = lifecycle.Info{
-	Name: v1alpha1.KeaSubnetKind, CRD: gate.Managed(v1alpha1.KeaSubnetGroupResource), Definition: charts.CRD(v1alpha1.KeaSubnetGroupResource),
-	New:     func() lifecycle.Resource { return &v1alpha1.KeaSubnet{} },
-	NewList: func() client.ObjectList { return &v1alpha1.KeaSubnetList{} },
+	info lifecycle.Info
+}
 
-	Family: kea.DHCPv4, Object: lifecycle.Subnet,
-	Conditions: []xpv2.ConditionType{v1alpha1.TypePersisted},
-	IsBlocked:  decide.Blocks,
-	Allows:     func(a v1alpha1.Access) bool { return a.ManageSubnets },
+func newKind(family kea.Family, name string, resource schema.GroupResource, emptyList client.ObjectList) *kind {
+	k := &kind{info: lifecycle.Info{
+		Name: name, CRD: gate.Managed(resource), Definition: charts.CRD(resource),
+		New: func() lifecycle.Resource {
+			r, _ := newResource(family, Spec{})
+			return r
+		},
+		NewList: func() client.ObjectList { return emptyList.DeepCopyObject().(client.ObjectList) },
+
+		Family: family, Object: lifecycle.Subnet,
+
+		Conditions: []xpv2.ConditionType{v1alpha1.TypePersisted},
+		IsBlocked:  decide.Blocks,
+		Allows:     func(a v1alpha1.Access) bool { return a.ManageSubnets },
+	}}
+	if family == kea.DHCPv6 {
+		k.info.CRD.Optional = true
+		k.info.RequiredBy = func(spec *v1alpha1.ProviderConfigSpec) bool {
+			return spec.DHCP6 != nil && spec.DHCP6.SubnetTemplate != nil
+		}
+	}
+	return k
 }
 
 // Info implements lifecycle.Kind.
-func (kind) Info() *lifecycle.Info { return &info }
+func (k *kind) Info() *lifecycle.Info { return &k.info }
 
 // Subnet implements lifecycle.Kind.
-func (kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
-	prefix, err := SubnetPrefix(r.(*v1alpha1.KeaSubnet).Spec.ForProvider.Subnet)
+func (*kind) Subnet(r lifecycle.Resource) (kea.SubnetRef, error) {
+	prefix, err := prefixOf(r)
 	return kea.SubnetRef{Prefix: prefix}, err
 }
 
 // SetExternalName implements lifecycle.Kind. The external name is the prefix.
-func (k kind) SetExternalName(r lifecycle.Resource) error {
+func (k *kind) SetExternalName(r lifecycle.Resource) error {
 	subnet, err := k.Subnet(r)
 	if err == nil {
 		meta.SetExternalName(r, subnet.Prefix.String())
@@ -58,7 +79,7 @@ func (k kind) SetExternalName(r lifecycle.Resource) error {
 }
 
 // ExternalKey implements lifecycle.Kind. The key is the topic of the subnet's configuration.
-func (k kind) ExternalKey(r lifecycle.Resource) mirror.Topic {
+func (k *kind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 	subnet, err := k.Subnet(r)
 	if err != nil {
 		return ""
@@ -66,15 +87,14 @@ func (k kind) ExternalKey(r lifecycle.Resource) mirror.Topic {
 	return mirror.ConfigTopic(subnet.Prefix)
 }
 
-// Topics implements lifecycle.Kind. A KeaSubnet depends on the subnet's configuration and existence.
-func (kind) Topics(r lifecycle.Resource) []mirror.Topic {
-	mg := r.(*v1alpha1.KeaSubnet)
-	prefix, err := SubnetPrefix(mg.Spec.ForProvider.Subnet)
+// Topics implements lifecycle.Kind. A resource depends on the subnet's configuration and existence.
+func (*kind) Topics(mg lifecycle.Resource) []mirror.Topic {
+	prefix, err := prefixOf(mg)
 	if err != nil {
 		return nil
 	}
 	out := []mirror.Topic{mirror.ConfigTopic(prefix), mirror.PrefixTopic(prefix)}
-	last := mg.Status.AtProvider
+	last := statusOf(mg)
 	if id := convert.SubnetID(last.SubnetID); id != 0 {
 		out = append(out, mirror.SubnetIDTopic(id))
 	}
@@ -89,9 +109,11 @@ func (kind) Topics(r lifecycle.Resource) []mirror.Topic {
 }
 
 // CreationState implements lifecycle.Kind.
-func (kind) CreationState(r lifecycle.Resource) lifecycle.CreationState {
-	switch mg := r.(*v1alpha1.KeaSubnet); {
-	case mg.Status.AtProvider.SubnetID != nil:
+func (*kind) CreationState(r lifecycle.Resource) lifecycle.CreationState { return creationStateOf(r) }
+
+func creationStateOf(mg lifecycle.Resource) lifecycle.CreationState {
+	switch {
+	case statusOf(mg).SubnetID != nil:
 		return lifecycle.Created
 	case !meta.GetExternalCreatePending(mg).IsZero():
 		return lifecycle.CreationStarted
@@ -101,10 +123,9 @@ func (kind) CreationState(r lifecycle.Resource) lifecycle.CreationState {
 }
 
 // Describe implements lifecycle.Kind.
-func (k kind) Describe(r lifecycle.Resource) lifecycle.Object {
-	mg := r.(*v1alpha1.KeaSubnet)
-	spec := &mg.Spec.ForProvider
-	o := lifecycle.Object{SubnetID: convert.SubnetID(cmp.Or(spec.SubnetID, mg.Status.AtProvider.SubnetID)), Options: slices.Clip(spec.OptionData)}
+func (k *kind) Describe(r lifecycle.Resource) lifecycle.Object {
+	spec := specOf(r)
+	o := lifecycle.Object{SubnetID: convert.SubnetID(cmp.Or(spec.SubnetID, statusOf(r).SubnetID)), Options: slices.Clip(spec.OptionData)}
 	o.Subnet, _ = k.Subnet(r)
 	for _, p := range spec.Pools {
 		o.Options = append(o.Options, p.OptionData...)
@@ -113,14 +134,14 @@ func (k kind) Describe(r lifecycle.Resource) lifecycle.Object {
 }
 
 // NewRestorer implements lifecycle.Kind.
-func (kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
+func (*kind) NewRestorer(s *servers.Server) servers.Restorer { return apply.NewRestorer(s) }
 
 // Forget implements lifecycle.Hooks. It stops the servers from restoring the subnet.
-func (kind) Forget(r lifecycle.Resource, set *servers.Set) {
-	if desired, err := desiredOf(r.(*v1alpha1.KeaSubnet)); err == nil {
+func (*kind) Forget(r lifecycle.Resource, set *servers.Set) {
+	if desired, err := desiredOf(r); err == nil {
 		apply.Forget(set, desired)
 	}
 }
 
 // Pause implements lifecycle.Hooks.
-func (k kind) Pause(r lifecycle.Resource, set *servers.Set) { k.Forget(r, set) }
+func (k *kind) Pause(r lifecycle.Resource, set *servers.Set) { k.Forget(r, set) }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/controller/keasubnet/apply"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
@@ -17,7 +16,7 @@ import (
 )
 
 // Orphans implements lifecycle.Kind.
-func (kind) Orphans(ctx context.Context, set *servers.Set, exists lifecycle.Exists) (out []lifecycle.Orphan, _ error) {
+func (*kind) Orphans(ctx context.Context, set *servers.Set, exists lifecycle.Exists) (out []lifecycle.Orphan, _ error) {
 	found, err := apply.Orphans(ctx, set, func(resource string, prefix netip.Prefix) (bool, error) {
 		return exists(resource, objectOf(kea.Subnet{Prefix: prefix}))
 	})
@@ -32,7 +31,7 @@ func objectOf(s kea.Subnet) lifecycle.Object {
 }
 
 // Marked implements lifecycle.Kind. It sends commands only if Kea's configuration could not be read.
-func (kind) Marked(ctx context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
+func (*kind) Marked(ctx context.Context, set *servers.Set) (out []lifecycle.Marked, _ error) {
 	for _, s := range set.All() {
 		if s.CheckAnswers() != nil {
 			continue
@@ -51,25 +50,26 @@ func (kind) Marked(ctx context.Context, set *servers.Set) (out []lifecycle.Marke
 }
 
 // Stored implements lifecycle.Kind.
-func (k kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
+func (k *kind) Stored(r lifecycle.Resource, m lifecycle.Marked) lifecycle.Resource {
 	if subnet, _ := k.Subnet(r); subnet.Prefix == m.Subnet.Prefix {
 		return nil
 	}
-	stored := &v1alpha1.KeaSubnet{}
-	stored.Spec.ForProvider.Subnet = m.Subnet.Prefix.String()
+	stored := k.info.New()
+	*PrefixField(stored) = m.Subnet.Prefix.String()
 	return stored
 }
 
 // Assume implements lifecycle.Hooks. The status identifies a subnet whose prefix the manifest widens.
-func (k kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
+func (k *kind) Assume(r lifecycle.Resource, m lifecycle.Marked) {
 	if subnet, _ := k.Subnet(r); subnet.Prefix != m.Subnet.Prefix {
-		status := &r.(*v1alpha1.KeaSubnet).Status.AtProvider
+		status := statusOf(r)
 		status.SubnetID, status.Subnet = new(int64(m.SubnetID)), m.Subnet.Prefix.String()
+		storeStatus(r, status)
 	}
 }
 
 // PlanDeletion implements lifecycle.Hooks.
-func (kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
+func (*kind) PlanDeletion(set *servers.Set, r lifecycle.Resource, objects []lifecycle.Marked) error {
 	subnets := map[string]kea.Subnet{}
 	for _, m := range objects {
 		subnets[m.Store.Server] = kea.Subnet{ID: m.SubnetID, Prefix: m.Subnet.Prefix}

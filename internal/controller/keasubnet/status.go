@@ -16,10 +16,10 @@ import (
 // maxOverlaps bounds status.atProvider.overlappingSubnets.
 const maxOverlaps = 256
 
-// setStatus reports a plan in the status of a KeaSubnet.
-func setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan, saved bool) {
+// setStatus reports a plan in the status of a resource.
+func setStatus(mg lifecycle.Resource, p decide.Plan, saved bool) {
 	if p.State != decide.NotAllowed {
-		mg.Status.AtProvider = atProvider(mg.Status.AtProvider, p)
+		storeStatus(mg, atProvider(statusOf(mg), p))
 	}
 	lifecycle.SetConditions(mg, ready(p), replicated(p))
 	if p.Observed != nil {
@@ -31,13 +31,13 @@ func setStatus(mg *v1alpha1.KeaSubnet, p decide.Plan, saved bool) {
 
 // isHeld reports whether the resource managed its subnet at the last observation. Replicated is
 // Unknown while the subnet is blocked or belongs to someone else.
-func isHeld(mg *v1alpha1.KeaSubnet) bool {
-	return mg.Status.AtProvider.SubnetID != nil && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
+func isHeld(mg lifecycle.Resource) bool {
+	return statusOf(mg).SubnetID != nil && mg.GetCondition(v1alpha1.TypeReplicated).Status != corev1.ConditionUnknown
 }
 
 // atProvider returns the subnet as Kea has it. The last observation is kept if Kea has lost the subnet
 // or the subnet belongs to another resource.
-func atProvider(last v1alpha1.KeaSubnetObservation, p decide.Plan) v1alpha1.KeaSubnetObservation {
+func atProvider(last Status, p decide.Plan) Status {
 	out := last
 	if p.Observed != nil && p.State != decide.OwnedByAnother && p.State != decide.IDsDiffer {
 		out = SubnetStatus(decide.Reopened(*p.Observed))
@@ -107,7 +107,7 @@ func persisted(saved bool) xpv2.Condition {
 }
 
 // setWarnings sets or removes the Warning condition.
-func setWarnings(mg *v1alpha1.KeaSubnet, p decide.Plan) {
+func setWarnings(mg lifecycle.Resource, p decide.Plan) {
 	var reason xpv2.ConditionReason
 	var messages []string
 	// The warnings about another owner's subnet would disclose its settings.

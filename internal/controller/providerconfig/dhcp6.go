@@ -56,7 +56,7 @@ func clearDHCP6Status(pc config, kinds lifecycle.Kinds, users int64) {
 		return
 	}
 	c, _ := notReady(v1alpha1.ReasonDHCP6Removed, fmt.Sprintf("spec.dhcp6 is not set, but %[1]s use this configuration (%[2]d): "+
-		"their reservations remain in Kea, but the provider cannot update, restore or delete them; restore spec.dhcp6, "+
+		"their objects remain in Kea, but the provider cannot update, restore or delete them; restore spec.dhcp6, "+
 		"and to stop using DHCPv6, delete the %[1]s before you remove spec.dhcp6", kinds.List("s", "and"), users))
 	c.Type = v1alpha1.TypeDHCP6Ready
 	pc.SetConditions(c.WithObservedGeneration(pc.GetGeneration()))

@@ -108,12 +108,12 @@ func (r *orphansReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return *stored
 	}
 	before := pc.DeepCopyObject().(config)
+	storedDevices, storedSubnets := &pc.GetStatus().Orphans, &pc.GetStatus().OrphanSubnets
 	if family == kea.DHCPv6 {
-		r.sets.SetOrphans(ref, update(&dhcp6Status(pc).Orphans, devices, true))
-	} else {
-		r.sets.SetOrphans(ref, update(&pc.GetStatus().Orphans, devices, true))
-		connection.SetOrphanSubnets(ref, update(&pc.GetStatus().OrphanSubnets, countObjects(found.Subnets), hasSubnets && found.SubnetsErr == nil))
+		storedDevices, storedSubnets = &dhcp6Status(pc).Orphans, &dhcp6Status(pc).OrphanSubnets
 	}
+	r.sets.SetOrphans(ref, update(storedDevices, devices, true))
+	r.sets.SetOrphanSubnets(ref, update(storedSubnets, countObjects(found.Subnets), hasSubnets && found.SubnetsErr == nil))
 	return ctrl.Result{RequeueAfter: next}, r.configs.patchStatus(ctx, pc, before)
 }
 

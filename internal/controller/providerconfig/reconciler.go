@@ -92,7 +92,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	res := ctrl.Result{}
 	var notServed *lifecycle.Info
 	for _, k := range r.usage.Kinds().In(family) {
-		if crd := k.Info().CRD; crd.Optional {
+		if crd := k.Info().CRD; crd.Optional && k.Info().IsRequired(pc.GetSpec()) {
 			if r.kinds.Require(crd); r.kinds.Lacks(crd) {
 				notServed = k.Info()
 			}

@@ -5,6 +5,7 @@
 package convert
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
@@ -17,6 +18,20 @@ func OptionOf(o v1alpha1.OptionData) kea.OptionData {
 	// Kea would treat surrounding spaces as part of a class name, which then matches no client.
 	out.ClientClasses = kea.ClassNames(o.ClientClasses)
 	return out.Whole()
+}
+
+// FromOption6 returns an option of a DHCPv6 spec in the form that all kinds share, which names its space.
+func FromOption6(o v1alpha1.OptionData6) v1alpha1.OptionData {
+	o.Space = cmp.Or(o.Space, kea.DHCPv6.Space())
+	return v1alpha1.OptionData(o)
+}
+
+// ToOption6 is the inverse of FromOption6.
+func ToOption6(o v1alpha1.OptionData) v1alpha1.OptionData6 {
+	if o.Space == kea.DHCPv6.Space() {
+		o.Space = ""
+	}
+	return v1alpha1.OptionData6(o)
 }
 
 // ObservedOption returns an option from Kea for the status.

@@ -35,7 +35,6 @@ const (
 	OptionDefinitions DependencyType = "option definitions"
 	UserContexts      DependencyType = "user-context"
 	HookLibraries     DependencyType = "hook libraries"
-	Subnets           DependencyType = "subnets and their settings"
 )
 
 // Dependencies contains a set of names for each type.

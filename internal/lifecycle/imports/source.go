@@ -81,7 +81,7 @@ func (s *Source) OwnerOf(defaultKind string, userContexts []map[string]any, keys
 	}
 	for _, userContext := range userContexts {
 		marked, ok := ownership.MarkOf(userContext)
-		if _, held := ownership.HoldOf(userContext); ok && (held || marked.Resource == "" || marked.Kind != ownership.KindOf(s.Set.Family())) {
+		if _, held := ownership.HoldOf(userContext); ok && (held || marked.Resource == "" || cmp.Or(marked.Kind, defaultKind) != s.Kind) {
 			return owner, CheckUnowned(defaultKind, userContext)
 		}
 		if ok {

@@ -66,7 +66,7 @@ var checks = []check{
 		success: "Kea identifies clients by hardware address in every subnet"},
 	{code: "mac-sources", needs: []need{answer, configuration}, run: checkMACSources, only: dhcp6, inStatus: true,
 		success: "Kea takes a client's hardware address from its DUID and from relay option 79"},
-	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, only: dhcp4, success: "no subnets overlap"},
+	{code: "overlapping-subnets", needs: []need{answer, subnets}, run: checkOverlaps, success: "no subnets overlap"},
 	{code: "undefined-classes", needs: []need{answer, configuration}, run: checkClasses,
 		success: "shared networks, subnets and pools name only usable client classes"},
 	{code: "options", needs: []need{answer, document}, wants: []need{hosts, wholeDatabase}, run: checkOptions,

@@ -120,7 +120,7 @@ func checkClasses(s *Server) []Finding {
 		}
 		out = append(out, Finding{
 			Severity: Warning, Message: fmt.Sprintf("%s serves no client, because the provider keeps it closed until the load-balancing partner has it", sub.Prefix),
-			Remedy: "check the conditions of its KeaSubnet", Paste: "kubectl get keasubnets --all-namespaces",
+			Remedy: "check the conditions of its " + s.either("KeaSubnet", "KeaSubnet6"), Paste: "kubectl get " + s.either("keasubnets", "keasubnet6s") + " --all-namespaces",
 		})
 	}
 	for _, severity := range []Severity{Error, Warning} {

@@ -127,10 +127,8 @@ func compareSubnetIDs(p pair) []Finding {
 		f.Message += ", so the partners reject each other's leases"
 	case p.a.Shared:
 		f.Message += ", so a row in the shared hosts-database applies to different subnets"
-	case p.a.Family == kea.DHCPv6:
-		return nil // A KeaReservation6 resolves its subnet on each server.
 	default:
-		f.Severity, f.Message = Warning, f.Message+", so a KeaSubnet cannot manage these subnets"
+		f.Severity, f.Message = Warning, f.Message+", so a "+p.a.either("KeaSubnet", "KeaSubnet6")+" cannot manage these subnets"
 	}
 	return Listing(items, "subnet", f)
 }

@@ -116,7 +116,7 @@ func checkControlSockets(s *Server) []Finding {
 func checkHooks(s *Server) []Finding {
 	withoutHook := map[string]string{
 		kea.HookHostCmds:   "the provider cannot use the server",
-		kea.HookSubnetCmds: s.either("KeaSubnets do not work, and KeaReservations", "KeaReservation6s") + " must set subnetId",
+		kea.HookSubnetCmds: s.either("KeaSubnets do not work, and KeaReservations", "KeaSubnet6s do not work, and KeaReservation6s") + " must set subnetId",
 		kea.HookLeaseCmds:  s.either("KeaReservations must set ipAddress", "KeaReservation6s must set ipAddresses") + ", and report no leases",
 	}
 	var items, libraries []string

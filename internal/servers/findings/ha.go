@@ -49,7 +49,7 @@ func checkHAServerName(s *Server) []Finding {
 		return nil
 	}
 	without := s.subnetsWith(func(_ uint32, p kea.SubnetPolicy) bool { return p.HAServerName == "" })
-	setName := "set ha-server-name " + s.either("(haServerName in a KeaSubnet) ", "") + "on every subnet"
+	setName := "set ha-server-name (haServerName in a " + s.either("KeaSubnet", "KeaSubnet6") + ") on every subnet"
 	if len(s.HA) > 1 {
 		return naming(without, Finding{
 			Severity: Error, Message: "ha-server-name is missing for %s, and a server with several high-availability relationships serves no clients in such a subnet",

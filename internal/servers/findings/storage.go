@@ -80,11 +80,8 @@ func checkRestart(s *Server) []Finding {
 	if s.Persist && len(unsaveable) > 0 {
 		unsaveable[0].Severity = Warning
 	}
-	objects := s.either("subnets and reservations", "reservations")
+	objects := "subnets and reservations"
 	if s.Storage == kea.TargetDatabase || s.Storage == "" && len(c.HostDatabases) > 0 {
-		if s.Family == kea.DHCPv6 { // The provider adds no IPv6 subnets.
-			return orPassed(out, "the provider's reservations are in the hosts-database, so a restart loses none")
-		}
 		objects = "subnets"
 	}
 	lost := Finding{Severity: Info, Message: "a restart or reload loses the " + objects + " that the provider adds, until the provider restores them"}

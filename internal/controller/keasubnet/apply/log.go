@@ -67,5 +67,5 @@ func LogUnmarkedAdoption(set *servers.Set, desired decide.Desired, p decide.Plan
 
 // changeOf describes a change of a subnet for the log.
 func changeOf(op servers.Operation, resource string, prefix netip.Prefix, names ...string) servers.Change {
-	return servers.Change{Kind: "KeaSubnet", Resource: resource, Operation: op, Servers: names, Address: prefix.String()}
+	return servers.Change{Kind: decide.KindOf(prefix), Resource: resource, Operation: op, Servers: names, Address: prefix.String()}
 }

@@ -22,7 +22,7 @@ import (
 const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here"
 
 // removeFinalizer is the command that ends the deletion of a KeaSubnet and leaves the subnet in Kea.
-const removeFinalizer = `kubectl --namespace=%s patch keasubnets %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
+const removeFinalizer = `kubectl --namespace=%s patch %ss %s --type=merge --patch='{"metadata":{"finalizers":null}}'`
 
 // InUseError reports that a subnet is not deleted because it contains reservations or leases.
 type InUseError struct{ obstacle, remedies string }
@@ -214,13 +214,16 @@ func (e *executor) checkEmpty(ctx context.Context, own, lost []ownedSubnet, held
 			_, stillHeld := ownership.HoldOf(r.UserContext)
 			return stillHeld && slices.ContainsFunc(held, func(h mirror.Held) bool { return h.Server == o.server.Name && h.Identifier == r.Identifier })
 		})
-		var leases []kea.Lease
-		if !confirmed { // A confirmed deletion does not depend on the leases.
-			if leases, err = o.server.Client().LeasesIn(ctx, o.subnet.ID); err != nil {
+		left.add(contentOf(hosts, nil))
+	}
+	if !confirmed { // A confirmed deletion does not depend on the leases.
+		for _, o := range slices.Concat(own, lost) { // The mirror has no leases of delegated prefixes.
+			leases, err := o.server.Client().LeasesIn(ctx, o.subnet.ID)
+			if err != nil {
 				return fmt.Errorf("cannot read the leases in %s from server %s: %w; to delete the subnet regardless of its leases, %s", o.subnet.Prefix, o.server.Name, err, confirm)
 			}
+			left.add(contentOf(nil, leases))
 		}
-		left.add(contentOf(hosts, leases))
 	}
 	return left.check(e.desired.Prefix, e.owner, confirmed)
 }
@@ -246,7 +249,7 @@ func (l *leftovers) add(c mirror.Content) {
 		}
 	}
 	for _, lease := range c.Leases {
-		l.leased[lease.IPAddress.String()] = true
+		l.leased[lease.Subject()] = true
 	}
 }
 
@@ -289,15 +292,16 @@ func (l *leftovers) check(prefix netip.Prefix, me ownership.Owner, confirmed boo
 		}
 	}
 	namespace, name, _ := strings.Cut(me.Resource, "/")
-	text := ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, name) +
-		" and apply the KeaSubnet again, or the NetworkNamespace that generated it. To rename the KeaSubnet, create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
+	kind := decide.KindOf(prefix)
+	text := ". To undo the deletion without changing Kea, run: " + fmt.Sprintf(removeFinalizer, namespace, strings.ToLower(kind), name) +
+		" and apply the " + kind + " again, or the NetworkNamespace that generated it. To rename the " + kind + ", create its replacement in this namespace. Otherwise, the subnet is deleted when it is empty"
 	if len(l.leased) > 0 {
 		text += ", but running devices renew their leases"
 	}
 	if len(l.marked) == 0 {
 		text += "; to delete the subnet anyway and let its devices lose their addresses, " + confirm
 	} else {
-		text += "; to release the addresses, delete the KeaReservations"
+		text += "; to release the addresses, delete the " + strings.Replace(kind, "Subnet", "Reservation", 1) + "s"
 	}
 	return &InUseError{fmt.Sprintf("cannot delete %s, which has %s", prefix, strings.Join(parts, ", ")), text}
 }

@@ -312,7 +312,7 @@ func (r *restorer) join(ctx context.Context, name string, members []kea.SubnetCo
 		if err = errors.Join(err, r.server.Client().AddToSharedNetwork(ctx, name, c.ID)); servers.IsUnavailable(err) {
 			break
 		}
-		network.Members = append(network.Members, kea.NetworkMember{ID: c.ID, Prefix: c.Prefix, Interface: c.Interface})
+		network.Members = append(network.Members, kea.NetworkMember{ID: c.ID, Prefix: c.Prefix, Interface: c.Interface, RapidCommit: c.RapidCommit != nil && *c.RapidCommit})
 	}
 	return err
 }

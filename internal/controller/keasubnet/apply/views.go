@@ -113,6 +113,9 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 			return err
 		}
 	}
+	if v.Config != nil && v.Config.RapidCommit == nil && v.Networks[own.SharedNetwork].RapidCommit {
+		v.Config.RapidCommit = new(true) // A write would replace the inherited value with false.
+	}
 	if !sampled {
 		return nil
 	}

@@ -4,6 +4,7 @@ package decide
 
 import (
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -33,7 +34,7 @@ type situation struct {
 
 // checks are listed in the order in which a user should learn about their findings.
 var checks = []func(*situation) *finding{
-	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkIDInUse, checkLeft,
+	checkAllowed, checkHook, checkOwner, checkSettingsKnown, checkIDs, checkOverlaps, checkPrefixPools, checkIDInUse, checkLeft,
 	checkNetwork, checkReach, checkConflict, checkHAName, checkPools, checkOptions,
 }
 
@@ -67,7 +68,7 @@ func (s *situation) source(v *View) *View {
 func checkHook(s *situation) *finding {
 	for _, v := range s.available {
 		if v.HookMissing {
-			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its kea-dhcp4", v.Server, kea.HookSubnetCmds)}
+			return &finding{HookMissing, fmt.Sprintf("server %s cannot change its subnets: add %s to hooks-libraries of its %s", v.Server, kea.HookSubnetCmds, kea.FamilyOf(s.desired.Prefix.Addr()).Daemon())}
 		}
 	}
 	return nil
@@ -102,6 +103,28 @@ func checkOverlaps(s *situation) *finding {
 		for _, other := range v.Subnets {
 			if other.ID != own.ID && other.Prefix.Overlaps(s.desired.Prefix) && !slices.Contains(accepted, other.Prefix) {
 				return &finding{Overlaps, fmt.Sprintf("server %s has %s (subnet-id %d), which overlaps with %s", v.Server, s.name(other), other.ID, s.desired.Prefix)}
+			}
+		}
+	}
+	return nil
+}
+
+// checkPrefixPools refuses a new overlap with the prefixes that another subnet delegates. Kea would give the
+// subnet's addresses to a router as well.
+func checkPrefixPools(s *situation) *finding {
+	for _, v := range s.available {
+		if v.Configuration == nil {
+			continue
+		}
+		before, _, _ := s.before(v)
+		for _, id := range slices.Sorted(maps.Keys(v.Configuration.PrefixPools)) {
+			for _, pool := range v.Configuration.PrefixPools[id] {
+				if id == s.id || !pool.Overlaps(s.desired.Prefix) || pool.Overlaps(before.Prefix) {
+					continue
+				}
+				if i := slices.IndexFunc(v.All(), func(other kea.Subnet) bool { return other.ID == id }); i >= 0 {
+					return &finding{Overlaps, fmt.Sprintf("on server %s, the pd-pools of %s (subnet-id %d) overlap with %s", v.Server, s.name(v.All()[i]), id, s.desired.Prefix)}
+				}
 			}
 		}
 	}

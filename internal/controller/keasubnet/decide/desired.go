@@ -4,7 +4,11 @@ package decide
 
 import (
 	"encoding/binary"
+	"hash/crc32"
+	"math"
 	"net/netip"
+	"slices"
+	"strconv"
 
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
@@ -62,13 +66,28 @@ type Desired struct {
 }
 
 // Cause identifies the resource as the cause of a change in Kea, so that the change does not enqueue it.
-func (desired Desired) Cause() string { return "KeaSubnet " + desired.Resource }
+func (desired Desired) Cause() string { return KindOf(desired.Prefix) + " " + desired.Resource }
 
-// IDOf derives a subnet ID from a prefix: the network address with the first host bit set. The ID is
-// the same on all servers without a counter, and only a prefix inside this one can have the same ID.
+// KindOf returns the kind of the resources that manage a prefix.
+func KindOf(p netip.Prefix) string {
+	if p.Addr().Is6() {
+		return "KeaSubnet6"
+	}
+	return "KeaSubnet"
+}
+
+// IDOf derives a subnet ID from a prefix, so that it is the same on all servers without a counter.
+//
+// For IPv4, it is the network address with the first host bit set: only a prefix inside this one can have
+// the same ID. For IPv6, it is bits 32 to 63 of the address, combined with a hash of the other bits and the
+// length: the /64s of one /32 get different IDs, except where Kea's limits shift the two extreme values.
 func IDOf(p netip.Prefix) uint32 {
-	address := p.Masked().Addr().As4()
-	return binary.BigEndian.Uint32(address[:]) | uint32(1<<31)>>p.Bits()
+	address := p.Masked().Addr().AsSlice()
+	if p.Addr().Is4() {
+		return binary.BigEndian.Uint32(address) | uint32(1<<31)>>p.Bits()
+	}
+	hash := crc32.ChecksumIEEE(slices.Concat(address[:4], address[8:], []byte(strconv.Itoa(p.Bits()))))
+	return min(max(binary.BigEndian.Uint32(address[4:])^hash, 1), math.MaxUint32-1)
 }
 
 // Find returns the desired subnet among the subnets of a server: the subnet with the desired

@@ -40,10 +40,12 @@ func FieldDifferences(step Step) (out []kea.Difference) {
 	if step.Old == nil {
 		from = kea.Members{"subnet": to["subnet"]}
 	}
-	for _, bound := range []string{"min-valid-lifetime", "max-valid-lifetime"} {
-		if bytes.Equal(from[bound], from[fieldValidLifetime]) && bytes.Equal(to[bound], to[fieldValidLifetime]) {
-			delete(from, bound) // The bound only follows valid-lifetime.
-			delete(to, bound)
+	for lifetime, bounds := range kea.LifetimeBounds {
+		for _, bound := range bounds {
+			if bytes.Equal(from[bound], from[lifetime]) && bytes.Equal(to[bound], to[lifetime]) {
+				delete(from, bound) // The bound only follows the lifetime.
+				delete(to, bound)
+			}
 		}
 	}
 	out = memberDifferences("", from, to)

@@ -67,15 +67,15 @@ func (s *situation) inheritsRelays(v *View) bool {
 	return !slices.Contains(s.desired.Manages, FieldRelay) && (equal || v.Config == nil && slices.Contains(s.desired.LastInherited, FieldRelay))
 }
 
-// withoutOwnBounds removes the bounds of the lifetime unless the lifetime itself is listed. Kea
+// withoutOwnBounds removes the bounds of a lifetime unless the lifetime itself is listed. Kea
 // refuses a lifetime outside its bounds, so a subnet with its own lifetime keeps them too.
 func withoutOwnBounds(names []string) []string {
-	if slices.Contains(names, kea.MemberValidLifetime) {
-		return names
+	for lifetime, bounds := range kea.LifetimeBounds {
+		if !slices.Contains(names, lifetime) {
+			names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(bounds, name) })
+		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool {
-		return name == kea.MemberMinValidLifetime || name == kea.MemberMaxValidLifetime
-	})
+	return names
 }
 
 // inherit updates the inherited values in the desired configuration of a server. It returns the

@@ -28,7 +28,6 @@ const (
 	fieldPools             = "pools"
 	fieldClientClasses     = "client-classes"
 	fieldAdditionalClasses = "evaluate-additional-classes"
-	fieldValidLifetime     = "valid-lifetime"
 )
 
 // merged returns base with the desired state applied. base is the zero value if nothing is known
@@ -61,9 +60,11 @@ func withMembers(base, want kea.SubnetConfig, manages, before []string) kea.Subn
 	base.Pools, base.OptionData, want.Pools, want.OptionData = nil, nil, nil, nil
 	members, wanted := base.Members(), want.Members()
 	stale := slices.Concat(manages, before)
-	if slices.Contains(stale, fieldValidLifetime) {
-		// Kea filled in the bounds from the previous lifetime, and would reject one outside them.
-		stale = append(stale, "min-valid-lifetime", "max-valid-lifetime")
+	for lifetime, bounds := range kea.LifetimeBounds {
+		if slices.Contains(stale, lifetime) {
+			// Kea filled in the bounds from the previous lifetime, and would reject one outside them.
+			stale = append(stale, bounds...)
+		}
 	}
 	// Kea accepts either a fixed DNS TTL or the settings that compute one.
 	computed := []string{"ddns-ttl-percent", "ddns-ttl-min", "ddns-ttl-max"}
@@ -102,13 +103,8 @@ func optionMarks(all, want []kea.OptionData) []string {
 // Same reports whether observed is the result of writing want. It allows for the values that Kea
 // adds: lifetimes, the names and codes of options, and other members that were not set.
 func Same(observed, want kea.SubnetConfig) bool {
-	want = want.Clone()
-	for to, from := range map[**uint32]*uint32{
-		&want.ValidLifetime: observed.ValidLifetime, &want.MinValidLifetime: observed.MinValidLifetime, &want.MaxValidLifetime: observed.MaxValidLifetime,
-		&want.RenewTimer: observed.RenewTimer, &want.RebindTimer: observed.RebindTimer,
-	} {
-		*to = cmp.Or(*to, from)
-	}
+	want = want.Clone().WithLifetimesOf(observed)
+	want.RapidCommit = cmp.Or(want.RapidCommit, observed.RapidCommit)
 	adjustOptions(&want, observed, func(observed, want []kea.OptionData) []kea.OptionData {
 		return option.Merge(observed, want, option.Marks(observed, observed))
 	})
@@ -169,6 +165,9 @@ func opaque(s kea.SubnetConfig, desired Desired) []kea.OptionData {
 	out := option.Lost(s.OptionData, desired.Want.OptionData)
 	for _, p := range s.Pools {
 		out = append(out, option.Lost(p.OptionData, desired.poolOptions(p.Range))...)
+	}
+	for _, p := range s.PrefixPools() {
+		out = append(out, option.Lost(p.OptionData, nil)...)
 	}
 	return out
 }

@@ -22,9 +22,14 @@ func Conflict(config kea.SubnetConfig, network kea.SharedNetwork) string {
 	}
 	interfaces := []string{network.Selector.Interface}
 	for _, member := range network.Members {
-		if member.ID != config.ID {
-			interfaces = append(interfaces, member.Interface)
+		if member.ID == config.ID {
+			continue
 		}
+		if rapidCommit := config.RapidCommit != nil && *config.RapidCommit; rapidCommit != member.RapidCommit {
+			return fmt.Sprintf("rapid-commit is %t in the subnet but %t in shared network %q, and %s: set the same value for all its subnets in Kea",
+				rapidCommit, member.RapidCommit, network.Name, consequence)
+		}
+		interfaces = append(interfaces, member.Interface)
 	}
 	for _, other := range interfaces {
 		if config.Interface != "" && other != "" && other != config.Interface {

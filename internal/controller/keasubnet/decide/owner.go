@@ -46,13 +46,13 @@ func checkOwner(s *situation) *finding {
 	var remedy string
 	switch s.desired.Verdict(s.owner, *v.Config) {
 	case ownership.OwnedBySibling:
-		remedy = "if this KeaSubnet replaces that one, delete the old one; the subnet stays in Kea and this KeaSubnet inherits it"
+		remedy = fmt.Sprintf("if this %s replaces that one, delete the old one; the subnet stays in Kea and this %[1]s inherits it", KindOf(s.desired.Prefix))
 	case ownership.OwnedByAnother:
 		remedy = `choose another prefix, or set kea.crossplane.io/adopt: "true" here and remove it from the other resource to take the subnet over; in a rebuilt cluster, set formerClusterUIDs in the ClusterProviderConfig instead`
 	default:
 		remedy = "this namespace may not take it over; choose another prefix, or " + askAdmin
 	}
-	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, "KeaSubnet"), remedy)}
+	return &finding{OwnedByAnother, fmt.Sprintf("the subnet on server %s belongs to %s: %s", v.Server, owner.NameFor(s.owner, KindOf(s.desired.Prefix)), remedy)}
 }
 
 // retained returns the fields that only a predecessor has managed. base is the observed subnet.

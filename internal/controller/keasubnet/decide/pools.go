@@ -3,10 +3,9 @@
 package decide
 
 import (
-	"cmp"
-	"encoding/binary"
 	"fmt"
 	"maps"
+	"math/big"
 	"net/netip"
 	"slices"
 	"strings"
@@ -225,15 +224,18 @@ func union(list, names []string) []string {
 
 // overlapping returns the pools that share addresses with a range, the largest share first.
 func overlapping(pools []kea.PoolConfig, r kea.Pool) (out []kea.PoolConfig) {
-	shared := func(p kea.PoolConfig) int64 {
-		return min(number(p.Range.Last), number(r.Last)) - max(number(p.Range.First), number(r.First)) + 1
+	shared := func(p kea.PoolConfig) kea.Pool {
+		return kea.Pool{
+			First: slices.MaxFunc([]netip.Addr{p.Range.First, r.First}, netip.Addr.Compare),
+			Last:  slices.MinFunc([]netip.Addr{p.Range.Last, r.Last}, netip.Addr.Compare),
+		}
 	}
 	for _, p := range pools {
-		if shared(p) > 0 {
+		if both := shared(p); !both.Last.Less(both.First) {
 			out = append(out, p)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b kea.PoolConfig) int { return cmp.Compare(shared(b), shared(a)) })
+	slices.SortStableFunc(out, func(a, b kea.PoolConfig) int { return shared(b).Span().Cmp(shared(a).Span()) })
 	return out
 }
 
@@ -270,15 +272,6 @@ func halves(p kea.Pool) []kea.Pool {
 	if !p.First.Less(p.Last) {
 		return []kea.Pool{p}
 	}
-	var middle [4]byte
-	binary.BigEndian.PutUint32(middle[:], uint32((number(p.First)+number(p.Last))/2)) //nolint:gosec // The mean of two 32-bit numbers.
-	end := netip.AddrFrom4(middle)
+	end := kea.Offset(p.First, new(big.Int).Rsh(p.Span(), 1))
 	return []kea.Pool{{First: p.First, Last: end}, {First: end.Next(), Last: p.Last}}
-}
-
-// number returns an IPv4 address as a number. Unlike As4, it does not panic on an IPv6 address in a
-// marker or an answer from Kea.
-func number(a netip.Addr) int64 {
-	raw := a.As16()
-	return int64(binary.BigEndian.Uint32(raw[12:]))
 }

@@ -31,6 +31,8 @@ func (s *situation) unmanagedSettings(config kea.SubnetConfig) []string {
 		{"nextServer", "next-server", config.NextServer != ""},
 		{"serverHostname", "server-hostname", config.ServerHostname != ""},
 		{"bootFileName", "boot-file-name", config.BootFileName != ""},
+		{"interface-id", "interface-id", config.InterfaceID != ""},
+		{"pd-pools", "pd-pools", len(config.PrefixPools()) > 0},
 	} {
 		if f.isSet && !slices.Contains(d.Manages, f.member) {
 			names = append(names, f.field)

@@ -23,7 +23,7 @@ func TestUnmanagedSettings(t *testing.T) {
 		NextServer: new("192.0.2.2"), ServerHostname: new("tftp"), BootFileName: new("boot.0"),
 		OptionData: []v1alpha1.OptionData{{Name: "domain-name", Data: "example.com"}},
 	}
-	inKea, _, err := keasubnet.SubnetSpec(complete)
+	inKea, _, err := keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: complete})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestUnmanagedSettings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			desired := newDesired()
 			tc.spec.Subnet, desired.ID = complete.Subnet, tc.id
-			if desired.Want, desired.Manages, err = keasubnet.SubnetSpec(tc.spec); err != nil {
+			if desired.Want, desired.Manages, err = keasubnet.SubnetSpec(keasubnet.Spec{KeaSubnetParameters: tc.spec}); err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(tc.want, decide.Decide([]decide.View{on("kea1", &inKea)}, desired, me).Unmanaged); diff != "" {

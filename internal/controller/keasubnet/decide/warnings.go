@@ -28,6 +28,7 @@ const (
 	reasonBootClasses    = "BootClassesOnPool"
 	reasonHAServerName   = "HAServerName"
 	reasonLeasesLost     = "LeasesLostAtRestart"
+	reasonLifetimes      = "LifetimeMismatch"
 	reasonNestedSubnet   = "NestedSubnet"
 	reasonNetwork        = "SharedNetworkConflict"
 	reasonOptionProblem  = "OptionProblem"
@@ -52,7 +53,7 @@ func (s *situation) warnings() []Warning {
 		}
 		for _, w := range slices.Concat(
 			leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
-			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v),
+			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), lifetimeWarnings(v.Config),
 		) {
 			switch {
 			case slices.Contains(severe, w) || slices.Contains(others, w):
@@ -159,8 +160,11 @@ func (s *situation) poolWarnings(v *View) []Warning {
 	prefix := v.Config.Prefix.Masked()
 	peers := loadBalancingPeers(s.available, v.HAName(*v.Config, v.network(s.desired)))
 	for _, p := range v.Config.Pools {
-		// RFC 3021: a /31 has neither a network address nor a broadcast address.
-		if prefix.Bits() < 31 && (p.Range.Contains(prefix.Addr()) || p.Range.Contains(kea.LastAddress(prefix))) {
+		switch {
+		case prefix.Bits() >= prefix.Addr().BitLen()-1: // A /31 or /127 has no special address (RFC 3021, RFC 6164).
+		case prefix.Addr().Is6() && p.Range.Contains(prefix.Addr()):
+			warn("pool %s contains %s, the anycast address of the subnet's routers, which Kea leases first: exclude the address from the pool", p.Range, prefix.Addr())
+		case prefix.Addr().Is4() && (p.Range.Contains(prefix.Addr()) || p.Range.Contains(kea.LastAddress(prefix))):
 			warn("pool %s contains the network or broadcast address, which clients cannot use: exclude the address from the pool", p.Range)
 		}
 		// A class that the administrator defines may test for an HA_ class, so it gets no warning.
@@ -172,6 +176,19 @@ func (s *situation) poolWarnings(v *View) []Warning {
 				"list the pool in spec.forProvider.pools without client classes, or use one pool and class per server", p.Range)
 		}
 	}
+	return out
+}
+
+// lifetimeWarnings reports DHCPv6 times that exceed the lease. The API server cannot compare inherited values.
+func lifetimeWarnings(c *kea.SubnetConfig) (out []Warning) {
+	warnOf := func(name string, seconds *uint32, effect string) {
+		if c.Prefix.Addr().Is6() && seconds != nil && c.ValidLifetime != nil && *seconds > *c.ValidLifetime {
+			out = append(out, Warning{Reason: reasonLifetimes, Message: fmt.Sprintf(
+				"%s (%ds) exceeds validLifetime (%ds), so %s: set both in spec.forProvider", name, *seconds, *c.ValidLifetime, effect)})
+		}
+	}
+	warnOf("renewTimer", c.RenewTimer, "leases expire before clients renew them")
+	warnOf("preferredLifetime", c.PreferredLifetime, "Kea ignores it")
 	return out
 }
 
@@ -198,7 +215,7 @@ func (s *situation) bootWarnings(v *View) []Warning {
 // nestingWarnings reports an enclosing subnet that receives this subnet's clients.
 func (s *situation) nestingWarnings(v *View) []Warning {
 	own := kea.Subnet{ID: v.Config.ID, Prefix: v.Config.Prefix, SharedNetwork: v.network(s.desired)}
-	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface}
+	selector := kea.Selector{Relays: v.Config.RelayAddresses, Interface: v.Config.Interface, InterfaceID: v.Config.InterfaceID}
 	for _, other := range v.Subnets {
 		if findings.Hides(other, own, selector) {
 			return []Warning{{Reason: reasonNestedSubnet, Message: fmt.Sprintf(

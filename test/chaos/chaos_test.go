@@ -107,7 +107,7 @@ func (fx *fixture) play(h history) string {
 	if wrong := fx.withoutDHCP6(); wrong != "" {
 		return wrong
 	}
-	for _, s := range fx.fleet.liveSubnets() {
+	for _, s := range fx.fleet.liveSubnets(families...) {
 		if err := fx.deleteSubnet(s, nil); err != nil {
 			return err.Error()
 		}
@@ -129,7 +129,7 @@ func (fx *fixture) play(h history) string {
 // correctRefused removes the option that Kea refuses from all KeaSubnets, and waits for the result.
 // It returns the violated checks.
 func (fx *fixture) correctRefused() string {
-	refused := slices.DeleteFunc(fx.fleet.liveSubnets(), func(s *managedSubnet) bool { return !s.refused })
+	refused := slices.DeleteFunc(fx.fleet.liveSubnets(families...), func(s *managedSubnet) bool { return !s.refused })
 	if len(refused) == 0 {
 		return ""
 	}

@@ -60,10 +60,7 @@ func (f fleet) pinned(family kea.Family, l *ledger) []pinned {
 		}
 		out = append(out, p)
 	}
-	if family == kea.DHCPv6 {
-		return out
-	}
-	for _, s := range f.liveSubnets() {
+	for _, s := range f.liveSubnets(family) {
 		for _, d := range slices.Concat(s.machines, s.reservations) {
 			out = append(out, pinned{config: s.config, name: s.network.memberName(d), id: byMAC(d), subnetID: s.network.id(), addresses: []netip.Addr{s.network.addressOf(d)}})
 		}
@@ -115,12 +112,12 @@ func (fx *fixture) violations(ctx context.Context, families []kea.Family) string
 		}
 		got, err := fx.resources(ctx, family)
 		compare(family.String()+" reservation resources", wantedResources(all), got, err)
+		got, err = fx.keaSubnets(ctx, family)
+		compare(family.String()+" subnet resources", fx.fleet.wantedKeaSubnets(family), got, err)
 		want, got, err := fx.configurations(ctx, family)
 		compare("ClusterProviderConfigs", want, got, err)
 	}
-	got, err := fx.keaSubnets(ctx)
-	compare("KeaSubnets", fx.fleet.wantedKeaSubnets(), got, err)
-	got, err = fx.networkConfigurations(ctx, families)
+	got, err := fx.networkConfigurations(ctx, families)
 	compare("NetworkConfigurations", fx.fleet.wantedMachines(families), got, err)
 	return strings.Join(out, "\n")
 }
@@ -267,9 +264,14 @@ func (f fleet) wantedMachines(families []kea.Family) []string {
 		}
 		out = append(out, fmt.Sprintf("%s %s %s", name, phase, sortedList(addresses)))
 	}
-	for _, s := range f.liveSubnets() {
+	for _, s := range f.liveSubnets(kea.DHCPv4, kea.DHCPv6) {
+		phase := byFamily(s.network, vitistack.PhaseReady, vitistack.PhaseReconciling) // The phase describes only IPv4.
 		for _, d := range s.machines {
-			out = append(out, fmt.Sprintf("%s %s %s=%s", s.network.memberName(d), vitistack.PhaseReady, macOf(d), s.network.addressOf(d)))
+			line := fmt.Sprintf("%s %s %s=", s.network.memberName(d), phase, macOf(d))
+			if slices.Contains(families, s.network.family()) {
+				line += s.network.addressOf(d).String()
+			}
+			out = append(out, line)
 		}
 	}
 	return out

@@ -12,7 +12,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// subnet6 is the only subnet of every kea-dhcp6 server, with ID 1.
+// subnet6 is the fixed subnet of every kea-dhcp6 server, with ID 1.
 const subnet6 = "2001:db8:123::/64"
 
 // fromLease is the argument of a step that asks for the leased address.
@@ -32,13 +32,17 @@ func (fx *fixture) createReservation6(args []string) error {
 		}
 	}
 	fx.fleet.reservations[args[0]] = r
-	mg := &v1alpha1.KeaReservation6{ObjectMeta: meta(args[0])}
-	mg.Spec.ProviderConfigReference = referenceTo(r.config)
+	return fx.createObject(newReservation6(args[0], r.config, subnet6, id, expanded(r.addresses)...))
+}
+
+func newReservation6(name, config, prefix string, id identity, addresses ...string) *v1alpha1.KeaReservation6 {
+	mg := &v1alpha1.KeaReservation6{ObjectMeta: meta(name)}
+	mg.Spec.ProviderConfigReference = referenceTo(config)
 	hwAddress, identifier := id.inSpec()
 	mg.Spec.ForProvider = v1alpha1.KeaReservation6Parameters{
-		Subnet: subnet6, HWAddress: hwAddress, Identifier: (*v1alpha1.Identifier6)(identifier), IPAddresses: expanded(r.addresses),
+		Subnet: prefix, HWAddress: hwAddress, Identifier: (*v1alpha1.Identifier6)(identifier), IPAddresses: addresses,
 	}
-	return fx.createObject(mg)
+	return mg
 }
 
 // expanded returns IPv6 addresses with all their zeros, which is not how Kea spells them.

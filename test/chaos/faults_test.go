@@ -82,7 +82,7 @@ func (h *webhook) kill() {
 			FailurePolicy: &fail, SideEffects: &none, AdmissionReviewVersions: []string{"v1"},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.OperationAll},
-				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status"}},
+				Rule:       admissionv1.Rule{APIGroups: []string{v1alpha1.Group}, APIVersions: []string{"*"}, Resources: []string{"keareservations", "keareservations/status", "keareservation6s", "keareservation6s/status", "keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status"}},
 			}},
 		}},
 	}) // The API server may be unavailable.

@@ -158,7 +158,9 @@ func keaOptions(family kea.Family) testenv.KeaOptions {
 		o.Subnets, types = []testenv.Subnet{{ID: 1, Prefix: subnet6, Pools: []string{"2001:db8:123::fe:0/120"}, Reservations: static6}}, identifierTypes6
 	} else {
 		o.Subnets = []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{addressRange{first: poolFirst}.String()}, Reservations: static}}
-		for _, n := range handMade {
+	}
+	for _, n := range handMade {
+		if n.family() == family {
 			o.Subnets = append(o.Subnets, n.inFile())
 		}
 	}

@@ -126,6 +126,8 @@ func (fx *fixture) createNetworkNamespace(name, config, prefix string) error {
 		nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
 		if prefix == subnet {
 			nn.Status.IPv6Prefix = subnet6
+		} else if strings.Contains(prefix, ":") {
+			nn.Status.IPv4Prefix, nn.Status.IPv6Prefix = "", prefix
 		}
 		return fx.client.Status().Update(ctx, nn)
 	})

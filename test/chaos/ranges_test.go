@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 const (
@@ -113,7 +114,7 @@ func (fx *fixture) occupy(args []string) error {
 		return err
 	}
 	at := slot{args[0], addressOf(address)}
-	fx.onServers(at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.lease(ctx, 1, id, at.address)) })
+	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.lease(ctx, 1, id, at.address)) })
 	if err != nil {
 		fx.endLease(at)
 		return nil
@@ -143,7 +144,7 @@ func (fx *fixture) endLease(at slot) {
 }
 
 func (fx *fixture) releaseSlot(at slot) (err error) {
-	fx.onServers(at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.release(ctx, at.address)) })
+	fx.onServers(kea.DHCPv4, at.config, func(ctx context.Context, s *server) { err = errors.Join(err, s.release(ctx, at.address)) })
 	return err
 }
 

@@ -9,17 +9,19 @@ import (
 	"strings"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/utils/ptr"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 )
 
-// liveSubnets returns the subnets that have not been deleted.
-func (f fleet) liveSubnets() (out []*managedSubnet) {
+// liveSubnets returns the subnets of some families that have not been deleted.
+func (f fleet) liveSubnets(families ...kea.Family) (out []*managedSubnet) {
 	for _, s := range f.subnets {
-		if !s.deleted {
+		if !s.deleted && slices.Contains(families, s.network.family()) {
 			out = append(out, s)
 		}
 	}
@@ -30,15 +32,15 @@ func (f fleet) liveSubnets() (out []*managedSubnet) {
 // a spec is refused, the server may have any earlier form, but must have the subnet.
 func (f fleet) specifies(k *server, n network) bool {
 	s := f.subnets[n]
-	return s != nil && !s.deleted && !s.refused && s.config == k.config && k.family == kea.DHCPv4
+	return s != nil && !s.deleted && !s.refused && s.config == k.config
 }
 
 // wantedSubnets returns the lines that server.subnets must return.
 func (f fleet) wantedSubnets(k *server) []string {
 	out := slices.Clone(k.subnetsInFile)
-	for _, s := range f.liveSubnets() {
+	for _, s := range f.liveSubnets(k.family) {
 		n, p := s.network, s.parameters()
-		if s.config == k.config && k.family == kea.DHCPv4 && !n.isHandMade() {
+		if s.config == k.config && !n.isHandMade() {
 			out = append(out, fmt.Sprintf("%s has ID %d", n.prefix(), n.id()))
 		}
 		if f.specifies(k, n) {
@@ -88,8 +90,8 @@ func handMadeSettings(c kea.SubnetConfig) string {
 	for _, p := range c.Pools {
 		poolOptions = append(poolOptions, p.OptionData...)
 	}
-	return fmt.Sprintf("%s keeps %s, boot file %s, t1-percent %s, site %v, pool option %s", c.Prefix,
-		optionList(c.OptionData, isHandMadeOption), c.BootFileName, c.Extra["t1-percent"], c.UserContext["site"], optionList(poolOptions, isHandMadeOption))
+	return fmt.Sprintf("%s keeps %s, boot file %s, pd-pools %s, t1-percent %s, site %v, pool option %s", c.Prefix,
+		optionList(c.OptionData, isHandMadeOption), c.BootFileName, c.Extra["pd-pools"], c.Extra["t1-percent"], c.UserContext["site"], optionList(poolOptions, isHandMadeOption))
 }
 
 func managedSettings(c kea.SubnetConfig) string {
@@ -102,7 +104,9 @@ func managedSettings(c kea.SubnetConfig) string {
 	return fmt.Sprintf("%s belongs to %s: %s %s", c.Prefix, owner.Resource, sortedList(pools), options)
 }
 
-func isHandMadeOption(name string) bool { return name == "domain-name" || name == "time-servers" }
+func isHandMadeOption(name string) bool {
+	return slices.Contains([]string{"domain-name", "time-servers", "domain-search", "nis-servers"}, name)
+}
 
 func optionList(all []kea.OptionData, include func(name string) bool) string {
 	var out []string
@@ -115,9 +119,9 @@ func optionList(all []kea.OptionData, include func(name string) bool) string {
 }
 
 // wantedKeaSubnets returns the lines that fixture.keaSubnets must return.
-func (f fleet) wantedKeaSubnets() []string {
+func (f fleet) wantedKeaSubnets(family kea.Family) []string {
 	var out []string
-	for _, s := range f.liveSubnets() {
+	for _, s := range f.liveSubnets(family) {
 		state := "Ready"
 		if s.refused {
 			state = string(v1alpha1.ReasonRefused)
@@ -127,24 +131,26 @@ func (f fleet) wantedKeaSubnets() []string {
 	return out
 }
 
-// keaSubnets describes each KeaSubnet in one line.
-func (fx *fixture) keaSubnets(ctx context.Context) ([]string, error) {
-	all := &v1alpha1.KeaSubnetList{}
+// keaSubnets describes each KeaSubnet or each KeaSubnet6 in one line.
+func (fx *fixture) keaSubnets(ctx context.Context, family kea.Family) ([]string, error) {
+	all := map[kea.Family]resource.ManagedList{kea.DHCPv4: &v1alpha1.KeaSubnetList{}, kea.DHCPv6: &v1alpha1.KeaSubnet6List{}}[family]
 	if err := fx.client.List(ctx, all); err != nil {
 		return nil, err
 	}
 	var out []string
-	for i := range all.Items {
-		mg := &all.Items[i]
-		var id int64
-		if mg.Status.AtProvider.SubnetID != nil {
-			id = *mg.Status.AtProvider.SubnetID
+	for _, mg := range all.GetItems() {
+		var id *int64
+		switch mg := mg.(type) {
+		case *v1alpha1.KeaSubnet:
+			id = mg.Status.AtProvider.SubnetID
+		case *v1alpha1.KeaSubnet6:
+			id = mg.Status.AtProvider.SubnetID
 		}
 		state := string(v1alpha1.ReasonRefused)
 		if mg.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonRefused {
 			state = readiness(mg, xpv2.TypeSynced, xpv2.TypeReady, v1alpha1.TypeReplicated)
 		}
-		out = append(out, fmt.Sprintf("%s %d %s", nameOf(mg), id, state))
+		out = append(out, fmt.Sprintf("%s %d %s", nameOf(mg), ptr.Deref(id, 0), state))
 	}
 	return out, nil
 }

@@ -17,12 +17,12 @@ type subnetPlanner struct {
 }
 
 // subnets adds the steps that concern KeaSubnets. At the start, each provider configuration gets one
-// new and one adopted subnet.
+// new and one adopted subnet in each of its families.
 func (p *planner) subnets(of shape) {
 	sp := &subnetPlanner{planner: p}
-	for i, config := range configs {
+	for i, config := range slices.Concat(configs, configs6) {
 		sp.create(p.within(of.start), handMade[i], config)
-		sp.create(p.within(of.start), network(p.next()), config)
+		sp.create(p.within(of.start), network(p.next())|handMade[i]&ipv6, config)
 	}
 	for at := of.start; at < of.length; at += p.about(of.subnetChange) {
 		sp.change(at)
@@ -41,10 +41,11 @@ func (p *subnetPlanner) create(at time.Duration, n network, config string) {
 // file stores all of their settings.
 func (p *subnetPlanner) change(at time.Duration) {
 	i := p.rand.IntN(len(p.live))
-	n, servers := p.live[i].network, serversOf[p.live[i].config]
+	n := p.live[i].network
+	servers := byFamily(n, serversOf, servers6Of)[p.live[i].config]
 	switch roll := p.rand.IntN(20); {
 	case roll < 3:
-		p.create(at, network(p.next()), pick(p.planner, configs))
+		p.create(at, network(p.next())|n&ipv6, pick(p.planner, byFamily(n, configs, configs6)))
 	case roll < 7 && !n.isHandMade():
 		p.addFor(at, "subnet-delete", n)
 		p.live = slices.Delete(p.live, i, i+1)

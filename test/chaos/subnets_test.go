@@ -10,39 +10,57 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/controller/keasubnet/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A network is the number of a subnet that a KeaSubnet manages. The number determines the prefix
-// and the ID.
+// A network is the number of a subnet that a KeaSubnet or KeaSubnet6 manages. The number determines
+// the family, the prefix and the ID. In this package, "KeaSubnet" and a network's "KeaReservation"
+// mean the kinds of the network's family.
 type network int
 
-// handMade lists the networks that are in the configuration file of every Kea, where a KeaSubnet
-// can adopt them. All other networks exist only as KeaSubnets.
-var handMade = []network{1, 2, 3}
+// ipv6 is the bit that is set in the numbers of IPv6 networks.
+const ipv6 network = 1 << 16
+
+func (n network) family() kea.Family { return kea.FamilyOf(n.host(0)) }
+
+// byFamily returns the value for the network's family.
+func byFamily[T any](n network, v4, v6 T) T {
+	if n&ipv6 != 0 {
+		return v6
+	}
+	return v4
+}
+
+// handMade lists the networks that are in the configuration file of every Kea of their family, where a
+// KeaSubnet can adopt them. All other networks exist only as KeaSubnets.
+var handMade = []network{1, 2, 3, ipv6 + 1, ipv6 + 2}
 
 func (n network) isHandMade() bool { return slices.Contains(handMade, n) }
 
 func (n network) host(i int) netip.Addr {
-	return netip.AddrFrom4([4]byte{10, byte(128 + n>>8), byte(n), byte(i)})
+	return byFamily(n, netip.AddrFrom4([4]byte{10, byte(128 + n>>8), byte(n), byte(i)}),
+		netip.AddrFrom16([16]byte{0x20, 0x01, 0x0d, 0xb8, 0xff, 0xff, byte(n >> 8), byte(n), 15: byte(i)}))
 }
 
-func (n network) prefix() netip.Prefix { return netip.PrefixFrom(n.host(0), 24) }
+func (n network) prefix() netip.Prefix { return netip.PrefixFrom(n.host(0), byFamily(n, 24, 64)) }
 
 // networkOf returns the network of a prefix, if the prefix belongs to one.
 func networkOf(prefix netip.Prefix) (network, bool) {
-	if !prefix.Addr().Is4() {
-		return 0, false
-	}
-	a := prefix.Addr().As4()
+	a := prefix.Addr().AsSlice()
 	n := network(int(a[1])-128)<<8 | network(a[2])
+	if prefix.Addr().Is6() {
+		n = ipv6 | network(a[6])<<8 | network(a[7])
+	}
 	return n, n > 0 && n.prefix() == prefix
 }
 
@@ -51,7 +69,7 @@ func (n network) id() uint32 {
 	if n.isHandMade() {
 		return 100 + uint32(n)
 	}
-	return 10<<24 | (128<<8+uint32(n))<<8 | 128
+	return byFamily(n, 10<<24|(128<<8+uint32(n))<<8|128, decide.IDOf(n.prefix()))
 }
 
 // addressOf returns the address of a device. The addresses of one round's devices all differ.
@@ -70,19 +88,23 @@ func (n network) memberName(device int) string { return fmt.Sprintf("%s/vm%d", n
 // inFile returns a hand-made subnet. Its settings are at every level that a write could erase.
 func (n network) inFile() testenv.Subnet {
 	option := func(name, data string) []any { return []any{map[string]any{"name": name, "data": data}} }
+	pdPools := []any{map[string]any{"prefix": fmt.Sprintf("2001:db8:a%03x::", byte(n)), "prefix-len": 48, "delegated-len": 56}}
 	return testenv.Subnet{ID: int(n.id()), Prefix: n.prefix().String(), Extra: map[string]any{
-		"option-data":    option("domain-name", "office.example"),
-		"boot-file-name": "office.efi",
-		"t1-percent":     0.25,
-		"user-context":   map[string]any{"site": "office"},
+		"option-data":  option(byFamily(n, "domain-name", "domain-search"), "office.example"),
+		"t1-percent":   0.25,
+		"user-context": map[string]any{"site": "office"},
 		"pools": []any{map[string]any{
-			"pool": fmt.Sprintf("%s-%s", n.host(poolStart), n.host(poolStart+5)), "option-data": option("time-servers", "10.0.0.37"),
+			"pool": fmt.Sprintf("%s-%s", n.host(poolStart), n.host(poolStart+5)), "option-data": option(byFamily(n, "time-servers", "nis-servers"), n.host(37).String()),
 		}},
+		byFamily(n, "boot-file-name", "pd-pools"): byFamily[any](n, "office.efi", pdPools),
 	}}
 }
 
 // The host numbers of a network's router and of the first address of its pool.
 const router, poolStart = 254, 200
+
+// routerOption returns the name of the option with the router's address. DHCPv6 has no routers option.
+func (n network) routerOption() string { return byFamily(n, "routers", "sip-server-addr") }
 
 // revisions is the number of different specs that a KeaSubnet can have.
 const revisions = 40
@@ -107,24 +129,38 @@ func (s *managedSubnet) parameters() v1alpha1.KeaSubnetParameters {
 		Subnet: n.prefix().String(),
 		Pools:  []v1alpha1.SubnetPool{{First: n.host(poolStart).String(), Last: n.host(poolStart + 10 + s.revision).String()}},
 		OptionData: []v1alpha1.OptionData{
-			{Name: "routers", Data: n.host(router).String()},
-			{Name: "domain-name-servers", Data: fmt.Sprintf("10.0.53.%d", 1+s.revision)},
+			{Name: n.routerOption(), Data: n.host(router).String()},
+			{Name: byFamily(n, "domain-name-servers", "dns-servers"), Data: fmt.Sprintf(byFamily(n, "10.0.53.%d", "2001:db8:53::%d"), 1+s.revision)},
 		},
 	}
 	if s.refused {
-		p.OptionData = append(p.OptionData, v1alpha1.OptionData{Name: "ntp-servers", Data: "time.example"})
+		p.OptionData = append(p.OptionData, v1alpha1.OptionData{Name: byFamily(n, "ntp-servers", "sntp-servers"), Data: "time.example"})
 	}
 	return p
 }
 
-func (s *managedSubnet) resource() *v1alpha1.KeaSubnet {
-	mg := &v1alpha1.KeaSubnet{ObjectMeta: meta(s.name)}
-	mg.Spec.ForProvider, mg.Spec.ProviderConfigReference = s.parameters(), referenceTo(s.config)
+// setParameters sets spec.forProvider of a KeaSubnet or KeaSubnet6.
+func (s *managedSubnet) setParameters(mg resource.ModernManaged) {
+	p := s.parameters()
+	switch mg := mg.(type) {
+	case *v1alpha1.KeaSubnet:
+		mg.Spec.ForProvider = p
+	case *v1alpha1.KeaSubnet6:
+		mg.Spec.ForProvider = v1alpha1.KeaSubnet6Parameters{
+			Subnet: p.Subnet, Pools: []v1alpha1.SubnetPool6{{Pool: p.Pools[0].First + "-" + p.Pools[0].Last}}, OptionData: convert.Each(p.OptionData, convert.ToOption6),
+		}
+	}
+}
+
+func (s *managedSubnet) resource() resource.ModernManaged {
+	mg := byFamily[resource.ModernManaged](s.network, &v1alpha1.KeaSubnet{ObjectMeta: meta(s.name)}, &v1alpha1.KeaSubnet6{ObjectMeta: meta(s.name)})
+	s.setParameters(mg)
+	mg.SetProviderConfigReference(referenceTo(s.config))
 	if s.network.isHandMade() {
 		// A deleted subnet would return from Kea's file at the next restart.
-		mg.Spec.ManagementPolicies = xpv2.ManagementPolicies{
+		mg.SetManagementPolicies(xpv2.ManagementPolicies{
 			xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate, xpv2.ManagementActionLateInitialize,
-		}
+		})
 	}
 	return mg
 }
@@ -176,7 +212,13 @@ func (fx *fixture) addReservation(s *managedSubnet, args []string) error {
 		return err
 	}
 	s.reservations = append(s.reservations, device)
-	return fx.createObject(newReservation(s.network.memberName(device), s.config, s.network.prefix().String(), byMAC(device), s.network.addressOf(device)))
+	return fx.createObject(s.reservation(device))
+}
+
+func (s *managedSubnet) reservation(device int) resource.Managed {
+	name, prefix, address := s.network.memberName(device), s.network.prefix().String(), s.network.addressOf(device)
+	return byFamily[resource.Managed](s.network,
+		newReservation(name, s.config, prefix, byMAC(device), address), newReservation6(name, s.config, prefix, byMAC(device), address.String()))
 }
 
 // editSubnet implements "subnet-edit NETWORK REVISION". It changes the pool and an option, and
@@ -191,15 +233,15 @@ func (fx *fixture) editSubnet(s *managedSubnet, args []string) (err error) {
 // correctSubnet writes a spec that Kea accepts.
 func (fx *fixture) correctSubnet(s *managedSubnet) error {
 	s.refused = false
-	return edit(fx, s.resource(), func(mg *v1alpha1.KeaSubnet) { mg.Spec.ForProvider = s.parameters() })
+	return edit(fx, s.resource(), s.setParameters)
 }
 
 // breakSubnet implements "subnet-refuse NETWORK". It adds an option that Kea refuses. It leaves a
 // KeaSubnet alone that has not reported its subnet yet, because no last good state exists then.
 func (fx *fixture) breakSubnet(s *managedSubnet, _ []string) error {
-	return edit(fx, s.resource(), func(mg *v1alpha1.KeaSubnet) {
+	return edit(fx, s.resource(), func(mg resource.ModernManaged) {
 		s.refused = s.refused || mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
-		mg.Spec.ForProvider = s.parameters()
+		s.setParameters(mg)
 	})
 }
 
@@ -220,7 +262,7 @@ func (fx *fixture) deleteSubnet(s *managedSubnet, _ []string) error {
 		err = errors.Join(err, fx.delete(&vitistack.NetworkConfiguration{ObjectMeta: meta(s.network.memberName(device))}))
 	}
 	for _, device := range s.reservations {
-		err = errors.Join(err, fx.delete(&v1alpha1.KeaReservation{ObjectMeta: meta(s.network.memberName(device))}))
+		err = errors.Join(err, fx.delete(s.reservation(device)))
 	}
 	fx.syncLeases(s)
 	return err
@@ -238,7 +280,7 @@ func (fx *fixture) deleteNetworkNamespaces() (err error) {
 // syncLeases adds the leases of a subnet's machines, or deletes them if the subnet is deleted. It
 // skips a server that is unavailable or lacks the subnet, so await calls it repeatedly.
 func (fx *fixture) syncLeases(s *managedSubnet) {
-	fx.onServers(s.config, func(ctx context.Context, k *server) {
+	fx.onServers(s.network.family(), s.config, func(ctx context.Context, k *server) {
 		for _, device := range s.machines {
 			if address := s.network.addressOf(device); s.deleted {
 				_ = k.release(ctx, address)
@@ -249,9 +291,9 @@ func (fx *fixture) syncLeases(s *managedSubnet) {
 	})
 }
 
-// onServers calls do for each kea-dhcp4 server of a provider configuration, with a short timeout.
-func (fx *fixture) onServers(config string, do func(context.Context, *server)) {
-	for _, k := range fx.serversIn(kea.DHCPv4) {
+// onServers calls do for each server of a family in a provider configuration, with a short timeout.
+func (fx *fixture) onServers(family kea.Family, config string, do func(context.Context, *server)) {
+	for _, k := range fx.serversIn(family) {
 		if k.config == config {
 			ctx, cancel := context.WithTimeout(fx.t.Context(), requestTimeout)
 			do(ctx, k)
@@ -264,7 +306,7 @@ func (fx *fixture) onServers(config string, do func(context.Context, *server)) {
 // changes a subnet directly in Kea. The change is skipped if the server is unavailable.
 func inKea(do func(context.Context, *kea.Client, network)) func(*fixture, []string) error {
 	return onSubnet(func(fx *fixture, s *managedSubnet, args []string) error {
-		fx.onServers(s.config, func(ctx context.Context, k *server) {
+		fx.onServers(s.network.family(), s.config, func(ctx context.Context, k *server) {
 			if k.name == args[0] {
 				do(ctx, k.client, s.network)
 			}
@@ -283,7 +325,7 @@ func driftSubnet(ctx context.Context, c *kea.Client, n network) {
 		config.Pools[i].Range.Last = n.host(poolStart + 1)
 	}
 	for i, o := range config.OptionData {
-		if o.Name == "routers" {
+		if o.Name == n.routerOption() {
 			config.OptionData[i].Data = n.host(router - 1).String()
 		}
 	}

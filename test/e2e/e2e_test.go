@@ -52,6 +52,7 @@ func TestProvider(t *testing.T) {
 		{"Composition", "A platform team's XR is ready with its reservation, and frees it when it is deleted.", composition},
 		{"Network", "An XR of a subnet and its machines is ready as a whole, and goes as a whole.", networkComposition},
 		{"HighAvailability", "A device gets its address from the standby when the primary is dead, and from a primary that returns empty.", highAvailability},
+		{"DualStack", "A NetworkNamespace gets its IPv6 subnet, and a machine's DHCPv6 lease in it is pinned and reported.", dualStack},
 		{"NothingRefused", "All that the pod has done so far it may do, and its log has no error and no secret.", nothingRefused},
 		{"NamespaceDeleted", "A namespace with everything in it, the ProviderConfig and its Secret too, goes whole.", namespaceDeleted},
 		{"Upgrade", "The released version can be upgraded, and gone back to, without a write to Kea or to a KeaReservation, and its manifests still apply.", upgrade},
@@ -81,7 +82,7 @@ func (w *world) explain(t *testing.T) {
 	}
 	var said strings.Builder
 	for _, args := range [][]string{
-		{"get", "providers,providerrevisions,functions,keareservations,clusterproviderconfigs,pods,networkconfigurations", "-A"},
+		{"get", "providers,providerrevisions,functions,managed,clusterproviderconfigs,pods,networkconfigurations", "-A"},
 		{"describe", "providers,providerrevisions"},
 		{"get", "events", "-A", "--sort-by=.lastTimestamp"},
 		{"-n", crossplaneNamespace, "logs", "-l", "pkg.crossplane.io/provider=" + providerName, "--tail=60"},

@@ -43,6 +43,15 @@ spec: {datacenterIdentifier: dc1, supervisorIdentifier: sv1, clusterIdentifier: 
 	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {"ipv4Prefix": "`+subnet+`"}}`)
 }
 
+// managedNetwork is like networkNamespace, for a network whose subnets the provider creates and whose
+// IPv4 addresses it allocates. prefixes contains members of the status, in JSON.
+func managedNetwork(t *testing.T, namespace, annotations, prefixes string) {
+	t.Helper()
+	networkNamespace(t, namespace, annotations)
+	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {`+prefixes+`}}`)
+	kubectl(t, "-n", namespace, "annotate", "networknamespace", "network", "kea.crossplane.io/allocate=true", "kea.crossplane.io/subnet=managed")
+}
+
 // networkConfiguration applies a machine with these devices.
 func networkConfiguration(t *testing.T, namespace, name string, macs ...string) {
 	t.Helper()

@@ -82,9 +82,7 @@ func (w *world) deleteLeftRevisions(t *testing.T) {
 // must not change a subnet or reservation in Kea.
 func deletedByMistake(t *testing.T, w *world) {
 	const namespace = "recovered"
-	networkNamespace(t, namespace, `kea.crossplane.io/allocate: "true"`)
-	kubectl(t, "-n", namespace, "patch", "networknamespace", "network", "--subresource=status", "--type=merge", "-p", `{"status": {"ipv4Prefix": "10.70.0.0/24"}}`)
-	kubectl(t, "-n", namespace, "annotate", "networknamespace", "network", "kea.crossplane.io/subnet=managed")
+	managedNetwork(t, namespace, "", `"ipv4Prefix": "10.70.0.0/24"`)
 	networkConfiguration(t, namespace, machine, "00:02:12:34:70:01")
 	w.awaitMachine(t, namespace, machine)
 	subnets := w.subnets(t)

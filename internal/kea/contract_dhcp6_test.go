@@ -88,6 +88,8 @@ func TestContractDHCPv6(t *testing.T) {
 				t.Run("RowOfBothDaemons", s.rowOfBoth)
 				t.Run("Options", s.options)
 			}
+			t.Run("Subnets", s.subnets)
+			t.Run("SharedNetwork", s.sharedNetwork)
 			t.Run("Leases", s.leases)
 			t.Run("EndLease", s.endLease)
 			t.Run("Restart", s.restarts)
@@ -358,6 +360,62 @@ func (s dualStack) leases(t *testing.T) {
 	}
 	_, err = s.LeaseOfAddress(t.Context(), ip6(1))
 	wantClass(t, "the first address of a delegated prefix", err, "not found")
+	leases, err = s.LeasesIn(t.Context(), subnetA)
+	if err != nil || len(leases) != 4 || !slices.ContainsFunc(leases, func(l kea.Lease) bool { return l.Subject() == "2001:db8:123::2/128" }) {
+		t.Errorf("LeasesIn: got %+v, %v; want two addresses and two delegated prefixes", leases, err)
+	}
+}
+
+// The subnet commands of kea-dhcp6 fill in other defaults, and accept other members.
+func (s dualStack) subnets(t *testing.T) {
+	minimal, full := subnetConfig(20, "2001:db8:20::/64"), subnetConfig(21, "2001:db8:21::/64")
+	full.Pools = []kea.PoolConfig{{Range: pool("2001:db8:21::100", "2001:db8:21::200")}}
+	full.RelayAddresses, full.InterfaceID = []netip.Addr{ip6(1)}, "port1"
+	full.PreferredLifetime, full.RapidCommit = new(uint32(3000)), new(true)
+	both := []kea.SubnetConfig{minimal, full}
+	wantAdded := func(reason string) {
+		for _, n := range both {
+			s.wantSubnet(t, reason, added(n))
+			wantClass(t, "DeleteSubnet", s.DeleteSubnet(t.Context(), n.ID), "ok")
+		}
+	}
+	wantClass(t, "AddSubnets", s.AddSubnets(t.Context(), both), "ok")
+	wantClass(t, "the temporary network", s.DissolveTemporaryNetwork(t.Context()), "not found")
+	wantAdded("After AddSubnets:")
+	if !s.servesDHCP(t) {
+		t.Error("DHCP is disabled")
+	}
+
+	wantClass(t, "updating an unknown subnet", s.UpdateSubnet(t.Context(), full), "not found")
+	for _, n := range both {
+		wantClass(t, "AddSubnet", s.AddSubnet(t.Context(), n), "ok")
+	}
+	minimal.RapidCommit = new(false) // subnet6-add sets this default, and network6-add does not.
+	for _, n := range []kea.SubnetConfig{added(minimal), added(full)} {
+		s.wantSubnet(t, "After AddSubnet:", n)
+		wantClass(t, "writing what was read", s.UpdateSubnet(t.Context(), n), "ok")
+	}
+	wantClass(t, "a prefix in use", s.AddSubnet(t.Context(), subnetConfig(22, "2001:db8:20::/64")), "rejected")
+	for what, change := range map[string]func(*kea.SubnetConfig){
+		"a preferred lifetime below its old bounds": func(n *kea.SubnetConfig) { n.PreferredLifetime = new(uint32(2000)) },
+		"a preferred lifetime above its old bounds": func(n *kea.SubnetConfig) { n.PreferredLifetime = new(uint32(4000)) },
+		"a DHCPv4 member": func(n *kea.SubnetConfig) { n.BootFileName = "boot" },
+	} {
+		n := added(full)
+		change(&n)
+		wantClass(t, what, s.UpdateSubnet(t.Context(), n), "rejected")
+	}
+	both[0].PreferredLifetime, both[0].MinPreferredLifetime, both[0].MaxPreferredLifetime = new(uint32(2000)), new(uint32(1000)), new(uint32(4000))
+	both[1] = subnetConfig(full.ID, "2001:db8:21::/48")
+	for i, n := range both {
+		wantClass(t, "UpdateSubnet", s.UpdateSubnet(t.Context(), n), "ok")
+		both[i].RapidCommit = new(false)
+	}
+	wantAdded("An update replaces all settings:")
+
+	v4 := subnetConfig(20, "10.20.0.0/24")
+	v4.PreferredLifetime = new(uint32(3000))
+	wantClass(t, "a DHCPv6 member in kea-dhcp4", s.dhcp4.AddSubnet(t.Context(), v4), "rejected")
 }
 
 // The statistics reveal a reload and a restart, and config-write saves the hosts in memory.
@@ -371,11 +429,7 @@ func (s dualStack) restarts(t *testing.T) {
 		return instance, subnets
 	}
 	instance, subnets := stamps()
-	if s.fake != nil {
-		s.fake.SetSubnets(keatest.Subnet(subnetA, "2001:db8:123::/64"))
-	} else {
-		wantResult(t, "subnet6-del", s.raw(t, "subnet6-del", `{"id": 2}`), 0)
-	}
+	wantClass(t, "DeleteSubnet", s.DeleteSubnet(t.Context(), subnetB), "ok")
 	if i, n := stamps(); i != instance || n == subnets {
 		t.Errorf("after a change of another subnet: got %q and %q, before %q and %q", i, n, instance, subnets)
 	}

@@ -61,6 +61,10 @@ func added(s kea.SubnetConfig) kea.SubnetConfig {
 	}
 	all := extra("4o6-interface", `""`, "4o6-interface-id", `""`, "4o6-subnet", `""`, "allocator", `"iterative"`, "cache-threshold", "0.25",
 		"calculate-tee-times", "false", "store-extended-info", "false", "t1-percent", "0.5", "t2-percent", "0.875")
+	if s.Prefix.Addr().Is6() {
+		all = extra("allocator", `"iterative"`, "pd-allocator", `"iterative"`, "pd-pools", "[]", "cache-threshold", "0.25",
+			"calculate-tee-times", "true", "store-extended-info", "false", "t1-percent", "0.5", "t2-percent", "0.8")
+	}
 	for name, raw := range s.Extra {
 		all[name] = raw
 	}
@@ -246,8 +250,10 @@ func contractDeleteSubnet(t *testing.T, st stand) {
 	wantClass(t, "the reservation of the subnet that had the id before", err, want)
 }
 
-func contractSharedNetwork(t *testing.T, st stand) {
-	s := st.start(t, setup{})
+func contractSharedNetwork(t *testing.T, st stand) { st.start(t, setup{}).sharedNetwork(t) }
+
+// sharedNetwork checks the membership commands of either daemon.
+func (s *server) sharedNetwork(t *testing.T) {
 	for _, step := range []struct {
 		reason string
 		run    func() error
@@ -266,6 +272,9 @@ func contractSharedNetwork(t *testing.T, st stand) {
 	list, err := s.Subnets(t.Context())
 	if err != nil || len(list) != 2 || list[0].SharedNetwork != "" || list[1].SharedNetwork != "shared" {
 		t.Errorf("got %v, %v", list, err)
+	}
+	if n, err := s.SharedNetwork(t.Context(), "shared"); err != nil || len(n.Members) != 1 || n.Members[0].ID != subnetB {
+		t.Errorf("SharedNetwork: got %+v, %v", n, err)
 	}
 }
 

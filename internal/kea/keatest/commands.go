@@ -5,6 +5,7 @@ package keatest
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ type command struct {
 }
 
 func commands() map[string]command {
-	return map[string]command{
+	all := map[string]command{
 		"list-commands":              {"", (*Server).listCommands},
 		"version-get":                {"", (*Server).versionGet},
 		"status-get":                 {"", (*Server).statusGet},
@@ -45,11 +46,10 @@ func commands() map[string]command {
 		"network4-del":               {kea.HookSubnetCmds, (*Server).networkDel},
 		"network4-subnet-add":        {kea.HookSubnetCmds, (*Server).networkSubnetAdd},
 		"network4-subnet-del":        {kea.HookSubnetCmds, (*Server).networkSubnetDel},
-		"subnet6-list":               {kea.HookSubnetCmds, (*Server).subnetList},
-		"subnet6-get":                {kea.HookSubnetCmds, (*Server).subnetGet},
 		"lease6-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
 		"lease6-del":                 {kea.HookLeaseCmds, (*Server).leaseDel},
 		"lease6-get":                 {kea.HookLeaseCmds, (*Server).leaseGet},
+		"lease6-get-all":             {kea.HookLeaseCmds, (*Server).leaseGetAll},
 		"lease6-get-by-duid":         {kea.HookLeaseCmds, (*Server).leaseGetByDUID},
 		"lease6-get-page":            {kea.HookLeaseCmds, (*Server).leaseGetPage},
 		"lease4-add":                 {kea.HookLeaseCmds, (*Server).leaseAdd},
@@ -69,6 +69,12 @@ func commands() map[string]command {
 		"reservation-get-page":       {kea.HookHostCmds, (*Server).reservationGetPage},
 		"cache-size":                 {kea.HookHostCache, (*Server).cacheSize},
 	}
+	for name, c := range maps.Clone(all) {
+		if c.hook == kea.HookSubnetCmds {
+			all[kea.DHCPv6.Name(name)] = c
+		}
+	}
+	return all
 }
 
 // execute runs a command, or reports it as unsupported if its hook library is not loaded.

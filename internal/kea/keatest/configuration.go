@@ -18,7 +18,7 @@ func (s *Server) configGet(json.RawMessage) answer {
 	unset := Level{ReservationsGlobal: new(false), ReservationsInSubnet: new(true), ReservationsOutOfPool: new(false)}
 	daemon := o.levelObject(unset)
 	maps.Copy(daemon, o.levelObject(o.Global))
-	maps.Copy(daemon, globalDefaults())
+	maps.Copy(daemon, o.globalDefaults())
 	identifiers := o.Identifiers
 	if identifiers == nil {
 		identifiers = o.defaultIdentifiers()
@@ -92,15 +92,15 @@ func (s *Server) networkObjects() []object {
 
 func (s *Server) networkObject(name string) object {
 	network := s.options.levelObject(s.options.SharedNetworks[name])
-	maps.Copy(network, globalDefaults())
+	maps.Copy(network, s.options.globalDefaults())
 	network[memberName], network[s.options.family().Name(memberSubnets)] = name, s.subnetObjects(name)
 	return network
 }
 
 // globalDefaults returns the global values that Kea copies into subnets and shared networks.
-func globalDefaults() object {
+func (o *Options) globalDefaults() object {
 	out := object{kea.MemberValidLifetime: uint32(defaultLifetime.Seconds())}
-	for name, value := range (kea.SubnetConfig{Extra: copied}).Defaults() {
+	for name, value := range (kea.SubnetConfig{Extra: copied[o.family()]}).Defaults() {
 		out[name] = json.RawMessage(value)
 	}
 	return out

@@ -17,15 +17,16 @@ import (
 func (s *Server) networkAdd(raw json.RawMessage) answer {
 	var args struct {
 		Networks []struct {
-			Name    string            `json:"name"`
-			Subnets []json.RawMessage `json:"subnet4"`
+			subnetLists
+
+			Name string `json:"name"`
 		} `json:"shared-networks"`
 	}
 	if err := json.Unmarshal(raw, &args); err != nil || len(args.Networks) != 1 {
 		return failure("invalid number of shared networks specified")
 	}
 	name, members := args.Networks[0].Name, []kea.SubnetConfig{}
-	for _, raw := range args.Networks[0].Subnets {
+	for _, raw := range args.Networks[0].of(s.options.family()) {
 		n, err := s.options.parseSubnet(raw)
 		switch {
 		case err != nil:

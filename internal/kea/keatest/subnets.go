@@ -25,10 +25,23 @@ type subnet struct {
 
 // copied are the members without a field in kea.SubnetConfig that Kea returns for every subnet,
 // with their default values.
-var copied = map[string]json.RawMessage{
-	"4o6-interface": json.RawMessage(`""`), "4o6-interface-id": json.RawMessage(`""`), "4o6-subnet": json.RawMessage(`""`),
-	"allocator": json.RawMessage(`"iterative"`), "cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("false"),
-	"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.875"),
+var copied = map[kea.Family]map[string]json.RawMessage{
+	kea.DHCPv4: {
+		"4o6-interface": json.RawMessage(`""`), "4o6-interface-id": json.RawMessage(`""`), "4o6-subnet": json.RawMessage(`""`),
+		"allocator": json.RawMessage(`"iterative"`), "cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("false"),
+		"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.875"),
+	},
+	kea.DHCPv6: {
+		"allocator": json.RawMessage(`"iterative"`), "pd-allocator": json.RawMessage(`"iterative"`), "pd-pools": json.RawMessage("[]"),
+		"cache-threshold": json.RawMessage("0.25"), "calculate-tee-times": json.RawMessage("true"),
+		"store-extended-info": json.RawMessage("false"), "t1-percent": json.RawMessage("0.5"), "t2-percent": json.RawMessage("0.8"),
+	},
+}
+
+// spurious are the members of a subnet that only the daemon of the other family accepts.
+var spurious = map[kea.Family][]string{
+	kea.DHCPv4: strings.Fields("preferred-lifetime min-preferred-lifetime max-preferred-lifetime interface-id rapid-commit"),
+	kea.DHCPv6: strings.Fields("next-server server-hostname boot-file-name authoritative match-client-id offer-lifetime"),
 }
 
 // optionalMembers are the members without a field in kea.SubnetConfig that Kea returns only if they
@@ -82,7 +95,7 @@ func (o *Options) canonicalSubnet(n kea.SubnetConfig) (kea.SubnetConfig, error) 
 	for _, seconds := range []**uint32{&n.ValidLifetime, &n.MinValidLifetime, &n.MaxValidLifetime} {
 		*seconds = cmp.Or(*seconds, &lifetime)
 	}
-	extra := maps.Clone(copied)
+	extra := maps.Clone(copied[o.family()])
 	maps.Copy(extra, n.Extra)
 	n.Extra = extra
 	return n, nil
@@ -204,21 +217,20 @@ func (o *Options) levelObject(l Level) object {
 // parseSubnet parses a subnet and rejects the same input as Kea's parser.
 func (o *Options) parseSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
 	var n kea.SubnetConfig
-	var hosts struct {
-		Reservations json.RawMessage `json:"reservations"`
-	}
-	if err := errors.Join(json.Unmarshal(raw, &n), json.Unmarshal(raw, &hosts)); err != nil {
+	var members map[string]json.RawMessage
+	if err := errors.Join(json.Unmarshal(raw, &n), json.Unmarshal(raw, &members)); err != nil {
 		return n, err
 	}
 	delete(n.Extra, kea.MemberComment) // Kea accepts it, but keeps only a comment in the user-context.
-	for name := range n.Extra {
-		if copied[name] == nil && !slices.Contains(optionalMembers, name) {
+	for name := range members {
+		unknown := n.Extra[name] != nil && copied[o.family()][name] == nil && !slices.Contains(optionalMembers, name)
+		if unknown || slices.Contains(spurious[o.family()], name) {
 			return n, fmt.Errorf("spurious '%s' parameter", name)
 		}
 	}
 	next, err := netip.ParseAddr(cmp.Or(n.NextServer, "0.0.0.0"))
 	switch {
-	case hosts.Reservations != nil:
+	case members["reservations"] != nil:
 		return n, errors.New("must not specify host reservations with 'subnet4-add'. Use 'reservation-add' to add a reservation to a subnet")
 	case n.ID == 0 || n.ID == math.MaxUint32:
 		return n, fmt.Errorf("subnet configuration failed: The 'id' value (%d) is not within expected range: (1 - 4294967294)", n.ID)
@@ -230,6 +242,10 @@ func (o *Options) parseSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
 	}
 	if *n.MinValidLifetime > *n.ValidLifetime || *n.ValidLifetime > *n.MaxValidLifetime {
 		return n, fmt.Errorf("subnet configuration failed: the value of min-valid-lifetime (%d) is not less than (default) valid-lifetime (%d)", *n.MinValidLifetime, *n.ValidLifetime)
+	}
+	if p := n.PreferredLifetime; p != nil && (*n.MinPreferredLifetime > *p || *p > *n.MaxPreferredLifetime) {
+		return n, fmt.Errorf("subnet configuration failed: the value of (default) preferred-lifetime (%d) is not between min-preferred-lifetime (%d) and max-preferred-lifetime (%d)",
+			*p, *n.MinPreferredLifetime, *n.MaxPreferredLifetime)
 	}
 	return n, checkPools(n)
 }
@@ -267,15 +283,30 @@ func (s *Server) checkNew(n kea.SubnetConfig, replaced uint32) error {
 	return nil
 }
 
+// subnetLists is the list of subnets in the arguments of a command, under the name of each family.
+type subnetLists struct {
+	Subnets4 []json.RawMessage `json:"subnet4"`
+	Subnets6 []json.RawMessage `json:"subnet6"`
+}
+
+func (l subnetLists) of(f kea.Family) []json.RawMessage {
+	if f == kea.DHCPv6 {
+		return l.Subnets6
+	}
+	return l.Subnets4
+}
+
 // oneSubnet reads the arguments of a command that takes one subnet.
 func (o *Options) oneSubnet(raw json.RawMessage) (kea.SubnetConfig, error) {
-	var args struct {
-		Subnets []json.RawMessage `json:"subnet4"`
-	}
-	if err := json.Unmarshal(raw, &args); err != nil || len(args.Subnets) != 1 {
+	var args subnetLists
+	if err := json.Unmarshal(raw, &args); err != nil || len(args.of(o.family())) != 1 {
 		return kea.SubnetConfig{}, errors.New("invalid number of subnets specified")
 	}
-	return o.parseSubnet(args.Subnets[0])
+	n, err := o.parseSubnet(args.of(o.family())[0])
+	if o.DHCPv6 { // network6-add does not set this default.
+		n.RapidCommit = cmp.Or(n.RapidCommit, new(false))
+	}
+	return n, err
 }
 
 func (s *Server) subnetAdd(raw json.RawMessage) answer {

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"io"
 	"net/http"
-	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -75,7 +74,8 @@ var eventKinds = []struct {
 }{
 	{&reservations, reserve("a", address("10.123.0.60")), reserveWithOptions, 43},
 	{&reservations6, reserve("a", address("10.123.0.60")), reserveWithOptions, 94},
-	{&subnets, createSubnet("a", func(mg *v1alpha1.KeaSubnet) { mg.Spec.ForProvider = v1alpha1.KeaSubnetParameters{Subnet: prefix} }), addSubnetWithOptions, 43},
+	{&subnets, createSubnet("a", onlyPrefix), addSubnetWithOptions, 43},
+	{&subnets6, createSubnet("a", onlyPrefix), addSubnetWithOptions, 94},
 }
 
 func opaque(code uint16) kea.OptionData {
@@ -88,7 +88,7 @@ func reserveWithOptions(fx *fixture, options ...kea.OptionData) {
 }
 
 func addSubnetWithOptions(fx *fixture, options ...kea.OptionData) {
-	s := kea.SubnetConfig{ID: 7, Prefix: netip.MustParsePrefix(prefix), OptionData: options}
+	s := kea.SubnetConfig{ID: 7, Prefix: fx.prefix(), OptionData: options}
 	fx.onKea(0, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), s) })
 }
 

@@ -67,7 +67,7 @@ func newFixture(t *testing.T, of *kind, servers int) *fixture {
 		t.Fatal(err)
 	}
 	fx := &fixture{t: t, kind: of}
-	fx.api = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}, &v1alpha1.KeaSubnet{}).
+	fx.api = fake.NewClientBuilder().WithScheme(s).WithStatusSubresource(&v1alpha1.KeaReservation{}, &v1alpha1.KeaReservation6{}, &v1alpha1.KeaSubnet{}, &v1alpha1.KeaSubnet6{}).
 		WithObjects(&v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: "pc"}}).Build()
 	for range servers {
 		k := keatest.NewOffline(t, keatest.Options{DHCPv6: of.family == kea.DHCPv6})
@@ -196,9 +196,6 @@ func (fx *fixture) onKea(server int, use func(*kea.Client) error) {
 
 // subnets returns the subnets of the server with an index.
 func (fx *fixture) subnets(server int) (out []kea.SubnetConfig) {
-	if fx.kind.family == kea.DHCPv6 {
-		return nil // The provider never writes IPv6 subnets.
-	}
 	fx.onKea(server, func(c *kea.Client) error {
 		listed, err := c.Subnets(fx.t.Context())
 		for _, sub := range listed {

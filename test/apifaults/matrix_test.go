@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var kinds = []*kind{&reservations, &reservations6, &subnets}
+var kinds = []*kind{&reservations, &reservations6, &subnets, &subnets6}
 
 const (
 	// sampleRate is the number of cases for each case that runs without -every-fault. It equals the
@@ -34,7 +34,7 @@ type script struct {
 	// condition of the only remaining resource. Both are empty if nothing must remain.
 	want  string
 	ready xpv2.ConditionReason
-	// never is a Kea command that must not be sent once act has begun.
+	// never is the DHCPv4 name of a Kea command that must not be sent once act has begun.
 	never string
 	// servers is the minimum number of Kea servers.
 	servers int
@@ -72,10 +72,10 @@ func (s script) play(t *testing.T, k *kind, servers int, f *fault, at int) resul
 	out := result{writes: fx.writes, injected: fx.injected}
 	for _, server := range fx.keas {
 		for command, n := range server.Commands() {
-			if strings.HasPrefix(command, k.commands) && command != "reservation-get-page" && command != "subnet4-list" {
+			if strings.HasPrefix(command, k.commands) && command != "reservation-get-page" && command != k.family.Name("subnet4-list") {
 				out.commands += n
 			}
-			if command == s.never {
+			if command == k.family.Name(s.never) {
 				out.problems = append(out.problems, "Kea received "+command)
 			}
 		}

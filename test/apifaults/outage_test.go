@@ -101,6 +101,7 @@ func TestAbandon(t *testing.T) {
 	}{
 		"KeaReservation": {&reservations, reserve("a", address("10.123.0.50")), "cannot remove the reservation from kea2,"},
 		"KeaSubnet":      {&subnets, createSubnet("a"), "cannot delete the subnet while server kea2 is unavailable"},
+		"KeaSubnet6":     {&subnets6, createSubnet("a"), "cannot delete the subnet while server kea2 is unavailable"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -22,6 +22,7 @@ func TestSuccessorWithoutFinalizer(t *testing.T) {
 		{&reservations, func(name string) func(*fixture) { return reserve(name, address("10.123.0.50")) }},
 		{&reservations6, func(name string) func(*fixture) { return reserve(name, address("10.123.0.50")) }},
 		{&subnets, func(name string) func(*fixture) { return createSubnet(name) }},
+		{&subnets6, func(name string) func(*fixture) { return createSubnet(name) }},
 	} {
 		t.Run(tc.kind.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -27,10 +27,14 @@ var reservations6 = kind{
 	}),
 }
 
-// inFamily translates the IPv4 addresses in a text to a family.
+// toDHCPv6 translates the addresses, the option and the derived subnet ID of the scripts.
+var toDHCPv6 = strings.NewReplacer("10.123.0.", "2001:db8:123::", prefix, "2001:db8:20::/64", "10.20.0.", "2001:db8:20::",
+	"routers", "dns-servers", "169083008", "304489330")
+
+// inFamily translates the DHCPv4 values in a text to a family.
 func inFamily(f kea.Family, text string) string {
 	if f == kea.DHCPv6 {
-		return strings.ReplaceAll(text, "10.123.0.", "2001:db8:123::")
+		return toDHCPv6.Replace(text)
 	}
 	return text
 }

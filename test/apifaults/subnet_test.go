@@ -44,7 +44,7 @@ var subnets = kind{
 	}, {
 		name: "Refusal", what: "Kea refuses a new option, and keeps the subnet.",
 		before: createSubnet("a"),
-		act:    update(func(mg *v1alpha1.KeaSubnet) { mg.Spec.ForProvider.OptionData = refusedOptions }),
+		act:    update(subnetOption(refusedOptions[0])),
 		want:   "ns/a 169083008 routers=10.20.0.1", ready: v1alpha1.ReasonRefused, never: "subnet4-del",
 	}, {
 		name: "Rename", what: "The resource is deleted, and a new resource inherits the subnet.",
@@ -70,7 +70,17 @@ var subnets = kind{
 	}},
 }
 
-// ownedSubnets describes subnets by owner, ID, options and boot file.
+// subnets6 runs the scripts of KeaSubnet, whose steps adapt to the fixture's family.
+var subnets6 = kind{
+	name: v1alpha1.KeaSubnet6Kind, family: kea.DHCPv6,
+	newList:       func() resource.ManagedList { return &v1alpha1.KeaSubnet6List{} },
+	newController: controllerOf(keasubnet.V6),
+	commands:      "subnet6-",
+	owned:         ownedSubnets,
+	scripts:       subnets.scripts,
+}
+
+// ownedSubnets describes subnets by owner, ID, options, and boot file or interface-id.
 func ownedSubnets(fx *fixture, server int) (out []string) {
 	for _, s := range fx.subnets(server) {
 		if owner, _ := ownership.MarkOf(s.UserContext); owner.Cluster == cluster {
@@ -78,17 +88,23 @@ func ownedSubnets(fx *fixture, server int) (out []string) {
 			for _, o := range s.OptionData {
 				text += " " + o.Name + "=" + o.Data
 			}
-			out = append(out, strings.TrimSpace(text+" "+s.BootFileName))
+			out = append(out, strings.TrimSpace(text+" "+s.BootFileName+s.InterfaceID))
 		}
 	}
 	return out
 }
 
-// createSubnet returns a step that creates a KeaSubnet.
-func createSubnet(name string, changes ...func(*v1alpha1.KeaSubnet)) func(*fixture) {
+// createSubnet returns a step that creates a KeaSubnet or a KeaSubnet6, depending on the fixture.
+func createSubnet(name string, changes ...func(resource.Managed)) func(*fixture) {
 	return func(fx *fixture) {
-		mg := &v1alpha1.KeaSubnet{}
-		mg.Spec.ForProvider = v1alpha1.KeaSubnetParameters{Subnet: prefix, Pools: []v1alpha1.SubnetPool{{First: "10.20.0.100", Last: "10.20.0.200"}}}
+		var mg resource.ModernManaged = &v1alpha1.KeaSubnet{Spec: v1alpha1.KeaSubnetSpec{
+			ForProvider: v1alpha1.KeaSubnetParameters{Subnet: prefix, Pools: []v1alpha1.SubnetPool{{First: "10.20.0.100", Last: "10.20.0.200"}}},
+		}}
+		if fx.kind.family == kea.DHCPv6 {
+			mg = &v1alpha1.KeaSubnet6{Spec: v1alpha1.KeaSubnet6Spec{
+				ForProvider: v1alpha1.KeaSubnet6Parameters{Subnet: fx.prefix().String(), Pools: []v1alpha1.SubnetPool6{{Pool: "2001:db8:20::100 - 2001:db8:20::200"}}},
+			}}
+		}
 		router("10.20.0.1")(mg)
 		for _, change := range changes {
 			change(mg)
@@ -97,17 +113,45 @@ func createSubnet(name string, changes ...func(*v1alpha1.KeaSubnet)) func(*fixtu
 	}
 }
 
-func router(address string) func(*v1alpha1.KeaSubnet) {
-	return func(mg *v1alpha1.KeaSubnet) {
-		mg.Spec.ForProvider.OptionData = []v1alpha1.OptionData{{Name: "routers", Data: address}}
+// prefix returns the prefix of the scripts' subnet in the fixture's family.
+func (fx *fixture) prefix() netip.Prefix {
+	return netip.MustParsePrefix(inFamily(fx.kind.family, prefix))
+}
+
+func router(address string) func(resource.Managed) {
+	return subnetOption(v1alpha1.OptionData{Name: "routers", Data: address})
+}
+
+// subnetOption makes a DHCPv4 option, or its translation, the only option of a subnet.
+func subnetOption(o v1alpha1.OptionData) func(resource.Managed) {
+	return func(mg resource.Managed) {
+		switch mg := mg.(type) {
+		case *v1alpha1.KeaSubnet:
+			mg.Spec.ForProvider.OptionData = []v1alpha1.OptionData{o}
+		case *v1alpha1.KeaSubnet6:
+			mg.Spec.ForProvider.OptionData = []v1alpha1.OptionData6{{Name: toDHCPv6.Replace(o.Name), Data: toDHCPv6.Replace(o.Data)}}
+		}
+	}
+}
+
+// onlyPrefix removes everything but the prefix from the spec of a subnet.
+func onlyPrefix(mg resource.Managed) {
+	switch mg := mg.(type) {
+	case *v1alpha1.KeaSubnet:
+		mg.Spec.ForProvider = v1alpha1.KeaSubnetParameters{Subnet: mg.Spec.ForProvider.Subnet}
+	case *v1alpha1.KeaSubnet6:
+		mg.Spec.ForProvider = v1alpha1.KeaSubnet6Parameters{Subnet: mg.Spec.ForProvider.Subnet}
 	}
 }
 
 // addSubnetByHand returns a step that adds the subnet to each server, with an ID and a boot file
-// that no KeaSubnet specifies.
+// that no resource specifies. A DHCPv6 subnet has no boot file, and gets an interface-id instead.
 func addSubnetByHand(userContext map[string]any) func(*fixture) {
 	return func(fx *fixture) {
-		config := kea.SubnetConfig{ID: 7, Prefix: netip.MustParsePrefix(prefix), BootFileName: "by-hand.efi", UserContext: userContext}
+		config := kea.SubnetConfig{ID: 7, Prefix: fx.prefix(), BootFileName: "by-hand.efi", UserContext: userContext}
+		if fx.kind.family == kea.DHCPv6 {
+			config.BootFileName, config.InterfaceID = "", config.BootFileName
+		}
 		for i := range fx.keas {
 			fx.onKea(i, func(c *kea.Client) error { return c.AddSubnet(fx.t.Context(), config) })
 		}

@@ -55,12 +55,12 @@ func newSuite(t *testing.T, env *environment, kind lifecycleKind) *suite {
 	t.Helper()
 	if kind.family == kea.DHCPv6 {
 		k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: true})
-		return &suite{env.newFixture6(t, k, k.URL, keatest.New(t, keatest.Options{}).URL), dialects[kind.family], kind}
+		return &suite{env.newFixture6(t, k, k.URL, keatest.New(t, keatest.Options{}).URL), kind.dialect, kind}
 	}
 	fx := env.newFixture(t, testenv.StartKea(t, testenv.KeaOptions{}))
 	fx.look(fx.kea, "", "")
 	fx.create(fx.config())
-	return &suite{fx, dialects[kind.family], kind}
+	return &suite{fx, kind.dialect, kind}
 }
 
 // serversIn returns the servers and the host settings of the suite's family for modification.
@@ -82,7 +82,7 @@ func (s *suite) opaqueName() string { return fmt.Sprintf("option %d", s.opaqueOp
 
 // marked returns the user-context of another cluster's object of the suite's kind.
 func (s *suite) marked(resource string) map[string]any {
-	return ownership.WithMark(nil, ownership.Owner{Cluster: "another", Resource: resource, Kind: ownership.KindOf(s.family)}, nil)
+	return ownership.WithMark(nil, ownership.Owner{Cluster: "another", Resource: resource, Kind: s.kind.markerKind}, nil)
 }
 
 // A change modifies a resource.
@@ -282,9 +282,10 @@ func (s *suite) written() int {
 	return n
 }
 
-// awaitInFile waits until Kea's configuration file contains a text, or no longer contains it.
-func (s *suite) awaitInFile(text string, contained bool) {
+// awaitInFile waits until Kea's configuration file contains a boot file, or no longer contains it.
+func (s *suite) awaitInFile(bootFile string, contained bool) {
 	s.t.Helper()
+	text := s.inFile(bootFile)
 	testenv.Eventually(s.t, fmt.Sprintf("%s in Kea's file: %t", text, contained), func(context.Context) error {
 		content, err := os.ReadFile(s.kea.Config)
 		if err == nil && (len(content) == 0 || strings.Contains(string(content), text) != contained) {
@@ -327,11 +328,7 @@ func (s *suite) daemonLabel() string {
 // awaitOrphans waits for a number of orphans in the status and in the metric.
 func (s *suite) awaitOrphans(want int) {
 	s.t.Helper()
-	labels := "config=%q"
-	if s.kind.name != v1alpha1.KeaSubnetKind {
-		labels += "," + s.daemonLabel()
-	}
-	s.awaitMetric(s.kind.orphansMetric, labels, want)
+	s.awaitMetric(s.kind.orphansMetric, "config=%q,"+s.daemonLabel(), want)
 	testenv.Eventually(s.t, fmt.Sprintf("%d orphans in the status", want), func(ctx context.Context) error {
 		pc := s.clusterConfig()
 		err := s.client.Get(ctx, client.ObjectKeyFromObject(pc), pc)

@@ -3,21 +3,29 @@
 package integration
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/lifecycle"
+	"github.com/vitistack/provider-kea/internal/lifecycle/convert"
 )
 
 // A keaObject contains the parts of a reservation or subnet that the life-cycle suite examines.
 type keaObject struct {
-	// bootFile is set by every resource of the suite, and nextServer by none. A DHCPv6 reservation
-	// has neither field, and uses its hostname and a client class instead.
+	// bootFile is set by every resource of the suite, and nextServer by none. DHCPv6 has neither
+	// field. A reservation uses its hostname and a client class instead, and a subnet uses its
+	// preferred lifetime and a prefix delegation pool.
 	bootFile, nextServer string
 	options              []kea.OptionData
 	userContext          map[string]any
@@ -28,6 +36,9 @@ type lifecycleKind struct {
 	// name is the kind. variant distinguishes several entries for one kind in the names of the tests.
 	name, variant string
 	family        kea.Family
+	dialect       dialect
+	// markerKind is the kind that the ownership marker names, if any.
+	markerKind string
 	// resource returns a resource that names the suite's object. unrelated names another object.
 	resource, unrelated func(fx *fixture, name string) lifecycle.Resource
 	// setBootFile and setOptions change the spec.
@@ -67,8 +78,14 @@ var lifecycleKinds = []lifecycleKind{
 		Allocate:   &v1alpha1.Allocation{First: "10.123.0.50", Last: "10.123.0.50"},
 	}),
 	reservation6Kind(),
-	{
-		name: v1alpha1.KeaSubnetKind,
+	subnetKind(),
+	subnet6Kind(),
+}
+
+// subnetKind adapts a KeaSubnet to the suite.
+func subnetKind() lifecycleKind {
+	return lifecycleKind{
+		name: v1alpha1.KeaSubnetKind, dialect: dialect4,
 		resource: func(fx *fixture, name string) lifecycle.Resource {
 			return fx.network(name, v1alpha1.KeaSubnetParameters{})
 		},
@@ -89,10 +106,7 @@ var lifecycleKinds = []lifecycleKind{
 				ID: networkID, Prefix: netip.MustParsePrefix("10.64.3.0/24"),
 				BootFileName: o.bootFile, NextServer: o.nextServer, OptionData: o.options, UserContext: o.userContext,
 			}
-			if err := c.UpdateSubnet(ctx, s); !errors.Is(err, kea.ErrNotFound) {
-				return err
-			}
-			return c.AddSubnet(ctx, s)
+			return addOrUpdateSubnet(ctx, c, s)
 		},
 		remove:        func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, networkID) },
 		writeCommands: []string{"subnet4-add", "subnet4-update"},
@@ -108,13 +122,100 @@ var lifecycleKinds = []lifecycleKind{
 		orphanHeader: "SUBNET SUBNET-ID SERVER RESERVATIONS LEASES", orphanRow: "10.64.3.0/24 171967360 kea1 1 0",
 		orphansMetric: "provider_kea_orphan_subnets", conditionsMetric: "provider_kea_keasubnet_conditions",
 		objectsMetric: "provider_kea_subnets", objectsInEmptyKea: 1,
-	},
+	}
+}
+
+// preferredSeconds contains the preferred lifetime that represents each boot file in a DHCPv6 subnet.
+var preferredSeconds = map[string]uint32{firstFile: 3001, secondFile: 3002, handMadeFile: 3003}
+
+// subnet6Kind adapts a KeaSubnet6 to the suite.
+func subnet6Kind() lifecycleKind {
+	const (
+		prefix, id = "2001:db8:64:3::/64", 308421489
+		pdPools    = `[{"prefix": "2001:db8:9000::", "prefix-len": 48, "delegated-len": 56}]`
+	)
+	spec := func(r lifecycle.Resource) *v1alpha1.KeaSubnet6Parameters {
+		return &r.(*v1alpha1.KeaSubnet6).Spec.ForProvider
+	}
+	resourceFor := func(prefix string) func(*fixture, string) lifecycle.Resource {
+		return func(fx *fixture, name string) lifecycle.Resource {
+			like := fx.network(name, v1alpha1.KeaSubnetParameters{})
+			return &v1alpha1.KeaSubnet6{ObjectMeta: like.ObjectMeta, Spec: v1alpha1.KeaSubnet6Spec{
+				ManagedResourceSpec: like.Spec.ManagedResourceSpec, ForProvider: v1alpha1.KeaSubnet6Parameters{Subnet: prefix},
+			}}
+		}
+	}
+	bootFileOf := func(seconds uint32) string {
+		for name, s := range preferredSeconds {
+			if s == seconds {
+				return name
+			}
+		}
+		return fmt.Sprint(seconds, "s")
+	}
+	k := subnetKind()
+	k.name, k.family, k.conditionsMetric = v1alpha1.KeaSubnet6Kind, kea.DHCPv6, "provider_kea_keasubnet6_conditions"
+	k.dialect = dialect6
+	k.dialect.bootFileField, k.dialect.bootFileSpec = "preferred-lifetime", "preferredLifetime"
+	k.dialect.inSpec = func(name string) string { return fmt.Sprint(preferredSeconds[name], "s") }
+	k.dialect.inFile = func(name string) string { return fmt.Sprint(`"preferred-lifetime": `, preferredSeconds[name]) }
+	k.resource, k.unrelated = resourceFor(prefix), resourceFor("2001:db8:64:4::/64")
+	k.setBootFile = func(r lifecycle.Resource, name string) {
+		spec(r).PreferredLifetime = &metav1.Duration{Duration: time.Duration(preferredSeconds[name]) * time.Second}
+	}
+	k.setOptions = func(r lifecycle.Resource, o []v1alpha1.OptionData) {
+		spec(r).OptionData = convert.Each(o, convert.ToOption6)
+	}
+	k.observedBootFile = func(r lifecycle.Resource) string {
+		return bootFileOf(uint32(cmp.Or(r.(*v1alpha1.KeaSubnet6).Status.AtProvider.PreferredLifetime, &metav1.Duration{}).Seconds()))
+	}
+	k.read = func(ctx context.Context, c *kea.Client) (keaObject, error) {
+		s, err := c.SubnetConfig(ctx, id)
+		o := keaObject{options: s.OptionData, userContext: s.UserContext}
+		if s.PreferredLifetime != nil {
+			o.bootFile = bootFileOf(*s.PreferredLifetime)
+		}
+		if bytes.Contains(s.Extra["pd-pools"], []byte("2001:db8:9000::")) {
+			o.nextServer = handMadeServer
+		}
+		return o, err
+	}
+	k.write = func(ctx context.Context, c *kea.Client, o keaObject) error {
+		s := kea.SubnetConfig{
+			ID: id, Prefix: netip.MustParsePrefix(prefix),
+			PreferredLifetime: new(preferredSeconds[o.bootFile]), OptionData: o.options, UserContext: o.userContext,
+		}
+		if o.nextServer != "" {
+			s.Extra = map[string]json.RawMessage{"pd-pools": json.RawMessage(pdPools)}
+		}
+		return addOrUpdateSubnet(ctx, c, s)
+	}
+	k.remove = func(ctx context.Context, c *kea.Client) error { return c.DeleteSubnet(ctx, id) }
+	k.writeCommands = []string{"subnet6-add", "subnet6-update"}
+	k.dependent = func(fx *fixture) (lifecycle.Resource, func(context.Context) error) {
+		machine := fx.reservation6("machine", other, "2001:db8:64:3::10")
+		machine.Spec.ForProvider.Subnet = prefix
+		return machine, func(ctx context.Context) error {
+			_, err := fx.at.Reservation(ctx, kea.TargetMemory, id, kea.HWAddress(other))
+			return err
+		}
+	}
+	k.orphans = func(s v1alpha1.ProviderConfigStatus) int64 { return s.DHCP6.OrphanSubnets }
+	k.orphanRow = fmt.Sprintf("%s %d kea1 1 0", prefix, uint32(id))
+	return k
+}
+
+func addOrUpdateSubnet(ctx context.Context, c *kea.Client, s kea.SubnetConfig) error {
+	if err := c.UpdateSubnet(ctx, s); !errors.Is(err, kea.ErrNotFound) {
+		return err
+	}
+	return c.AddSubnet(ctx, s)
 }
 
 // reservationKind adapts a KeaReservation to the suite. p must reserve 10.123.0.50 for the device.
 func reservationKind(variant string, device kea.Identifier, p params) lifecycleKind {
 	return lifecycleKind{
-		name: v1alpha1.KeaReservationKind, variant: variant,
+		name: v1alpha1.KeaReservationKind, variant: variant, dialect: dialect4,
 		resource:  func(fx *fixture, name string) lifecycle.Resource { return fx.reservation(name, *p.DeepCopy()) },
 		unrelated: func(fx *fixture, _ string) lifecycle.Resource { return fx.numbered(60) },
 		setBootFile: func(r lifecycle.Resource, name string) {
@@ -154,6 +255,7 @@ func reservation6Kind() lifecycleKind {
 	spec := func(r lifecycle.Resource) *params6 { return &r.(*v1alpha1.KeaReservation6).Spec.ForProvider }
 	k := reservationKind("", device, params{})
 	k.name, k.family, k.conditionsMetric = v1alpha1.KeaReservation6Kind, kea.DHCPv6, "provider_kea_keareservation6_conditions"
+	k.dialect, k.markerKind = dialect6, k.name
 	k.resource = func(fx *fixture, name string) lifecycle.Resource {
 		return fx.reservation6(name, mac, ip6("50"), ip6("40"))
 	}
@@ -198,22 +300,28 @@ func addOrUpdate(ctx context.Context, c *kea.Client, r kea.Reservation) error {
 	return c.UpdateReservation(ctx, kea.TargetMemory, r)
 }
 
-// A dialect contains the values of the suite that depend on the family.
+// A dialect contains the values of the suite that depend on the family or the kind.
 type dialect struct {
 	// bootFileField is Kea's name of keaObject.bootFile, and bootFileSpec is its name in the spec.
 	bootFileField, bootFileSpec string
+	// inSpec and inFile return the text of a boot file in the spec and in Kea's configuration file.
+	inSpec, inFile func(bootFile string) string
 	// refusedOption is refused by Kea with refusalText. Kea does not return the data of opaqueOption.
 	refusedOption v1alpha1.OptionData
 	opaqueOption  kea.OptionData
 }
 
-var dialects = map[kea.Family]dialect{
-	kea.DHCPv4: {
+func verbatim(bootFile string) string { return bootFile }
+
+var (
+	dialect4 = dialect{
 		bootFileField: "boot-file-name", bootFileSpec: "bootFileName", refusedOption: v1alpha1.OptionData{Name: "ntp-servers", Data: refusalText},
 		opaqueOption: kea.OptionData{Code: optionVendor, CSVFormat: new(false), Data: vendorData},
-	},
-	kea.DHCPv6: {
+		inSpec:       verbatim, inFile: verbatim,
+	}
+	dialect6 = dialect{
 		bootFileField: "hostname", bootFileSpec: "hostname", refusedOption: v1alpha1.OptionData{Name: "dns-servers", Data: refusalText},
 		opaqueOption: kea.OptionData{Code: 94, CSVFormat: new(false), Data: "0102"}, // s46-cont-mape
-	},
-}
+		inSpec:       verbatim, inFile: verbatim,
+	}
+)

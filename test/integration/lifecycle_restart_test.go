@@ -20,9 +20,9 @@ type restartCase func(*suite) (whileStopped, afterStart func())
 // newLifecycleCluster starts a cluster with all kinds, but no provider.
 func newLifecycleCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := newEmptyCluster(t, allCRDs...)
+	c := newEmptyCluster(t, append([]string{"kea.crossplane.io_keasubnet6s.yaml"}, allCRDs...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
+	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
 	return c
 }
 
@@ -43,7 +43,7 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 			s.deleteAndWait(before)
 			s.eventually(adoptedBy(after, firstFile))
 
-			s.patchSpec(after, fmt.Sprintf(`{"forProvider":{%q:%q}}`, s.bootFileSpec, secondFile))
+			s.patchSpec(after, fmt.Sprintf(`{"forProvider":{%q:%q}}`, s.bootFileSpec, s.inSpec(secondFile)))
 			s.eventually(adoptedBy(after, secondFile))
 			s.kea.Restart(t)
 			s.eventually(adoptedBy(after, secondFile))

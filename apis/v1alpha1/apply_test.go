@@ -80,6 +80,7 @@ func TestNotSeenYet(t *testing.T) {
 	for kind, spec := range map[string]string{
 		v1alpha1.KeaReservationKind:        `forProvider: {subnetId: 1, hwAddress: "00:02:12:34:56:78"}`,
 		v1alpha1.KeaSubnetKind:             `forProvider: {subnet: 10.64.3.0/24}`,
+		v1alpha1.KeaSubnet6Kind:            `forProvider: {subnet: "2001:db8:66::/64"}`,
 		v1alpha1.ProviderConfigKind:        config,
 		v1alpha1.ClusterProviderConfigKind: config,
 	} {

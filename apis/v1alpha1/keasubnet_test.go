@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	wantNetPrefix     = "subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24: define IPv6 subnets in the configuration of kea-dhcp6"
+	wantNetPrefix     = "subnet must be an IPv4 prefix in CIDR notation, such as 10.64.3.0/24: for IPv6, use a KeaSubnet6"
 	wantFirst         = "first must be an IPv4 address, such as 10.64.3.100"
 	wantLast          = "last must be an IPv4 address, such as 10.64.3.200"
 	wantPools         = "pools must not overlap: change the ranges so that each address is in one pool only"

@@ -20,8 +20,8 @@ import (
 // every validation rule has a message.
 func TestEveryFieldIsExplained(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(crdsDir(), "*.yaml"))
-	if err != nil || len(files) != 5 {
-		t.Fatalf("want a CRD for each of our five kinds in %s, got %v, %v", crdsDir(), files, err)
+	if err != nil || len(files) != 6 {
+		t.Fatalf("want a CRD for each of our six kinds in %s, got %v, %v", crdsDir(), files, err)
 	}
 	for _, file := range files {
 		crd := readCRD(t, file)
@@ -92,7 +92,7 @@ func rulesAreUsable(t *testing.T, path string, schema *apiextensionsv1.JSONSchem
 // TestStatusTakesWhatKeaReturns checks that the status has no validation. Other tools can store
 // values in Kea that the spec would reject, and the whole status would then be lost.
 func TestStatusTakesWhatKeaReturns(t *testing.T) {
-	for _, resource := range []string{"keareservations", "keareservation6s", "keasubnets"} {
+	for _, resource := range []string{"keareservations", "keareservation6s", "keasubnets", "keasubnet6s"} {
 		t.Run(resource, func(t *testing.T) {
 			at := properties(t, resource, "status")["atProvider"]
 			if len(at.Properties) < 5 {

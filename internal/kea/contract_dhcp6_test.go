@@ -381,6 +381,9 @@ func (s dualStack) subnets(t *testing.T) {
 	}
 	wantClass(t, "AddSubnets", s.AddSubnets(t.Context(), both), "ok")
 	wantClass(t, "the temporary network", s.DissolveTemporaryNetwork(t.Context()), "not found")
+	if listed, err := s.Subnets(t.Context()); err != nil || slices.ContainsFunc(listed, func(n kea.Subnet) bool { return n.SharedNetwork == kea.TemporaryNetwork }) {
+		t.Errorf("Subnets: got %+v, %v; want no member of the temporary network", listed, err)
+	}
 	wantAdded("After AddSubnets:")
 	if !s.servesDHCP(t) {
 		t.Error("DHCP is disabled")

@@ -79,6 +79,9 @@ func (c *Client) Subnets(ctx context.Context) ([]Subnet, error) {
 			return nil, shapeError(c.family.Name(command), err)
 		}
 	}
+	if err := c.clearDissolvedNetwork(ctx, answer.Subnets); err != nil {
+		return nil, err
+	}
 	return answer.Subnets, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -143,6 +144,24 @@ var dissolve = request{Command: "network4-del", Arguments: map[string]string{mem
 // (network4-del). It returns ErrNotFound if the network does not exist.
 func (c *Client) DissolveTemporaryNetwork(ctx context.Context) error {
 	return c.run(ctx, dissolve, nil)
+}
+
+// clearDissolvedNetwork corrects a list of subnets. kea-dhcp6 keeps listing the name of a deleted shared
+// network for its former members (TestContractDHCPv6, Subnets).
+func (c *Client) clearDissolvedNetwork(ctx context.Context, listed []Subnet) error {
+	isMember := func(s Subnet) bool { return s.SharedNetwork == TemporaryNetwork }
+	if c.family != DHCPv6 || !slices.ContainsFunc(listed, isMember) {
+		return nil
+	}
+	if _, err := c.SharedNetwork(ctx, TemporaryNetwork); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	for i := range listed {
+		if isMember(listed[i]) {
+			listed[i].SharedNetwork = ""
+		}
+	}
+	return nil
 }
 
 // maxContent limits the reservations and the leases that are read for one subnet to the size of a

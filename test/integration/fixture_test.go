@@ -92,7 +92,7 @@ func (fx *fixture) abandon(config client.Object) {
 	ctx, cancel := context.WithTimeout(context.Background(), testenv.Patience)
 	defer cancel()
 	_ = fx.client.Delete(ctx, config)
-	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind} {
+	for _, kind := range []string{v1alpha1.KeaReservationKind, v1alpha1.KeaReservation6Kind, v1alpha1.KeaSubnetKind, v1alpha1.KeaSubnet6Kind} {
 		all := &metav1.PartialObjectMetadataList{}
 		all.SetGroupVersionKind(v1alpha1.KeaSubnetGroupVersionKind.GroupVersion().WithKind(kind + "List"))
 		_ = fx.client.List(ctx, all, client.InNamespace(fx.namespace))

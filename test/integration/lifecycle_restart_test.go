@@ -20,7 +20,7 @@ type restartCase func(*suite) (whileStopped, afterStart func())
 // newLifecycleCluster starts a cluster with all kinds, but no provider.
 func newLifecycleCluster(t *testing.T) *cluster {
 	t.Helper()
-	c := newEmptyCluster(t, append([]string{"kea.crossplane.io_keasubnet6s.yaml"}, allCRDs...)...)
+	c := newEmptyCluster(t, allCRDs...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
 	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status", "keasubnet6s", "keasubnet6s/status", "keareservation6s", "keareservation6s/status"}, Verbs: []string{"*"}})
 	return c

@@ -30,7 +30,7 @@ import (
 
 // The procedures in this file stop the provider, or replace the cluster or its content.
 
-var allCRDs = append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml"}, packaged...)
+var allCRDs = append([]string{keaReservations, "kea.crossplane.io_keareservation6s.yaml", "kea.crossplane.io_keasubnets.yaml", "kea.crossplane.io_keasubnet6s.yaml"}, packaged...)
 
 // siteKinds are the kinds of a site's objects, in the alphabetical order in which a backup is restored.
 var siteKinds = []schema.GroupVersionKind{

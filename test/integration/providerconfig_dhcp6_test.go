@@ -171,7 +171,7 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	for name, text := range map[string]string{
 		"the log": c.provider.log(), "the metrics": metrics, "the conditions": fmt.Sprint(config.Status.Conditions),
 	} {
-		for _, word := range []string{"reservation6", "dhcp6"} {
+		for _, word := range []string{"reservation6", "subnet6", "dhcp6"} {
 			if i := strings.Index(strings.ToLower(text), word); i >= 0 {
 				c.t.Errorf("without spec.dhcp6, %s must not mention DHCPv6: %s", name, text[max(0, i-200):min(len(text), i+200)])
 			}
@@ -193,6 +193,13 @@ func (c *cluster) checkDHCP6AfterUpgrade(fx *fixture) {
 	fx.await(config, isDHCP6Ready)
 	fx.delete(r6)
 	fx.awaitGone(r6)
+
+	// The missing CRD of KeaSubnet6 matters only with a template.
+	if strings.Contains(strings.ToLower(c.provider.log()), "keasubnet6") || fx.sent("subnet6-get") > 0 {
+		c.t.Errorf("without dhcp6.subnetTemplate, want no subnet6-get and no KeaSubnet6 in the log:\n%s", c.provider.log())
+	}
+	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	fx.await(config, isReady, dhcp6NotReady(v1alpha1.ReasonKindNotServed, "cannot reconcile KeaSubnet6s"))
 
 	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6 = nil })
 	testenv.Eventually(c.t, "the DHCPv6 status to be removed", func(ctx context.Context) error {

@@ -24,7 +24,8 @@ const (
 
 var (
 	providerCRDs = []string{
-		"clusterproviderconfigs.kea.crossplane.io", "keareservation6s.kea.crossplane.io", "keareservations.kea.crossplane.io", "keasubnets.kea.crossplane.io", "providerconfigs.kea.crossplane.io",
+		"clusterproviderconfigs.kea.crossplane.io", "keareservation6s.kea.crossplane.io", "keareservations.kea.crossplane.io",
+		"keasubnet6s.kea.crossplane.io", "keasubnets.kea.crossplane.io", "providerconfigs.kea.crossplane.io",
 	}
 	vitistackCRDs = []string{"networkconfigurations.vitistack.io", "networknamespaces.vitistack.io"}
 	allCRDs       = slices.Sorted(slices.Values(slices.Concat(providerCRDs, vitistackCRDs)))

@@ -75,6 +75,10 @@ type Result struct {
 	// clusters contains the cluster UIDs in the markers of the exported objects, and names the exported resources.
 	clusters map[string]bool
 	names    map[manifest.Key]bool
+	// policies contains the management policies of the existing resources. guessed counts the exported
+	// resources that are not among them.
+	policies map[manifest.Key]xpv2.ManagementPolicies
+	guessed  int
 }
 
 // A Manifest is a managed resource as a user writes it. Unlike the API types, it encodes no status
@@ -97,7 +101,10 @@ type Manifest struct {
 // Import returns the manifests for the sets that servers.ReadOnce has read, of which there is at most
 // one for each family. It sends commands only to servers whose configuration could not be read.
 func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error) {
-	result := Result{clusters: map[string]bool{}, names: map[manifest.Key]bool{}}
+	result := Result{clusters: map[string]bool{}, names: map[manifest.Key]bool{}, policies: map[manifest.Key]xpv2.ManagementPolicies{}}
+	for _, r := range o.Existing {
+		result.policies[manifest.KeyOf(r)] = r.GetManagementPolicies()
+	}
 	var sources []imports.Source
 	var read []*imports.Server
 	for _, set := range sets {
@@ -171,7 +178,14 @@ func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
 	case r.names[key]:
 		return "the ownership marker of another object also names " + owner.Resource + ": export the two objects separately with --subnet"
 	}
-	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, nil
+	policies, known := r.policies[key]
+	if !known {
+		r.guessed++
+	}
+	if slices.Contains(policies, xpv2.ManagementActionAll) {
+		policies = nil
+	}
+	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, policies
 	m.Metadata.Labels = expand.LabelsToAdopt(name)
 	r.names[key], r.clusters[owner.Cluster] = true, true
 	return ""
@@ -182,6 +196,10 @@ func (r *Result) addCautions(o Options) {
 	if delete(r.clusters, ""); len(r.clusters) > 0 {
 		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "managed objects", Reason: "in a new cluster, first set spec.formerClusterUIDs of the " +
 			"ClusterProviderConfig to [" + strings.Join(slices.Sorted(maps.Keys(r.clusters)), ", ") + "], unless that cluster's provider is still running"})
+	}
+	if r.guessed > 0 {
+		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "managed objects", Reason: fmt.Sprintf("the management policies of %d of the resources are unknown, "+
+			"so deleting such a resource after a restore also deletes its object in Kea: to export the policies, add --kubeconfig", r.guessed)})
 	}
 	if o.SelfContained && !o.Manage && len(r.Manifests) > len(r.names) {
 		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "--self-contained", Reason: "the resources only observe Kea: add --manage to create the objects in another Kea"})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,13 @@ import (
 
 func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 	t.Helper()
+	_, notes := importOne(t, o, r)
+	return notes
+}
+
+// importOne imports a subnet with one reservation, and returns the result and its notes.
+func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
+	t.Helper()
 	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
 	r.SubnetID, r.Identifier, r.IPAddress = 1, cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01")), netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
@@ -38,7 +46,7 @@ func notesOf(t *testing.T, o Options, r kea.Reservation) string {
 	if err != nil || result.WriteNotes(&notes) != nil {
 		t.Fatal(err)
 	}
-	return notes.String()
+	return result, notes.String()
 }
 
 func TestManagedObjectsAreSkipped(t *testing.T) {
@@ -65,6 +73,21 @@ func TestManagedObjectsAreSkipped(t *testing.T) {
 		if got := notesOf(t, Options{Existing: []lifecycle.Resource{tc.existing}}, kea.Reservation{}); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: want %q in:\n%s", name, tc.want, got)
 		}
+	}
+}
+
+// TestBackupKeepsPolicies: a resource without the policy Delete must not gain it through a backup.
+func TestBackupKeepsPolicies(t *testing.T) {
+	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c1", Resource: "dhcp/vm"}, nil)}
+	vm := &v1alpha1.KeaReservation{}
+	vm.Namespace, vm.Name, vm.Spec.ManagementPolicies = "dhcp", "vm", xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate}
+	const caution = "policies of 1 of the resources are unknown"
+	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
+	if got := result.Manifests[1].Spec.ManagementPolicies; !slices.Equal(got, vm.Spec.ManagementPolicies) || strings.Contains(notes, caution) {
+		t.Errorf("got the policies %v, want %v and no caution in:\n%s", got, vm.Spec.ManagementPolicies, notes)
+	}
+	if notes := notesOf(t, Options{IncludeManaged: true}, marked); !strings.Contains(notes, caution) {
+		t.Errorf("without a cluster, want %q in:\n%s", caution, notes)
 	}
 }
 

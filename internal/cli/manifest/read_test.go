@@ -134,7 +134,7 @@ func TestRead(t *testing.T) {
 		},
 		"MisspelledKind": {
 			input: strings.Replace(host("a"), "Reservation", "Reservaton", 1),
-			want:  []string{first + `unknown kind "KeaReservaton" in kea.crossplane.io: use KeaReservation, KeaReservation6 or KeaSubnet`},
+			want:  []string{first + `unknown kind "KeaReservaton" in kea.crossplane.io: use KeaReservation, KeaReservation6, KeaSubnet or KeaSubnet6`},
 		},
 		"OtherVersion": {
 			input: strings.Replace(host("a"), "v1alpha1", "v1", 1),

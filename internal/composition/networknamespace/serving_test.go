@@ -44,6 +44,7 @@ func TestServing(t *testing.T) {
 	plane := testenv.StartControlPlane(t,
 		filepath.Join(testenv.Root(), "internal", "composition", "vitistack", "testdata", "networknamespaces-v0.8.70.yaml"),
 		filepath.Join(crds, "kea.crossplane.io_keasubnets.yaml"), filepath.Join(crds, "kea.crossplane.io_clusterproviderconfigs.yaml"),
+		filepath.Join(crds, "kea.crossplane.io_providerconfigs.yaml"),
 	)
 	plane.Config.QPS = -1
 	kube, err := client.New(plane.Config, client.Options{Scheme: newScheme(t, true)})

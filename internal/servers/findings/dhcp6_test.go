@@ -32,7 +32,7 @@ func TestCheckDHCPv6(t *testing.T) {
 	sources := func(names ...string) func(a, _ *Server) {
 		return func(a, _ *Server) { a.Configuration.MACSources = names }
 	}
-	aboutDHCPv4 := regexp.MustCompile(`dhcp4|subnet4|KeaSubnet|KeaReservations|spec\.servers`)
+	aboutDHCPv4 := regexp.MustCompile(`dhcp4|subnet4|KeaSubnets?\b|KeaReservations|spec\.servers`)
 	for name, tc := range map[string]struct {
 		edit       func(a, b *Server)
 		want, text string
@@ -48,7 +48,7 @@ func TestCheckDHCPv6(t *testing.T) {
 		"NoHooks": {func(a, _ *Server) { a.Capabilities.MissingHooks = []string{kea.HookSubnetCmds, kea.HookLeaseCmds} },
 			"error hooks", "KeaReservation6s must set ipAddresses", 0},
 		"NotSaved":       {func(a, _ *Server) { a.Persist = false }, "info restart", "dhcp6: {hosts: {persist: ConfigWrite}}", 0},
-		"InDatabase":     {edit: func(a, _ *Server) { a.Persist, a.Storage = false, database }},
+		"InDatabase":     {func(a, _ *Server) { a.Persist, a.Storage = false, database }, "info restart", "loses the subnets that", 0},
 		"SharedDatabase": {func(a, _ *Server) { a.SharesDatabase = true }, "warning storage", "set dhcp6.hosts.shared", 1},
 		"DuplicateSecondAddress": {func(a, b *Server) {
 			for _, s := range []*Server{a, b} {

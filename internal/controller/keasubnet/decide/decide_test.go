@@ -4,6 +4,7 @@ package decide_test
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
@@ -436,5 +437,21 @@ func TestFields(t *testing.T) {
 				t.Errorf("%s\nDecide(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
+	}
+}
+
+// TestIDOf6 pins the IDs of IPv6 subnets, which leases and database rows refer to.
+func TestIDOf6(t *testing.T) {
+	seen := map[uint32]bool{}
+	for n := range 1 << 16 {
+		seen[decide.IDOf(netip.MustParsePrefix(fmt.Sprintf("2001:db8:66:%x::/64", n)))] = true
+	}
+	if len(seen) != 1<<16 {
+		t.Errorf("the /64s of one /48 have %d different IDs, want %d", len(seen), 1<<16)
+	}
+	for prefix, want := range map[string]uint32{"2001:db8:66::/64": 308290418, "2001:db8:66::7/64": 308290418, "2001:db8:66::/48": 702549467} {
+		if got := decide.IDOf(netip.MustParsePrefix(prefix)); got != want {
+			t.Errorf("%s has the ID %d, want %d", prefix, got, want)
+		}
 	}
 }

@@ -27,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/controller"
 	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/testenv"
@@ -95,13 +96,7 @@ func (fx *fixture) applyImport(t *testing.T, args ...string) (out []conditioned)
 		if err := fx.client.Create(t.Context(), &u, client.FieldValidation("Strict")); err != nil {
 			t.Fatal(err)
 		}
-		var r conditioned = &v1alpha1.KeaReservation{}
-		switch u.GetKind() {
-		case v1alpha1.KeaSubnetKind:
-			r = &v1alpha1.KeaSubnet{}
-		case v1alpha1.KeaReservation6Kind:
-			r = &v1alpha1.KeaReservation6{}
-		}
+		r := controller.Kinds.Named(u.GetKind()).Info().New()
 		r.SetNamespace(u.GetNamespace())
 		r.SetName(u.GetName())
 		out = append(out, r)
@@ -354,13 +349,13 @@ func TestImportDualStack(t *testing.T) {
 
 	imported := run(0, "", "import", direct)
 	checkImport(t, "dual-stack.txt", imported)
-	contains(t, "the plan of the import", run(0, imported.stdout, "plan -f -", direct).stdout, "No changes: 4 unchanged.")
+	contains(t, "the plan of the import", run(0, imported.stdout, "plan -f -", direct).stdout, "No changes: 5 unchanged.")
 	contains(t, "the error without kea-dhcp6", run(2, "", "import --subnet "+s6.Prefix, direct[:2]).stderr, "add --kea-dhcp6-url")
 
 	before, _ := withoutMarkers(t, kea6)
 	fx.applyImport(t, append(stored, "--manage", "--subnet", s6.Prefix)...)
-	testenv.Eventually(t, "two ownership markers", func(context.Context) error {
-		if _, markers := withoutMarkers(t, kea6); markers != 2 {
+	testenv.Eventually(t, "three ownership markers", func(context.Context) error {
+		if _, markers := withoutMarkers(t, kea6); markers != 3 {
 			return fmt.Errorf("kea-dhcp6 has %d", markers)
 		}
 		return nil
@@ -369,7 +364,7 @@ func TestImportDualStack(t *testing.T) {
 	if diff := cmp.Diff(before, after); diff != "" {
 		t.Errorf("config-get of kea-dhcp6: -before, +after:\n%s", diff)
 	}
-	contains(t, "the plan of the cluster", run(0, "", "plan -n "+fx.namespace, stored).stdout, "No changes: 2 unchanged.")
+	contains(t, "the plan of the cluster", run(0, "", "plan -n "+fx.namespace, stored).stdout, "No changes: 3 unchanged.")
 
 	var system corev1.Namespace
 	if err := fx.client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system); err != nil {
@@ -388,7 +383,7 @@ func TestImportDualStack(t *testing.T) {
 	partial := run(2, "", "import", unreadable)
 	contains(t, "the notes", partial.stderr, "cannot read server kea1 of kea-dhcp6", "the server is kea-dhcp4",
 		"KeaReservations: 1, skipped: 0", "the import is incomplete")
-	contains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 2 unknown, 2 unchanged.")
+	contains(t, "the plan", run(2, imported.stdout, "plan -f -", unreadable).stdout, "Incomplete plan: 3 unknown, 2 unchanged.")
 	run(0, partial.stdout, "plan -f -", unreadable)
 	run(0, "", "import --subnet "+subnet, unreadable)
 }

@@ -325,6 +325,19 @@ func TestSubnet6OfNetwork(t *testing.T) {
 	awaitSubnet(t, fx.at6, uint32(*s.Status.AtProvider.SubnetID), false)
 }
 
+// TestPlanSubnet6OfNetwork previews --manage-subnets for a network whose subnets the running provider does not manage.
+func TestPlanSubnet6OfNetwork(t *testing.T) {
+	t.Parallel()
+	fx := newDualStack(t)
+	nn := fx.networkNamespace(subnet)
+	nn.Status.IPv6Prefix = lab6
+	fx.setPrefix(nn, subnet)
+	fx.add(&dualStackMachine{name: "vm", mac: macOf(1)})
+	edit(fx.fixture, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) { c.Spec.DHCP6.SubnetTemplate = &v1alpha1.SubnetTemplate6{} })
+	got := runFor(t, 1, "", "plan", "-n", fx.namespace, "--manage-subnets", kubeconfigOf(t, shared.plane), "--provider-config=ClusterProviderConfig/"+fx.namespace)
+	contains(t, "the plan", got.stdout, "KeaSubnet6", "2001:db8:66::1000-2001:db8:66::ffff", "KeaReservation6")
+}
+
 // TestImportSubnet6 copies hand-made subnets to another kea-dhcp6.
 func TestImportSubnet6(t *testing.T) {
 	t.Parallel()

@@ -50,8 +50,8 @@ const (
 	// that both servers of a load-balancing pair lease from the same pool. Change the pool
 	// as the message describes.
 	ReasonPoolAddresses xpv2.ConditionReason = "PoolAddresses"
-	// ReasonLifetimeMismatch means that the renew timer or the preferred lifetime of a KeaSubnet6
-	// exceeds its valid lifetime, because one of them is inherited. Set both in spec.forProvider.
+	// ReasonLifetimeMismatch means that the timers and lifetimes of a KeaSubnet6 are out of order,
+	// because some of them are inherited. Set the fields that the message names.
 	ReasonLifetimeMismatch xpv2.ConditionReason = "LifetimeMismatch"
 	// ReasonNestedSubnet means that an enclosing subnet with a lower ID receives this
 	// subnet's clients. Set spec.forProvider.relay, or remove one of the two subnets.
@@ -63,7 +63,7 @@ const (
 	ReasonLeasesLostAtRestart xpv2.ConditionReason = "LeasesLostAtRestart"
 	// ReasonSharedNetworkConflict means that authoritative, rapid-commit or interface differs between
 	// the subnet and its shared network, so Kea could not start with this configuration.
-	// Set the field to the shared network's value.
+	// Use the shared network's value, in the spec or, for rapid-commit, in Kea.
 	ReasonSharedNetworkConflict xpv2.ConditionReason = "SharedNetworkConflict"
 	// ReasonOutsideAccess means that an existing relay, interface or shared network of a subnet, or
 	// the circuit-id or flex-id of an existing reservation, can attract another tenant's clients.

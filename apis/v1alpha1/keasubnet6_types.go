@@ -98,7 +98,8 @@ type KeaSubnet6Parameters struct {
 	OptionData []OptionData6 `json:"optionData,omitzero"`
 
 	// ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
-	// 4294967295s never expires. Kea's default is 2h.
+	// 4294967295s never expires. Setting it also replaces the subnet's min-valid-lifetime and
+	// max-valid-lifetime. Kea's default is 2h.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
@@ -107,7 +108,8 @@ type KeaSubnet6Parameters struct {
 	ValidLifetime *metav1.Duration `json:"validLifetime,omitempty"`
 
 	// PreferredLifetime is the time during which a client uses an address for new connections, for
-	// example 45m. Kea's default is 62.5% of validLifetime.
+	// example 45m. Setting it also replaces the subnet's min-preferred-lifetime and max-preferred-lifetime.
+	// Kea's default is 62.5% of validLifetime.
 	// +optional
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString

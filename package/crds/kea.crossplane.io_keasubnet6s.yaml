@@ -353,7 +353,8 @@ spec:
                   preferredLifetime:
                     description: |-
                       PreferredLifetime is the time during which a client uses an address for new connections, for
-                      example 45m. Kea's default is 62.5% of validLifetime.
+                      example 45m. Setting it also replaces the subnet's min-preferred-lifetime and max-preferred-lifetime.
+                      Kea's default is 62.5% of validLifetime.
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -434,7 +435,8 @@ spec:
                   validLifetime:
                     description: |-
                       ValidLifetime is the duration of a lease, with a unit, for example 1h or 4000s. A lease of
-                      4294967295s never expires. Kea's default is 2h.
+                      4294967295s never expires. Setting it also replaces the subnet's min-valid-lifetime and
+                      max-valid-lifetime. Kea's default is 2h.
                     maxLength: 32
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:

@@ -121,6 +121,11 @@ func TestSubnet6WithMachine(t *testing.T) {
 	})
 	fx.await(s, isReady, isSynced, hasWarning(v1alpha1.ReasonPoolAddresses, "anycast"),
 		hasWarning("", "renewTimer (1000s) exceeds validLifetime (600s)"), hasWarning("", "preferredLifetime (3000s) exceeds"))
+	edit(fx, s, func(s *v1alpha1.KeaSubnet6) {
+		s.Spec.ForProvider.RebindTimer = &metav1.Duration{Duration: 5 * time.Minute}
+	})
+	fx.await(s, isReady, isSynced, hasWarning("", "renewTimer (1000s) exceeds rebindTimer (300s)"))
+	equal(t, "the renew timer that Kea sends", advertised(t, relay, labLink).Options.OneIANA().T1, 0)
 	fx.awaitSnapshots(2) // Kea's statistic for the pool exceeds 64 bits.
 	fx.await(fx.clusterConfig(), isDHCP6Ready, is{Type: v1alpha1.TypeDHCP6Healthy, Status: corev1.ConditionTrue})
 
@@ -347,6 +352,11 @@ func TestImportSubnet6(t *testing.T) {
 	old, _ := newRelayed6(t, o)
 	from := []string{"--kea-url", testenv.StartKea(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}}).URL, "--kea-dhcp6-url", old.kea.URL}
 	checkImport(t, "subnet6.txt", runFor(t, 0, "", append([]string{"import"}, from...)...))
+	contains(t, "the notes", runFor(t, 0, "", append([]string{"import", "--manage"}, from...)...).stderr, "copies rapid-commit")
+	report := runFor(t, 1, "", append([]string{"doctor"}, from...)...).stdout // kea-dhcp4 has no interface.
+	if !strings.Contains(report, "a KeaSubnet6 would report no further problem") {
+		t.Errorf("doctor must accept the inherited rapid-commit:\n%s", report)
+	}
 
 	fx, relay := newRelayed6(t, testenv.KeaOptions{Subnets: []testenv.Subnet{}})
 	fx.applyImport(t, append(from, "--self-contained", "--manage", "--config-ref", "ClusterProviderConfig/"+fx.namespace)...)
@@ -359,4 +369,7 @@ func TestImportSubnet6(t *testing.T) {
 	backup := runFor(t, 0, "", append([]string{"import", "--include-managed"}, from...)...)
 	equal(t, "the number of exported KeaSubnet6s", strings.Count(backup.stdout, "kind: KeaSubnet6"), len(o.Subnets))
 	runFor(t, 0, backup.stdout, append([]string{"plan", "--prune", "-f", "-"}, from...)...) // Status 0 means no changes.
+
+	const shortLease = `{apiVersion: kea.crossplane.io/v1alpha1, kind: KeaSubnet6, metadata: {name: a}, spec: {forProvider: {subnet: "2001:db8:a::/64", preferredLifetime: 3h}}}`
+	contains(t, "the plan", runFor(t, 1, shortLease, append([]string{"plan", "-f", "-"}, from...)...).stdout, "exceeds validLifetime (7200s)")
 }

@@ -65,6 +65,8 @@ func eachSubnet(ctx context.Context, from *imports.Source, visit func(netip.Pref
 			if err != nil {
 				return err
 			}
+			own, _ := decide.Find(v.Subnets, decide.Desired{Prefix: prefix})
+			v.InheritRapidCommit(own.SharedNetwork)
 			views = append(views, v)
 		}
 		visit(prefix, views)
@@ -148,6 +150,9 @@ func importSubnet(out *imports.Result, from *imports.Source, prefix netip.Prefix
 	if from.SelfContained && len(views[0].Networks[network].Members) > 1 {
 		out.Note(imports.Caution, subject, fmt.Sprintf("outside shared network %q, clients get addresses only from the subnet that their relay or interface selects: "+
 			"to keep the network, define it in the other Kea, and add the subnet to it", network))
+	}
+	if from.Manage && !from.SelfContained && parents.providesRapidCommit() {
+		out.Note(imports.Caution, subject, "the adoption copies rapid-commit from the shared network into the subnet, because Kea would otherwise turn it off")
 	}
 	out.NoteUnmarkable(from, subject, allOptions(views))
 	parents.addDependencies(out, spec)

@@ -54,6 +54,11 @@ func (p parents) copiedInto(config kea.SubnetConfig, omitted []imports.Omission)
 	return out
 }
 
+// providesRapidCommit reports whether the subnet inherits rapid-commit from its shared network.
+func (p parents) providesRapidCommit() bool {
+	return p.document != nil && p.document.SharedNetworks[p.network].RapidCommit && p.document.Subnets[p.subnet.ID].RapidCommit == nil
+}
+
 // classOverrides reports whether a client class sets a global option. A copy in the subnet would take precedence
 // over the class (TestImportSelfContained).
 func (p parents) classOverrides(global kea.OptionData) bool {

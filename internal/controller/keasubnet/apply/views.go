@@ -113,9 +113,7 @@ func (e *executor) addContext(ctx context.Context, s *servers.Server, v *decide.
 			return err
 		}
 	}
-	if v.Config != nil && v.Config.RapidCommit == nil && v.Networks[own.SharedNetwork].RapidCommit {
-		v.Config.RapidCommit = new(true) // A write would replace the inherited value with false.
-	}
+	v.InheritRapidCommit(own.SharedNetwork)
 	if !sampled {
 		return nil
 	}

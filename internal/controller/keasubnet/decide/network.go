@@ -40,6 +40,14 @@ func Conflict(config kea.SubnetConfig, network kea.SharedNetwork) string {
 	return ""
 }
 
+// InheritRapidCommit copies rapid-commit from the subnet's shared network into Config. Kea replaces an
+// inherited value with false when the subnet is written.
+func (v *View) InheritRapidCommit(network string) {
+	if v.Config != nil && v.Config.RapidCommit == nil && v.Networks[network].RapidCommit {
+		v.Config.RapidCommit = new(true)
+	}
+}
+
 // network returns the shared network that the subnet is in on the server, or "".
 func (v *View) network(desired Desired) string {
 	own, _ := Find(v.Subnets, desired)

@@ -53,7 +53,7 @@ func (s *situation) warnings() []Warning {
 		}
 		for _, w := range slices.Concat(
 			leaseWarnings(v), s.classWarnings(v), s.haWarnings(v), s.networkWarnings(v), s.optionWarnings(v),
-			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), lifetimeWarnings(v.Config),
+			s.routerWarnings(v), s.poolWarnings(v), s.bootWarnings(v), s.nestingWarnings(v), s.lifetimeWarnings(v),
 		) {
 			switch {
 			case slices.Contains(severe, w) || slices.Contains(others, w):
@@ -179,16 +179,23 @@ func (s *situation) poolWarnings(v *View) []Warning {
 	return out
 }
 
-// lifetimeWarnings reports DHCPv6 times that exceed the lease. The API server cannot compare inherited values.
-func lifetimeWarnings(c *kea.SubnetConfig) (out []Warning) {
-	warnOf := func(name string, seconds *uint32, effect string) {
-		if c.Prefix.Addr().Is6() && seconds != nil && c.ValidLifetime != nil && *seconds > *c.ValidLifetime {
+// lifetimeWarnings reports DHCPv6 times that are out of order. The API server cannot compare inherited values.
+func (s *situation) lifetimeWarnings(v *View) (out []Warning) {
+	if !v.Config.Prefix.Addr().Is6() {
+		return nil
+	}
+	// In a dry run, Kea has not copied the inherited values into the subnet.
+	c := v.Config.WithLifetimesOf(kea.SubnetConfig{}.WithDefaults(v.parentOf(v.network(s.desired))))
+	check := func(name string, seconds *uint32, limitName string, limit *uint32, effect string) {
+		if seconds != nil && limit != nil && *seconds > *limit {
 			out = append(out, Warning{Reason: reasonLifetimes, Message: fmt.Sprintf(
-				"%s (%ds) exceeds validLifetime (%ds), so %s: set both in spec.forProvider", name, *seconds, *c.ValidLifetime, effect)})
+				"%s (%ds) exceeds %s (%ds), so %s: set both in spec.forProvider", name, *seconds, limitName, *limit, effect)})
 		}
 	}
-	warnOf("renewTimer", c.RenewTimer, "leases expire before clients renew them")
-	warnOf("preferredLifetime", c.PreferredLifetime, "Kea ignores it")
+	check("renewTimer", c.RenewTimer, "validLifetime", c.ValidLifetime, "leases expire before clients renew them")
+	check("renewTimer", c.RenewTimer, "rebindTimer", c.RebindTimer, "Kea ignores it")
+	check("rebindTimer", c.RebindTimer, "validLifetime", c.ValidLifetime, "leases expire before clients ask another server")
+	check("preferredLifetime", c.PreferredLifetime, "validLifetime", c.ValidLifetime, "Kea ignores it")
 	return out
 }
 

@@ -69,7 +69,8 @@ func newWorld(t *testing.T) *world {
 		Password:   password,
 		Interfaces: []string{w.wire.serverEnd},
 		Subnets:    []testenv.Subnet{{ID: 1, Prefix: subnet, Pools: []string{poolStart + " - " + poolEnd}}},
-		Extra:      map[string]any{"valid-lifetime": 600},
+		// When a reported lease ends, the provider writes the status. Several steps require that it writes nothing.
+		Extra: map[string]any{"valid-lifetime": 86400},
 	})
 	if w.at, err = kea.NewClient(kea.Config{URL: w.kea.URL, Username: username, Password: password}); err != nil {
 		t.Fatal(err)

@@ -82,8 +82,8 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// addMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with a KeaReservation6 in each
-// state that the expressions query.
+// addMonitoredDHCPv6 adds a kea-dhcp6 to the fixture's configuration, with an overlapping KeaSubnet6
+// and a KeaReservation6 in each state that the expressions query.
 func (fx *fixture) addMonitoredDHCPv6() {
 	fx.t.Helper()
 	const taken = "2001:db8:123::60"
@@ -96,6 +96,7 @@ func (fx *fixture) addMonitoredDHCPv6() {
 	edit(fx, fx.clusterConfig(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}
 	})
+	fx.create(fx.keaSubnet6("overlap", "2001:db8:123::/65"))
 	for name, p := range map[string]v1alpha1.KeaReservation6Parameters{
 		"elsewhere": {HWAddress: mac, IPAddresses: []string{"2001:db8:123::50"}},
 		"waits":     {HWAddress: macOf(1)},

@@ -116,6 +116,8 @@ type Client struct {
 	mayWrite    func() error
 	observe     func(command string, took time.Duration, err error)
 	http        *http.Client
+	// dissolved means that Kea has denied having the TemporaryNetwork since the last AddSubnets.
+	dissolved *atomic.Bool
 }
 
 // NewClient returns a client without contacting the server. It returns an error if the URL is not
@@ -135,6 +137,7 @@ func NewClient(cfg Config) (*Client, error) {
 		family:    cfg.Family,
 		logins:    append([]Login{{cfg.Username, cfg.Password}}, cfg.OtherLogins...),
 		accepted:  new(atomic.Int32),
+		dissolved: new(atomic.Bool),
 		clock:     new(clock),
 		address:   new(atomic.Pointer[netip.Addr]),
 		loginHint: cfg.LoginHint,

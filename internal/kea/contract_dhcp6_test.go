@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -381,8 +382,19 @@ func (s dualStack) subnets(t *testing.T) {
 	}
 	wantClass(t, "AddSubnets", s.AddSubnets(t.Context(), both), "ok")
 	wantClass(t, "the temporary network", s.DissolveTemporaryNetwork(t.Context()), "not found")
-	if listed, err := s.Subnets(t.Context()); err != nil || slices.ContainsFunc(listed, func(n kea.Subnet) bool { return n.SharedNetwork == kea.TemporaryNetwork }) {
-		t.Errorf("Subnets: got %+v, %v; want no member of the temporary network", listed, err)
+	sent := map[string]int{}
+	poller, err := kea.NewClient(kea.Config{URL: s.url, Family: kea.DHCPv6, Observe: func(command string, _ time.Duration, _ error) { sent[command]++ }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer poller.Close()
+	for range 3 {
+		if listed, err := poller.Subnets(t.Context()); err != nil || slices.ContainsFunc(listed, func(n kea.Subnet) bool { return n.SharedNetwork == kea.TemporaryNetwork }) {
+			t.Errorf("Subnets: got %+v, %v; want no member of the temporary network", listed, err)
+		}
+	}
+	if sent["network6-get"] > 1 {
+		t.Errorf("three lists of subnets sent %v, want at most one network6-get", sent)
 	}
 	wantAdded("After AddSubnets:")
 	if !s.servesDHCP(t) {

@@ -120,6 +120,7 @@ func (c *Client) AddSubnets(ctx context.Context, subnets []SubnetConfig) error {
 	period := int(math.Ceil((2 * c.timeout).Seconds())) // The pause covers two commands.
 	disable := request{Command: "dhcp-disable", Arguments: map[string]int{"max-period": period, "origin-id": pauseOrigin}, effect: once}
 	return c.admitted(ctx, disable, func() error {
+		defer c.dissolved.Store(false)
 		// Clean up even if the caller has given up, or if a command may not have arrived.
 		ending := context.WithoutCancel(ctx)
 		err := c.send(ctx, disable, nil)
@@ -153,8 +154,11 @@ func (c *Client) clearDissolvedNetwork(ctx context.Context, listed []Subnet) err
 	if c.family != DHCPv6 || !slices.ContainsFunc(listed, isMember) {
 		return nil
 	}
-	if _, err := c.SharedNetwork(ctx, TemporaryNetwork); !errors.Is(err, ErrNotFound) {
-		return err
+	if !c.dissolved.Load() {
+		if _, err := c.SharedNetwork(ctx, TemporaryNetwork); !errors.Is(err, ErrNotFound) {
+			return err
+		}
+		c.dissolved.Store(true)
 	}
 	for i := range listed {
 		if isMember(listed[i]) {

@@ -197,8 +197,8 @@ func checkLayers(t *testing.T, img v1.Image) {
 	if !x509.NewCertPool().AppendCertsFromPEM(content["etc/ssl/certs/ca-certificates.crt"]) {
 		t.Error("there are no certificate authorities")
 	}
-	if n := bytes.Count(content["package.yaml"], []byte("kind: CustomResourceDefinition\n")); n != 5 {
-		t.Errorf("the package has %d CRDs, want 5", n)
+	if n := bytes.Count(content["package.yaml"], []byte("kind: CustomResourceDefinition\n")); n != 6 {
+		t.Errorf("the package has %d CRDs, want 6", n)
 	}
 }
 

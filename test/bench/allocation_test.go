@@ -84,7 +84,7 @@ func (s *batches) shareOf(other *batches) string {
 // KeaReservations with explicit addresses, and n that allocate.
 func (w *world) compareAllocation(config string, used, n int) (explicit, allocated *batches) {
 	w.b.Helper()
-	w.create(providerConfig(config, w.startPooledKea(used).URL))
+	w.create(providerConfig(config, w.delayed(w.startPooledKea(used).URL)))
 	next := poolSize
 	withAddress := func(p *v1alpha1.KeaReservationParameters) { p.IPAddress, next = addressOf(next), next+1 }
 	withAllocate := func(p *v1alpha1.KeaReservationParameters) { p.Allocate = &v1alpha1.Allocation{} }

@@ -20,6 +20,8 @@ var (
 	runsFlag     = flag.Int("runs", 1, "how often it is measured; the table has the medians then")
 	profilesFlag = flag.String("profiles", "", "directory for the profiles of the provider and the API server in each step")
 	operatorFlag = flag.String("operator", "", "kea-operator binary for BenchmarkOperator")
+	previousFlag = flag.String("previous", "", "another provider binary that BenchmarkRestore measures too")
+	delayFlag    = flag.Duration("delay", 0, "network delay per Kea command; the page is not updated")
 	writeFlag    = flag.Bool("write", false, "update this size's column in docs/design/benchmarks.md, and redraw the chart")
 )
 
@@ -73,7 +75,7 @@ func measure(b *testing.B, run func(b *testing.B, machines int) *report) {
 			return // The run that failed has said why.
 		}
 		// After each run: several of a large fleet take hours.
-		if !*writeFlag {
+		if !*writeFlag || *delayFlag != 0 {
 			continue
 		}
 		if err := median(reports).write(pagePath()); err != nil {

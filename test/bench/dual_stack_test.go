@@ -85,7 +85,7 @@ func (w *world) addDHCPv6(n int) {
 	); err != nil {
 		w.b.Fatal(err)
 	}
-	config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: server.URL}}}
+	config.Spec.DHCP6 = &v1alpha1.DHCP6{Servers: []v1alpha1.Server{{Name: "kea1", URL: w.delayed(server.URL)}}}
 	nn.Status.IPv6Prefix = prefix6
 	if err := errors.Join(w.client.Update(ctx, config), w.client.Status().Update(ctx, nn)); err != nil {
 		w.b.Fatal(err)

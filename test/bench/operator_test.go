@@ -27,7 +27,7 @@ const (
 // BenchmarkOperator compares how fast kea-operator and the provider pin machines.
 func BenchmarkOperator(b *testing.B) { measure(b, comparison) }
 
-// comparison runs kea-operator and then the provider against the same API server.
+// comparison compares both programs with a near Kea, and then with a distant Kea.
 func comparison(b *testing.B, n int) *report {
 	b.Helper()
 	info, err := buildinfo.ReadFile(*operatorFlag)
@@ -36,19 +36,31 @@ func comparison(b *testing.B, n int) *report {
 	}
 	began := time.Now()
 	n = min(n, operatorMachines)
-	w := newWorld(b, n)
-	r := &report{section: "Comparison with kea-operator", machines: n, about: w.about() + "; kea-operator " + info.Main.Version}
-	fmt.Fprintln(os.Stdout, r.about)
-
-	theirs := w.operator(*operatorFlag, n)
-	w.startProvider()
-	stop := w.profile("comparison")
-	ours := w.pin(w.provider.pid(), 0, n)
-	stop()
+	r := &report{section: "Comparison with kea-operator", machines: n}
+	compare := func(name string, delay time.Duration) (ours, theirs pinning) {
+		ok := b.Run(name, func(b *testing.B) {
+			w := newDelayedWorld(b, n, delay)
+			r.about = fmt.Sprintf("%s; kea-operator %s; distant Kea at %s", w.about(), info.Main.Version, distance())
+			theirs = w.operator(*operatorFlag, n)
+			w.startProvider()
+			defer w.profile("comparison-" + name)()
+			ours = w.pin(w.provider.pid(), 0, n)
+		})
+		if !ok {
+			b.FailNow()
+		}
+		return ours, theirs
+	}
+	ours, theirs := compare("near", 0)
+	oursDistant, theirsDistant := compare("distant", distance())
 	r.step("operator", []row{
 		{what: "provider-kea: machines pinned per second", got: fmt.Sprintf("%.1f", ours.rate)},
 		{what: "kea-operator: machines pinned per second", got: fmt.Sprintf("%.1f", theirs.rate)},
-		{what: "provider-kea's rate as a multiple of kea-operator's", got: fmt.Sprintf("%.2f", ours.rate/theirs.rate), aim: "1.8"},
+		{what: "provider-kea's rate as a multiple of kea-operator's", got: fmt.Sprintf("%.2f", ours.rate/theirs.rate)},
+		{what: "Distant Kea: provider-kea's rate", got: fmt.Sprintf("%.1f", oursDistant.rate)},
+		{what: "Distant Kea: kea-operator's rate", got: fmt.Sprintf("%.1f", theirsDistant.rate)},
+		{what: "Distant Kea: multiple", got: fmt.Sprintf("%.2f", oursDistant.rate/theirsDistant.rate)},
+		{what: "Distant Kea: provider-kea's share of its rate with a near Kea", got: fmt.Sprintf("%.0f%%", 100*oursDistant.rate/ours.rate)},
 		{what: "provider-kea: API writes per machine", got: ours.writes},
 		{what: "kea-operator: API writes per machine", got: theirs.writes},
 		{what: "provider-kea: CPU per machine, ms", got: ours.cpu},
@@ -101,7 +113,7 @@ func (w *world) operator(program string, n int) pinning {
 		w.b.Fatal(err)
 	}
 	defer stop()
-	cmd := w.startOperator(program, dir, k.URL)
+	cmd := w.startOperator(program, dir, w.delayed(k.URL))
 	defer func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()

@@ -37,7 +37,7 @@ func (w *world) startProvider() {
 	w.b.Helper()
 	dir := w.b.TempDir()
 	file := filepath.Join(dir, "kubeconfig")
-	if err := os.WriteFile(file, w.plane.Kubeconfig, 0o600); err != nil {
+	if err := os.WriteFile(file, w.kubeconfig, 0o600); err != nil {
 		w.b.Fatal(err)
 	}
 	p := &provider{metrics: freeTCP(w.b), log: filepath.Join(dir, "provider.log")}

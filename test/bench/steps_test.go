@@ -252,22 +252,13 @@ func (w *world) lostMemory(l limits) []row {
 	before := w.cost()
 	w.kea.Restart(w.b)
 	start := time.Now()
-	k := newKeaClient(w.kea.URL)
-	defer k.http.CloseIdleConnections()
-	counter := &hostCounter{client: k}
-	w.await("all reservations to be back", often, func(ctx context.Context) error {
-		n, err := counter.read(ctx)
-		if err == nil && n < w.made {
-			err = fmt.Errorf("%d of %d are", n, w.made)
-		}
-		return err
-	})
+	w.awaitRestored()
 	took := time.Since(start)
 	spent := w.spentSince(before)
 	raw := float64(w.made) / l.add
 	return []row{
-		{what: "Time to restore all reservations after a Kea restart", got: seconds(took), aim: fmt.Sprintf("%.1f s (1.5 times what the commands take, and a heartbeat)", 1.5*raw+5),
-			limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add)},
+		{what: "Time to restore all reservations after a Kea restart", got: seconds(took), limit: fmt.Sprintf("%.1f s at %.0f reservation-add a second", raw, l.add)},
+		{what: "Restore rate as a share of Kea's baseline", got: fmt.Sprintf("%.0f%%", 100*raw/took.Seconds())},
 		{what: "Kea commands per restored reservation", got: each(spent.commands, w.made)},
 		{what: "API writes per restored reservation", got: each(spent.writes, w.made)},
 	}

@@ -57,7 +57,7 @@ func (w *world) subnets(n int) []row {
 	w.keaPort = freeUDP(w.b) // From now on, offers asks the Kea of the subnets.
 	k := testenv.StartKea(w.b, w.keaOptions())
 	w.kea, w.machines = k, track(w.b, w.plane.Config, &v1alpha1.KeaSubnet{})
-	w.create(providerConfig(subnetsName, k.URL))
+	w.create(providerConfig(subnetsName, w.delayed(k.URL)))
 	w.quiet()
 	stopProfile := w.profile("subnets")
 	before, start := w.cost(), time.Now()

@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -45,8 +46,10 @@ type world struct {
 	client             client.Client
 	apiHTTP, plainHTTP *http.Client
 	kea                *testenv.Kea
-	keaPort, relayPort int // of DHCP
+	keaPort, relayPort int           // of DHCP
+	delay              time.Duration // per command to Kea
 	program            string
+	kubeconfig         []byte // of the provider
 	provider           *provider
 	starts             int
 	machines           *tracker
@@ -56,14 +59,20 @@ type world struct {
 // newWorld starts everything but the provider. Kea finds leases of the first n machines.
 func newWorld(b *testing.B, n int) *world {
 	b.Helper()
+	return newDelayedWorld(b, n, *delayFlag)
+}
+
+// newDelayedWorld is newWorld with a network delay for the provider's commands to Kea.
+func newDelayedWorld(b *testing.B, n int, delay time.Duration) *world {
+	b.Helper()
 	vitistackCRDs, err := testenv.VitiStackCRDs()
 	if err != nil {
 		b.Fatal(err)
 	}
-	w := &world{b: b, plainHTTP: &http.Client{Transport: &http.Transport{DisableCompression: true}}}
+	w := &world{b: b, delay: delay, plainHTTP: &http.Client{Transport: &http.Transport{DisableCompression: true}}}
 	w.program = buildProvider(b)
 	w.plane = testenv.StartControlPlane(b, filepath.Join(testenv.Root(), "package", "crds"), vitistackCRDs)
-	w.client = newClient(b, w.plane.Config)
+	w.client, w.kubeconfig = newClient(b, w.plane.Config), w.plane.Kubeconfig
 	uncompressed := rest.CopyConfig(w.plane.Config)
 	uncompressed.DisableCompression = true // Compression would cost it more than the rest.
 	if w.apiHTTP, err = rest.HTTPClientFor(uncompressed); err != nil {
@@ -104,13 +113,35 @@ func (w *world) keaOptions() testenv.KeaOptions {
 func (w *world) network() {
 	w.b.Helper()
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
-	w.create(providerConfig(configName, w.kea.URL))
+	w.create(providerConfig(configName, w.delayed(w.kea.URL)))
 	nn := &crds.NetworkNamespace{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "net"}}
 	nn.Spec.DatacenterIdentifier, nn.Spec.SupervisorIdentifier = "dc1", "sv1"
 	nn.Spec.ClusterIdentifier, nn.Spec.Environment, nn.Spec.Provider = "cluster1", "test", "example"
 	w.create(nn)
 	nn.Status.IPv4Prefix, nn.Status.Created = prefix, metav1.Now()
 	if err := w.client.Status().Update(w.b.Context(), nn); err != nil {
+		w.b.Fatal(err)
+	}
+}
+
+func (w *world) delayed(url string) string { return delayed(w.b, url, w.delay) }
+
+// delayed returns the URL at which a Kea answers with a delay.
+func delayed(b *testing.B, url string, delay time.Duration) string {
+	b.Helper()
+	if delay == 0 {
+		return url
+	}
+	link := testenv.NewLink(b, strings.TrimPrefix(url, "http://"), nil)
+	link.SetDelay(delay)
+	return "http://" + link.Address
+}
+
+// setKeaURL changes the URL in the provider configuration.
+func (w *world) setKeaURL(url string) {
+	w.b.Helper()
+	patch := fmt.Sprintf(`[{"op": "replace", "path": "/spec/servers/0/url", "value": %q}]`, url)
+	if err := w.client.Patch(w.b.Context(), providerConfig(configName, url), client.RawPatch(types.JSONPatchType, []byte(patch))); err != nil {
 		w.b.Fatal(err)
 	}
 }

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+const (
+	// maxRestore limits the fleet. BenchmarkFleet restores larger fleets.
+	maxRestore = 10_000
+	// stuckAfter ends the measurement of a restore that makes no progress.
+	stuckAfter = 30 * time.Second
+)
+
+// A situation is a setting in which Kea restarts.
+type situation struct {
+	// time, start and offers are the names of the figures.
+	time, start, offers string
+
+	distant, losesLeases, apiUnreachable bool
+}
+
+var situations = []situation{
+	{time: "Near Kea: restore", start: "Near Kea: time until the first add", offers: "Near Kea: mean DHCPOFFER delay"},
+	{time: "Distant Kea: restore", start: "Distant Kea: time until the first add", offers: "Distant Kea: mean DHCPOFFER delay", distant: true},
+	{time: "Leases lost: restore", start: "Leases lost: time until the first add", offers: "Leases lost: mean DHCPOFFER delay", losesLeases: true},
+	{
+		time: "API server unreachable: restore", start: "API server unreachable: time until the first add", offers: "API server unreachable: mean DHCPOFFER delay",
+		losesLeases: true, apiUnreachable: true,
+	},
+}
+
+// A keaLink is a link that records when it delivers each reservation-add.
+type keaLink struct {
+	*testenv.Link
+
+	mu   sync.Mutex // guards adds
+	adds []time.Time
+}
+
+func (l *keaLink) record(request []byte) {
+	if bytes.Contains(request, []byte(`"reservation-add"`)) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.adds = append(l.adds, time.Now())
+	}
+}
+
+func (l *keaLink) added() []time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.adds
+}
+
+// BenchmarkRestore measures how fast the provider restores the reservations that a restart of Kea has lost.
+func BenchmarkRestore(b *testing.B) { measure(b, restore) }
+
+// restore pins machines, and restarts Kea in each situation. With -previous, another build of the
+// provider then takes the same measurement.
+func restore(b *testing.B, n int) *report {
+	b.Helper()
+	began := time.Now()
+	n = min(n, maxRestore)
+	w := newDelayedWorld(b, n, 0)
+	relay := w.addRelay()
+	r := &report{section: "Restore", machines: n, about: fmt.Sprintf("%s; distant Kea at %s", w.about(), distance())}
+	fmt.Fprintln(os.Stdout, r.about)
+	w.startProvider()
+	w.awaitReady(w.make(n), n)
+	w.quiet()
+	w.stopProvider()
+	r.step("restore", []row{{what: "Baseline: the same adds from an idle client", got: fmt.Sprintf("%.2f s", float64(n)/w.rawAdds(n))}})
+
+	toKea := &keaLink{}
+	toKea.Link = testenv.NewLink(b, strings.TrimPrefix(w.kea.URL, "http://"), toKea.record)
+	w.setKeaURL("http://" + toKea.Address)
+	apiServer := strings.TrimPrefix(w.apiURL(), "https://")
+	toAPI := testenv.NewLink(b, apiServer, nil)
+	w.kubeconfig = []byte(strings.ReplaceAll(string(w.kubeconfig), apiServer, toAPI.Address))
+	current := w.program
+	for _, s := range situations {
+		w.program = current
+		r.step("restore", w.restoreIn(s, toKea, toAPI, relay))
+		if w.program = *previousFlag; w.program != "" {
+			rows := w.restoreIn(s, toKea, toAPI, relay)
+			for i := range rows {
+				rows[i].what += ", previous build"
+			}
+			r.step("restore", rows)
+		}
+	}
+	r.took = time.Since(began)
+	return r
+}
+
+// restoreIn starts a provider, restarts Kea, and measures the time from the first reservation-add to
+// the last. It leaves Kea with all leases.
+func (w *world) restoreIn(s situation, toKea *keaLink, toAPI *testenv.Link, relay *testenv.Relay) []row {
+	w.b.Helper()
+	toKea.SetDelay(0)
+	if s.distant {
+		toKea.SetDelay(distance())
+	}
+	w.startProvider()
+	w.awaitRestored()
+	w.quiet()
+	stop := w.profile("restore")
+	resume := func() {}
+	if s.apiUnreachable {
+		resume = toAPI.Stall()
+	}
+	before := len(toKea.added())
+	w.kea.Kill()
+	if s.losesLeases {
+		writeLeases(w.b, w.kea.Dir, 0, 0)
+	}
+	w.kea.Start(w.b)
+	restarted := time.Now()
+	adds, delays := w.watchRestore(toKea, before, relay)
+	resume()
+	stop()
+	w.awaitRestored()
+	w.quiet()
+	w.stopProvider()
+	if s.losesLeases {
+		w.kea.Kill()
+		writeLeases(w.b, w.kea.Dir, 0, w.made)
+		w.kea.Start(w.b)
+	}
+	if len(adds) < w.made {
+		return []row{{what: s.time, got: fmt.Sprintf("stuck after %d reservations", len(adds))}, {what: s.start, got: notMeasured}, {what: s.offers, got: notMeasured}}
+	}
+	var sum, worst time.Duration
+	for _, d := range delays {
+		sum, worst = sum+d, max(worst, d)
+	}
+	return []row{
+		{what: s.time, got: fmt.Sprintf("%.2f s", adds[w.made-1].Sub(adds[0]).Seconds())},
+		{what: s.start, got: fmt.Sprintf("%.2f s", max(0, adds[0].Sub(restarted).Seconds()))},
+		{what: s.offers, got: fmt.Sprintf("%.1f ms (longest of %d: %d ms)", 1000*sum.Seconds()/float64(len(delays)), len(delays), worst.Milliseconds())},
+	}
+}
+
+// watchRestore waits until the link has delivered an add for each machine. Meanwhile, it sends
+// DHCPDISCOVERs at a fixed rate. It returns the times of the adds and the delays of the offers.
+func (w *world) watchRestore(toKea *keaLink, before int, relay *testenv.Relay) (adds []time.Time, delays []time.Duration) {
+	var mu sync.Mutex // guards delays
+	var clients sync.WaitGroup
+	tick := time.NewTicker(time.Second / offersPerSecond)
+	defer tick.Stop()
+	for progress := time.Now(); len(adds) < w.made && time.Since(progress) < stuckAfter; <-tick.C {
+		if adds = toKea.added()[before:]; len(adds) == 0 {
+			continue
+		}
+		progress = adds[len(adds)-1]
+		device := macOf(operatorFirst + len(adds)%1000)
+		clients.Go(func() {
+			sent := time.Now()
+			_, _ = relay.Offer(device, netip.MustParsePrefix(probed).Addr().Next(), renewalTimeout) // A lost offer counts with the timeout.
+			mu.Lock()
+			defer mu.Unlock()
+			delays = append(delays, time.Since(sent))
+		})
+	}
+	clients.Wait()
+	return adds, delays
+}
+
+// awaitRestored waits until Kea has a reservation for each machine.
+func (w *world) awaitRestored() {
+	w.b.Helper()
+	k := newKeaClient(w.kea.URL)
+	defer k.http.CloseIdleConnections()
+	counter := &hostCounter{client: k}
+	w.await("all reservations to be back", often, func(ctx context.Context) error {
+		n, err := counter.read(ctx)
+		if err == nil && n < w.made {
+			err = fmt.Errorf("%d of %d are", n, w.made)
+		}
+		return err
+	})
+}
+
+// distance returns the delay of a distant Kea.
+func distance() time.Duration { return cmp.Or(*delayFlag, 20*time.Millisecond) }

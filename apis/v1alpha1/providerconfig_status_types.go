@@ -91,6 +91,11 @@ type ServerStatus struct {
 	// +optional
 	LastRead *metav1.Time `json:"lastRead,omitempty"`
 
+	// SnapshotInterval is the approximate time between two reads of the server. It is set only if the
+	// provider has lengthened spec.snapshotInterval by 10s or more, because reading takes Kea too long.
+	// +optional
+	SnapshotInterval *metav1.Duration `json:"snapshotInterval,omitempty"`
+
 	// Message describes the problem with the server and how to fix it.
 	// +optional
 	Message string `json:"message,omitempty"`

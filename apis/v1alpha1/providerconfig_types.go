@@ -202,10 +202,10 @@ type ProviderConfigSpec struct {
 
 	// SnapshotInterval is how often the provider reads all reservations and leases, and therefore
 	// how soon it detects changes made directly in Kea. Other checks scale with this interval. At
-	// the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+	// the default of 30s, the provider detects a Kea reload within 5s, and the first lease of a
 	// waiting device within 1s (within 5s once the device has waited for several minutes). If
 	// reading would take more than 2% of Kea's time, the provider extends the interval by up to a
-	// factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
+	// factor of 10, and reports the result in status.servers[].snapshotInterval.
 	// +optional
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:Schemaless

@@ -7,7 +7,7 @@
 package v1alpha1
 
 import (
-	"k8s.io/apimachinery/pkg/apis/meta/v1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -1937,6 +1937,11 @@ func (in *ServerStatus) DeepCopyInto(out *ServerStatus) {
 	if in.LastRead != nil {
 		in, out := &in.LastRead, &out.LastRead
 		*out = (*in).DeepCopy()
+	}
+	if in.SnapshotInterval != nil {
+		in, out := &in.SnapshotInterval, &out.SnapshotInterval
+		*out = new(v1.Duration)
+		**out = **in
 	}
 	if in.Warnings != nil {
 		in, out := &in.Warnings, &out.Warnings

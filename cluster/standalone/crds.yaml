@@ -898,10 +898,10 @@ spec:
                 description: |-
                   SnapshotInterval is how often the provider reads all reservations and leases, and therefore
                   how soon it detects changes made directly in Kea. Other checks scale with this interval. At
-                  the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+                  the default of 30s, the provider detects a Kea reload within 5s, and the first lease of a
                   waiting device within 1s (within 5s once the device has waited for several minutes). If
                   reading would take more than 2% of Kea's time, the provider extends the interval by up to a
-                  factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
+                  factor of 10, and reports the result in status.servers[].snapshotInterval.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: snapshotInterval must be a duration between 1s and 1h,
@@ -1287,6 +1287,11 @@ spec:
                             become Up or stop being Up.
                           format: date-time
                           type: string
+                        snapshotInterval:
+                          description: |-
+                            SnapshotInterval is the approximate time between two reads of the server. It is set only if the
+                            provider has lengthened spec.snapshotInterval by 10s or more, because reading takes Kea too long.
+                          type: string
                         state:
                           description: |-
                             State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
@@ -1408,6 +1413,11 @@ spec:
                       description: Since is when the provider last saw the server
                         become Up or stop being Up.
                       format: date-time
+                      type: string
+                    snapshotInterval:
+                      description: |-
+                        SnapshotInterval is the approximate time between two reads of the server. It is set only if the
+                        provider has lengthened spec.snapshotInterval by 10s or more, because reading takes Kea too long.
                       type: string
                     state:
                       description: |-
@@ -5821,10 +5831,10 @@ spec:
                 description: |-
                   SnapshotInterval is how often the provider reads all reservations and leases, and therefore
                   how soon it detects changes made directly in Kea. Other checks scale with this interval. At
-                  the default of 30s, the provider detects a Kea restart within 5s, and the first lease of a
+                  the default of 30s, the provider detects a Kea reload within 5s, and the first lease of a
                   waiting device within 1s (within 5s once the device has waited for several minutes). If
                   reading would take more than 2% of Kea's time, the provider extends the interval by up to a
-                  factor of 10. With 50,000 reservations and leases, the interval becomes about 60s.
+                  factor of 10, and reports the result in status.servers[].snapshotInterval.
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: snapshotInterval must be a duration between 1s and 1h,
@@ -6041,6 +6051,11 @@ spec:
                             become Up or stop being Up.
                           format: date-time
                           type: string
+                        snapshotInterval:
+                          description: |-
+                            SnapshotInterval is the approximate time between two reads of the server. It is set only if the
+                            provider has lengthened spec.snapshotInterval by 10s or more, because reading takes Kea too long.
+                          type: string
                         state:
                           description: |-
                             State is Up (the server responds and is in use), Down (it does not respond or cannot be used)
@@ -6162,6 +6177,11 @@ spec:
                       description: Since is when the provider last saw the server
                         become Up or stop being Up.
                       format: date-time
+                      type: string
+                    snapshotInterval:
+                      description: |-
+                        SnapshotInterval is the approximate time between two reads of the server. It is set only if the
+                        provider has lengthened spec.snapshotInterval by 10s or more, because reading takes Kea too long.
                       type: string
                     state:
                       description: |-

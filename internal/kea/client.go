@@ -24,9 +24,9 @@ const (
 	// connection first and does not send a command on one that Kea has closed.
 	idleTimeout = 20 * time.Second
 
-	// maxIdle is the number of idle connections to keep. More would not help, because Kea runs one
-	// command at a time.
-	maxIdle = 4
+	// MaxConnections is the largest number of commands that callers may send to a server at a time. Each
+	// connection takes three of Kea's file descriptors, and Kea 3.0.3 aborts when it has more than 1,024.
+	MaxConnections = 64
 )
 
 // Config describes how to connect to one Kea server.
@@ -116,6 +116,8 @@ type Client struct {
 	mayWrite    func() error
 	observe     func(command string, took time.Duration, err error)
 	http        *http.Client
+	// hidesExit implements HidesExit.
+	hidesExit func(*Configuration) bool
 	// dissolved means that Kea has denied having the TemporaryNetwork since the last AddSubnets.
 	dissolved *atomic.Bool
 }
@@ -149,9 +151,10 @@ func NewClient(cfg Config) (*Client, error) {
 		readOnly:  cfg.ReadOnly,
 		mayWrite:  cfg.MayWrite,
 		observe:   cfg.Observe,
+		hidesExit: hidesExit(cfg, u),
 	}
 	if u.Port() == "" {
-		c.impliedPort = map[bool]string{false: "80", true: "443"}[c.https]
+		c.impliedPort = defaultPort(u)
 	}
 	if c.timeout <= 0 {
 		c.timeout = DefaultTimeout
@@ -216,6 +219,10 @@ func (c *Client) recordAddress(t *http.Transport) {
 // Close closes idle connections. The client can still be used, and then opens new ones.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
+func defaultPort(u *url.URL) string {
+	return map[string]string{"http": "80", "https": "443"}[u.Scheme]
+}
+
 // parseURL parses and validates a server URL. Its errors omit the URL, which may contain a
 // password.
 func parseURL(s string) (*url.URL, error) {
@@ -255,8 +262,8 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 		Protocols:           http1,
 		DisableKeepAlives:   cfg.DisableKeepAlives,
 		IdleConnTimeout:     idleTimeout,
-		MaxIdleConns:        maxIdle,
-		MaxIdleConnsPerHost: maxIdle,
+		MaxIdleConns:        MaxConnections,
+		MaxIdleConnsPerHost: MaxConnections,
 		// Kea never compresses responses, and disabling compression keeps the size limits simple.
 		DisableCompression: true,
 	}

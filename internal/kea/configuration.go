@@ -40,6 +40,8 @@ type Configuration struct {
 	ClearTextLogin bool
 	// UnprotectedSocket is whether an HTTP control socket has neither authentication nor TLS.
 	UnprotectedSocket bool
+	// SocketPorts contains the ports of the HTTP and HTTPS control sockets.
+	SocketPorts []uint16
 	// ServerAddresses contains the addresses that Kea is configured to listen on, and the routers and
 	// servers that the global level, the shared networks and the client classes name. It is sorted.
 	ServerAddresses []netip.Addr
@@ -250,6 +252,7 @@ type wireConfiguration struct {
 
 type wireSocket struct {
 	Type           string `json:"socket-type"`
+	Port           uint16 `json:"socket-port"`
 	CertFile       string `json:"cert-file"`
 	Authentication *struct {
 		Clients []wireLogin `json:"clients"`
@@ -401,6 +404,11 @@ func (w *wireConfiguration) configuration(f Family) (Configuration, error) {
 	out.DropsLeases = w.Leases.Type == "memfile" && (w.Sanity.LeaseChecks == "fix-del" || w.Sanity.LeaseChecks == "del")
 	out.ClearTextLogin = slices.ContainsFunc(w.Sockets, wireSocket.hasClearTextLogin)
 	out.UnprotectedSocket = slices.ContainsFunc(w.Sockets, wireSocket.isUnprotected)
+	for _, s := range w.Sockets {
+		if s.Port != 0 {
+			out.SocketPorts = append(out.SocketPorts, s.Port)
+		}
+	}
 	out.Selectors, out.ClassPools = map[uint32]Selector{}, map[uint32][]Pool{}
 	out.Globals = Globals{
 		Defaults: w.defaults(), Authoritative: w.Authoritative != nil && *w.Authoritative,

@@ -3,9 +3,13 @@
 package kea
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 )
@@ -50,4 +54,18 @@ func (c *trackedConn) Read(p []byte) (int, error) {
 func (c *trackedConn) Close() error {
 	c.once.Do(func() { c.ended(false) })
 	return c.Conn.Close()
+}
+
+// HidesExit reports whether Kea may exit without a call of Config.Disconnected, because the client has no
+// lasting connection to Kea itself. A proxy or a Control Agent keeps its connections open. conf is Kea's
+// configuration, or nil if it is unknown.
+func (c *Client) HidesExit(conf *Configuration) bool { return c.hidesExit(conf) }
+
+func hidesExit(cfg Config, u *url.URL) func(*Configuration) bool {
+	always := cfg.DisableKeepAlives || cfg.Proxy && usesProxy(http.ProxyFromEnvironment, u)
+	isPort := func(port uint16) bool { return strconv.Itoa(int(port)) == cmp.Or(u.Port(), defaultPort(u)) }
+	return func(conf *Configuration) bool {
+		// With Config.Transport, the connections are the caller's concern.
+		return always || cfg.Transport == nil && (conf == nil || !slices.ContainsFunc(conf.SocketPorts, isPort))
+	}
 }

@@ -67,7 +67,7 @@ func contractConfiguration(t *testing.T, st stand) {
 
 	// TestInheritedValues, TestOutlines and TestDoctorControlSockets cover these members.
 	compare := append(cmp.Options{cmpopts.IgnoreFields(kea.Configuration{}, "Globals", "Selectors", "ClassPools", "SubnetDigests",
-		"Outlines", "NetworkClasses", "VolatileLeases", "UnprotectedSocket")}, compare...)
+		"Outlines", "NetworkClasses", "VolatileLeases", "UnprotectedSocket", "SocketPorts")}, compare...)
 
 	got, err := st.start(t, setup{}).Configuration(t.Context())
 	want := kea.Configuration{

@@ -195,12 +195,14 @@ func (r *Reservation) UnmarshalJSON(raw []byte) error {
 }
 
 // MarshalJSON encodes a host reservation for Kea, omitting unset members.
-func (r Reservation) MarshalJSON() ([]byte, error) {
+func (r Reservation) MarshalJSON() ([]byte, error) { return encode(r.wire()) }
+
+func (r Reservation) wire() *wireReservation {
 	var addresses wireAddresses
 	if r.IPAddress.Is6() {
 		addresses.IPAddresses, r.IPAddress = r.Addresses(), netip.Addr{}
 	}
-	return encode(wireReservation{identifiersOf(r.Identifier), addresses, plainReservation(r)})
+	return &wireReservation{identifiersOf(r.Identifier), addresses, plainReservation(r)}
 }
 
 // Host is the compact form of a host reservation that listings return: its keys, plus its JSON for
@@ -697,7 +699,7 @@ func (c *Client) writeReservation(ctx context.Context, command string, target Op
 	if err := errors.Join(checkTarget(target), checkSubnetID(r.SubnetID), checkIdentifier(r.Identifier)); err != nil {
 		return fmt.Errorf("cannot send %s: %w", command, err)
 	}
-	args := map[string]any{"reservation": r, memberTarget: target}
+	args := map[string]any{"reservation": r.wire(), memberTarget: target}
 	return c.run(ctx, request{Command: command, Arguments: args, effect: once}, nil)
 }
 

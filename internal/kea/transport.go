@@ -86,7 +86,7 @@ func (c *Client) admitted(ctx context.Context, first request, send func() error)
 	}
 	if first.effect == once {
 		if err := c.mayWrite(); err != nil {
-			done(nil)
+			done(err)
 			return fmt.Errorf("cannot send %s: %w", c.family.Name(first.Command), err)
 		}
 	}

@@ -12,11 +12,6 @@ import (
 	"github.com/vitistack/provider-kea/internal/kea"
 )
 
-// callerCommands is the number of concurrent commands that callers may send to a server, in
-// addition to the loop's. Kea executes commands sequentially and serves no DHCP client meanwhile.
-// During bulk writes, a DHCPOFFER takes six times as long with a limit of eight as with three.
-const callerCommands = 3
-
 // loopKey marks the context of a server's loop, and readBackKey marks the context of a read-back.
 type (
 	loopKey     struct{}
@@ -41,18 +36,17 @@ type admission struct {
 	checkOpen   func() error
 	requestTick func()
 
-	// semaphore has one slot for each concurrent command of callers.
-	semaphore chan struct{}
-	// busy is the total duration of callers' commands, in nanoseconds. It overestimates Kea's work,
-	// because concurrent commands wait for each other.
+	window *window
+	// busy is the total time that callers' commands have spent in Kea, in nanoseconds. It overestimates
+	// Kea's work, because concurrent commands wait for each other.
 	busy atomic.Int64
 }
 
 func newAdmission(name string, m *monitor, checkOpen func() error, requestTick func()) *admission {
-	return &admission{name: name, monitor: m, checkOpen: checkOpen, requestTick: requestTick, semaphore: make(chan struct{}, callerCommands)}
+	return &admission{name: name, monitor: m, checkOpen: checkOpen, requestTick: requestTick, window: newWindow()}
 }
 
-// admit limits callers to callerCommands concurrent commands, and refuses their commands while the
+// admit limits the concurrent commands of callers, and refuses their commands while the
 // server does not answer or after the set has stopped. It always admits the loop's commands.
 func (a *admission) admit(ctx context.Context) (done func(error), err error) {
 	if ctx.Value(loopKey{}) != nil {
@@ -65,21 +59,23 @@ func (a *admission) admit(ctx context.Context) (done func(error), err error) {
 	if err := check(); err != nil {
 		return nil, err
 	}
-	select {
-	case a.semaphore <- struct{}{}:
-	case <-ctx.Done():
-		return nil, fmt.Errorf("gave up waiting for earlier commands to server %s: %w", a.name, ctx.Err())
+	if err := a.window.enter(ctx); err != nil {
+		return nil, fmt.Errorf("gave up waiting for earlier commands to server %s: %w", a.name, err)
 	}
 	if err := check(); err != nil {
-		<-a.semaphore
+		a.window.leave()
 		return nil, err
 	}
 	began := time.Now()
 	return func(err error) {
-		<-a.semaphore
+		took := time.Since(began)
+		if err == nil || errors.Is(err, kea.ErrNotFound) { // Other errors may have come from a proxy, or from this process.
+			a.window.answered(took)
+		}
+		a.window.leave()
 		_, unanswered := errors.AsType[*kea.UnreachableError](err)
 		if !unanswered {
-			a.busy.Add(int64(time.Since(began)))
+			a.busy.Add(int64(a.window.inKea(took)))
 		}
 		if a.monitor.commandEnded(!unanswered) {
 			a.requestTick()

@@ -72,9 +72,9 @@ func (cu *catchUp) afterSnapshot(ctx context.Context, returned bool, c mirror.Ch
 			}
 		}
 	}
-	s.Notify(mirror.Changes{Servers: c.Servers})
+	s.Notify(mirror.Changes{Servers: c.Servers, Restarted: c.Restarted})
 	// Resources that wait for an address are enqueued last, because most already have that address.
-	c.Servers = false
+	c.Servers, c.Restarted = false, false
 	maps.DeleteFunc(c.Topics, func(t mirror.Topic, _ string) bool { return t.IsDevice() })
 	ctx, cancel := context.WithCancel(ctx)
 	if cu.end != nil {

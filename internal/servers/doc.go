@@ -7,7 +7,7 @@
 //	                              ┌─────────────── Set ───────────────┐
 //	reservation/apply,            │ Mirror ◀── package snapshot       │
 //	subnet/apply                  │                                   │
-//	  Each, EachForWrite ────────▶│ Server.Client: three at a time    │──▶ Kea
+//	  Each, EachForWrite ────────▶│ Server.Client: a few at a time    │──▶ Kea
 //	  Outcome, EnqueueOnReturn ──▶│ resources that wait for a server  │
 //	                              │                                   │
 //	                              │ one loop per server:              │
@@ -27,7 +27,7 @@
 //	catchUp          enqueues the devices of a returning server gradually (catchup.go)
 //	identity         detects restarts and load balancers (identity.go)
 //	monitor          tracks health and status (monitor.go, health.go)
-//	admission        limits and refuses callers' commands (admission.go)
+//	admission        limits and refuses callers' commands (admission.go, window.go)
 //	leasePoller      polls the leases of waiting devices (leases.go)
 //	saver            records unsaved changes, and sends config-write (save.go, unsaved.go)
 //	notifier         notifies changes, at once or when the server returns (notifier.go)
@@ -38,8 +38,8 @@
 // # Callers and restorers
 //
 // This package never adds or deletes a reservation or a subnet. Each resource kind sends its own
-// commands through [Server.Client], usually with [Each] or [EachForWrite]. A semaphore admits three
-// commands per server, and a command's timeout starts when it is admitted.
+// commands through [Server.Client], usually with [Each] or [EachForWrite]. A window admits three
+// commands per server, and more if the server is distant. A command's timeout starts when it is admitted.
 //
 // Each kind also supplies a [Restorer], which the loop calls during snapshots to repair the effects
 // of a Kea restart. A set without restorers changes nothing in Kea. (To find out whether Kea has a
@@ -50,9 +50,10 @@
 // Every server has one goroutine, its loop (loop.go), and a second goroutine while it catches up
 // after an outage (catchup.go). Only the loop sends heartbeats, probes, takes snapshots and saves.
 // Its next action is a pure function of the server's state and the time (next.go). The loop bypasses
-// the semaphore, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
+// the window, so a heartbeat never waits for callers. Between snapshots, it polls the leases of
 // the devices that wait for a lease (leases.go). After the server has closed or refused a
-// connection, the loop also polls its status for a limited time (restart.go).
+// connection, the loop also polls its status for a limited time. If a proxy would hide that, the loop
+// polls once per second (restart.go).
 //
 // # Saving
 //

@@ -35,6 +35,9 @@ func Each(some []*Server, do func(*Server) error) []Result {
 // the errors of their predecessors. They may share the database without hosts.shared being set, and
 // two concurrent updates of one reservation would lose it.
 func EachForWrite(some []*Server, do func(s *Server, before []error) error) []Result {
+	if len(some) == 1 { // A new goroutine would have to grow its stack for each reservation of a restore.
+		return []Result{{some[0], do(some[0], nil)}}
+	}
 	out := make([]Result, len(some))
 	var wg sync.WaitGroup
 	var databases []int

@@ -3,7 +3,6 @@
 package servers
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -158,13 +157,14 @@ func (l *loop) advance(ctx context.Context, what action) {
 		return
 	case err == nil:
 		l.tick.phase = tickRead
+		l.watch.hidden = l.server.Client().HidesExit(l.snapshots.reader.Result().Configuration)
 	case errors.Is(err, errFlapping):
 		l.tick.phase = tickEnded
 		l.server.updateStatus(func(st *ServerStatus) { st.Err = err })
 	default:
 		l.tick.phase = tickEnded
-		if errors.Is(err, syscall.ECONNREFUSED) && l.server.CheckUsable() == nil {
-			l.watch.begin(l.tick.ended) // Without keep-alives, this is the first sign of a restart.
+		if (errors.Is(err, syscall.ECONNREFUSED) || l.watch.hidden && seemsStopped(err)) && l.server.CheckUsable() == nil {
+			l.watch.begin(l.tick.ended) // This may be the first sign of a restart.
 		}
 		l.server.failed(withoutCommand(err))
 	}
@@ -257,6 +257,9 @@ func withoutCommand(err error) error {
 // the failure may be transient and an outage can enqueue 50,000 resources.
 func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	s := l.server
+	if s.admission.window.burstEnded() {
+		s.Client().Close() // Other clients of Kea need its file descriptors too.
+	}
 	asked := time.Now()
 	st, err := s.Client().Status(ctx)
 	if _, ok := errors.AsType[*kea.UnreachableError](err); ok {
@@ -269,7 +272,7 @@ func (l *loop) heartbeat(ctx context.Context) (restarted bool, err error) {
 	answered := time.Now()
 	l.lastStatus = st
 	l.watch.end()
-	l.snapshots.roundTrip = min(cmp.Or(l.snapshots.roundTrip, answered.Sub(asked)), answered.Sub(asked))
+	s.admission.window.heartbeatTook(answered.Sub(asked))
 	first := s.identity.process.asked.IsZero()
 	restarted, another := s.identity.observe(ctx, st, asked, answered)
 	s.confirmSave(restarted)

@@ -137,6 +137,9 @@ func (l *loop) state() state {
 		tick: l.tick, usable: s.CheckUsable() == nil, interval: s.current.Load().interval, snapshotEvery: l.snapshots.every(),
 		lastSnapshot: s.mirror.LastSnapshot(s.Name), enqueued: l.lastEnqueue, unsaved: s.nextSave(saveDelay), poll: l.watch.due,
 	}
+	if out.usable {
+		out.poll = l.watch.next(l.tick.ended)
+	}
 	if at, waits := s.nextLeaseCheck(); waits {
 		out.leases = at
 	}

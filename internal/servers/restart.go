@@ -16,6 +16,8 @@ const (
 	minPollGap = 100 * time.Millisecond
 	pollShare  = 100
 	maxWatch   = 2 * time.Minute
+	// idlePollGap is the time between the polls of a server whose exit closes no connection.
+	idlePollGap = time.Second
 )
 
 // restartWatch schedules the polls of a server that seems to be restarting. Kea refuses to renew the
@@ -30,6 +32,22 @@ type restartWatch struct {
 	began, due time.Time
 	// lastDisconnect is when the server last closed the connections.
 	lastDisconnect time.Time
+	// hidden is set if Kea's exit may close no connection. The server is then polled between watches
+	// too. lastPoll is when the latest poll ended.
+	hidden   bool
+	lastPoll time.Time
+}
+
+// next returns when the next poll of a usable server is due, or the zero Time. answered is when the latest tick ended.
+func (w *restartWatch) next(answered time.Time) time.Time {
+	switch {
+	case !w.due.IsZero() || !w.hidden:
+		return w.due
+	case w.lastPoll.After(answered):
+		return w.lastPoll.Add(idlePollGap)
+	default:
+		return answered.Add(idlePollGap)
+	}
 }
 
 // begin starts a watch, unless a watch is running.
@@ -73,7 +91,13 @@ func observingAnswersOnly(c kea.Config) kea.Config {
 	return c
 }
 
-// pollRestart asks a watched server for its status. If Kea has restarted or returned, a heartbeat
+// seemsStopped reports whether an error means that Kea is not running. After a timeout, Kea may be hanging, and
+// more commands would pile up in it.
+func seemsStopped(err error) bool {
+	return IsUnavailable(err) && !errors.Is(err, context.DeadlineExceeded)
+}
+
+// pollRestart asks a server for its status. If Kea has restarted or returned, a heartbeat
 // follows immediately.
 func (l *loop) pollRestart(ctx context.Context) {
 	s := l.server
@@ -82,13 +106,17 @@ func (l *loop) pollRestart(ctx context.Context) {
 		l.watch.end()
 		return
 	}
-	asked := time.Now()
-	st, err := current.polling.Status(ctx)
-	if IsUnavailable(err) && !errors.Is(err, context.DeadlineExceeded) {
-		l.watch.unanswered(time.Now())
+	client, asked := current.polling, time.Now()
+	if l.watch.began.IsZero() {
+		client = current.client // This saves a TLS handshake per poll.
+	}
+	st, err := client.Status(ctx)
+	l.watch.lastPoll = time.Now()
+	if seemsStopped(err) {
+		l.watch.begin(l.watch.lastPoll)
+		l.watch.unanswered(l.watch.lastPoll)
 		return
 	}
-	// A timeout ends the watch too, because more commands would pile up in a Kea that hangs.
 	l.watch.end()
 	if err == nil && (s.CheckUsable() != nil || s.identity.process.restartedBy(st, asked, time.Now())) {
 		l.tick.overdue = true

@@ -5,7 +5,11 @@ package servers
 import (
 	"context"
 	"errors"
+	"log"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -27,13 +31,16 @@ type stoppable struct {
 }
 
 // startStoppable starts a set, and returns one second after a heartbeat.
-func startStoppable(t *testing.T) *stoppable {
+func startStoppable(t *testing.T, changes ...func(*kea.Config)) *stoppable {
 	fx := &stoppable{fixture: newFixture(t, 1)}
 	fx.config.Servers[0].Kea.Transport = fx
 	fx.config.Servers[0].Kea.Observe = func(_ string, _ time.Duration, err error) {
 		if IsUnavailable(err) {
 			fx.failures.Add(1)
 		}
+	}
+	for _, change := range changes {
+		change(&fx.config.Servers[0].Kea)
 	}
 	fx.start()
 	fx.tick(time.Minute + time.Second)
@@ -90,6 +97,29 @@ func TestRestartIsReadPromptly(t *testing.T) {
 					fx.disconnect()
 				}
 				fx.restartAfter(tc.outage, tc.within)
+			})
+		})
+	}
+}
+
+// TestHiddenRestart checks a server whose exit closes no connection.
+func TestHiddenRestart(t *testing.T) {
+	for name, tc := range map[string]struct{ outage, within time.Duration }{
+		"BetweenPolls":    {outage: 10 * time.Millisecond, within: idlePollGap},
+		"AfterFailedPoll": {outage: 1250 * time.Millisecond, within: minPollGap},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := startStoppable(t, func(c *kea.Config) { c.DisableKeepAlives = true })
+				if got := fx.attemptsDuring(20 * time.Second); got != 20 {
+					t.Errorf("got %d commands in 20 idle seconds, want 20", got)
+				}
+				fx.takeNotified()
+				fx.stopped.Store(true)
+				fx.restartAfter(tc.outage, tc.within)
+				if c := fx.takeNotified(); c.Servers || !c.Restarted {
+					t.Errorf("got the changes %+v, want a restart without a change of the status", c)
+				}
 			})
 		})
 	}
@@ -175,17 +205,28 @@ func TestWatchCost(t *testing.T) {
 // due in ten minutes.
 func TestRestartOfRealKea(t *testing.T) {
 	for name, tc := range map[string]struct {
-		family kea.Family
-		stop   func(*testenv.Kea)
+		family  kea.Family
+		stop    func(*testenv.Kea)
+		proxied bool
 	}{
-		"DHCPv4Stops":   {kea.DHCPv4, (*testenv.Kea).Stop},
-		"DHCPv6Crashes": {kea.DHCPv6, (*testenv.Kea).Kill},
+		"DHCPv4Stops":   {kea.DHCPv4, (*testenv.Kea).Stop, false},
+		"DHCPv6Crashes": {kea.DHCPv6, (*testenv.Kea).Kill, false},
+		"BehindProxy":   {kea.DHCPv4, (*testenv.Kea).Kill, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			prefix := [...]string{kea.DHCPv4: "10.64.0.0/24", kea.DHCPv6: "2001:db8::/64"}[tc.family]
 			k := testenv.StartKea(t, testenv.KeaOptions{DHCPv6: tc.family == kea.DHCPv6, Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}})
-			set := run(t, Config{Interval: time.Hour, Servers: []ServerConfig{{Name: "kea", Kea: kea.Config{URL: k.URL, Family: tc.family}}}})
+			address := k.URL
+			if tc.proxied {
+				target, _ := url.Parse(k.URL)
+				forwarder := httputil.NewSingleHostReverseProxy(target)
+				forwarder.ErrorLog = log.New(t.Output(), "", 0)
+				proxy := httptest.NewServer(forwarder)
+				t.Cleanup(proxy.Close)
+				address = proxy.URL
+			}
+			set := run(t, Config{Interval: time.Hour, Servers: []ServerConfig{{Name: "kea", Kea: kea.Config{URL: address, Family: tc.family}}}})
 			awaitSnapshot := func(after time.Time) {
 				testenv.Eventually(t, "a snapshot", func(context.Context) error {
 					if st := set.Servers()[0]; !st.LastRead.After(after) {
@@ -195,6 +236,9 @@ func TestRestartOfRealKea(t *testing.T) {
 				})
 			}
 			awaitSnapshot(time.Time{})
+			if got := set.All()[0].Client().HidesExit(set.Mirror.Settings("kea").Configuration); got != tc.proxied {
+				t.Errorf("HidesExit: got %t, want %t", got, tc.proxied)
+			}
 			tc.stop(k)
 			stopped := time.Now()
 			k.Start(t)

@@ -25,12 +25,11 @@ type snapshots struct {
 	// took is how long Kea took for the pages of the last snapshot, in nanoseconds, and lastPage
 	// when the last page was read, as a Unix time in nanoseconds.
 	took, lastPage atomic.Int64
-	// pagesTook is the time that Kea has spent on the pages of the running snapshot. roundTrip is
-	// the duration of the fastest heartbeat, an estimate of the network delay, or 0 before the
-	// first heartbeat.
-	pagesTook, roundTrip time.Duration
+	// pagesTook is the time that Kea has spent on the pages of the running snapshot.
+	pagesTook time.Duration
 	// failed is set if the last snapshot has failed.
-	failed bool
+	failed   bool
+	interval intervalReport
 }
 
 func newSnapshots(s *Server) *snapshots {
@@ -63,7 +62,8 @@ func (sn *snapshots) take(ctx context.Context) error {
 		s.save(ctx)
 	}
 	s.reportUnsaveable(o.Settings)
-	returned := s.recovered(s.mirror.LastSnapshot(s.Name), s.mirror.Reservations(s.Name))
+	reservations := s.mirror.Reservations(s.Name)
+	returned := s.recovered(s.mirror.LastSnapshot(s.Name), reservations, sn.interval.update(s.current.Load().interval, sn.every(), reservations))
 	sn.catchUp.afterSnapshot(ctx, returned, o.Changes)
 	return nil
 }
@@ -105,7 +105,7 @@ func (sn *snapshots) ConfigurationChanged(c *kea.Configuration, reloaded bool) {
 // PageRead implements snapshot.Hooks. Devices that wait for a lease do not wait for the snapshot.
 func (sn *snapshots) PageRead(ctx context.Context, p snapshot.Page) error {
 	sn.lastPage.Store(time.Now().UnixNano())
-	sn.pagesTook += max(0, p.Took-sn.roundTrip)
+	sn.pagesTook += sn.server.admission.window.inKea(p.Took)
 	if sn.progress != nil {
 		sn.progress(sn.server.Name, p.Reservations, p.Leases)
 	}

@@ -30,6 +30,9 @@ type ServerStatus struct {
 	// host reservations in that snapshot.
 	LastRead     time.Time
 	Reservations int
+	// SnapshotInterval is the approximate time between snapshots if it is much longer than
+	// Config.Interval, and 0 otherwise.
+	SnapshotInterval time.Duration
 	// MissingHooks lists the required hook libraries that the server does not load.
 	MissingHooks []string
 	// Warnings describe harmful settings in Kea, and checks that were not possible.
@@ -48,7 +51,7 @@ type ServerStatus struct {
 // snapshot.
 func sameStatus(a, b ServerStatus) bool {
 	return a.Version == b.Version && a.Storage == b.Storage && slices.Equal(a.HA, b.HA) && slices.Equal(a.MissingHooks, b.MissingHooks) &&
-		a.State == b.State && a.Since.Equal(b.Since) && a.Reservations == b.Reservations &&
+		a.State == b.State && a.Since.Equal(b.Since) && a.Reservations == b.Reservations && a.SnapshotInterval == b.SnapshotInterval &&
 		slices.Equal(a.Warnings, b.Warnings) && text(a.Err) == text(b.Err) && text(a.SubnetsErr) == text(b.SubnetsErr) && text(a.SaveErr) == text(b.SaveErr)
 }
 

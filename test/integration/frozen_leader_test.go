@@ -84,7 +84,7 @@ func TestFrozenLeader(t *testing.T) {
 	}
 	_ = frozen.cmd.Wait() // It has lost its lease.
 	fx.awaitSnapshots(2)
-	const aboutToBeSent = 3 // See servers.callerCommands.
+	const aboutToBeSent = 3 // See servers.minWindow.
 	if n := fx.keaWrites() - writes; n > 2*aboutToBeSent {
 		t.Errorf("there were %d changes in Kea since the first one went on", n)
 	}

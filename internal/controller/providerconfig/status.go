@@ -143,6 +143,9 @@ func serverStatus(st servers.ServerStatus, message string) v1alpha1.ServerStatus
 			out.LastRead = &metav1.Time{Time: st.LastRead.Truncate(time.Second)}
 		}
 	}
+	if st.SnapshotInterval > 0 {
+		out.SnapshotInterval = &metav1.Duration{Duration: st.SnapshotInterval}
+	}
 	for _, h := range st.HA {
 		out.HA = append(out.HA, v1alpha1.HAStatus{
 			Mode: h.Mode, ServerName: h.ServerName, Role: h.Role, State: h.State, PeerName: h.PeerName, PeerState: h.PeerState,

@@ -66,6 +66,8 @@ type Changes struct {
 	Topics map[Topic]string
 	// Servers is set if the reported status of a server has changed.
 	Servers bool
+	// Restarted is set if a server has been read for the first time since Kea started or reloaded.
+	Restarted bool
 }
 
 // TopicsChanged returns an external change of the given topics.
@@ -78,7 +80,9 @@ func TopicsChanged(topics ...Topic) Changes {
 }
 
 // Empty reports whether there is no change.
-func (c *Changes) Empty() bool { return !c.Everything && !c.Servers && len(c.Topics) == 0 }
+func (c *Changes) Empty() bool {
+	return !c.Everything && !c.Servers && !c.Restarted && len(c.Topics) == 0
+}
 
 // Concerns reports whether the changes may affect which addresses of a subnet are free.
 func (c *Changes) Concerns(subnet netip.Prefix) bool {
@@ -101,6 +105,7 @@ func (c *Changes) Concerns(subnet netip.Prefix) bool {
 func (c *Changes) Merge(o Changes) {
 	c.Everything = c.Everything || o.Everything
 	c.Servers = c.Servers || o.Servers
+	c.Restarted = c.Restarted || o.Restarted
 	for t, cause := range o.Topics {
 		c.add(t, cause)
 	}

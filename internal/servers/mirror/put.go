@@ -4,6 +4,7 @@ package mirror
 
 import (
 	"net/netip"
+	"reflect"
 	"slices"
 	"time"
 
@@ -38,7 +39,6 @@ func (m *Mirror) PutHost(at kea.Store, k Key, r *kea.Reservation, cause string) 
 // stored it differently, or if the host has disappeared again; the caller must then read the host.
 // The change affects no other device.
 func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
-	accepted := kea.HostOf(&added)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	st := m.store(at)
@@ -46,7 +46,11 @@ func (m *Mirror) PutBack(at kea.Store, k Key, added kea.Reservation) bool {
 		return false
 	}
 	was := st.tombstones[k]
-	if was == nil || st.withMemory[k] != was || !was.Same(&accepted) {
+	if was == nil || st.withMemory[k] != was {
+		return false
+	}
+	// The first comparison is the usual case, and saves encoding the host.
+	if !reflect.DeepEqual(was.Reservation(), added) && !was.Same(new(kea.HostOf(&added))) {
 		return false
 	}
 	st.settle(k)

@@ -131,6 +131,7 @@ func (r *Reader) Read(ctx context.Context, uptime time.Duration) (Outcome, error
 		return Outcome{}, err
 	}
 	out.Changes = r.mirror.Commit(draft, out.Settings, time.Now())
+	out.Changes.Restarted = r.memoryLost
 	r.passedOver.Store(len(r.unreadableRows) > 0)
 	r.memoryLost = false
 	return out, nil

@@ -120,6 +120,7 @@ type thingKind struct {
 	info     Info
 	external *fakeExternal
 	expects  bool
+	restore  func(Resource) (bool, error)
 }
 
 func things(l *fakeExternal) *thingKind {
@@ -140,6 +141,8 @@ func (*thingKind) Published(Resource) []mirror.Topic      { return nil }
 func (k *thingKind) Expect(Resource, Scope) bool          { return k.expects }
 func (*thingKind) Forget(Resource, *servers.Set)          {}
 func (*thingKind) Pause(Resource, *servers.Set)           {}
+
+func (k *thingKind) Restore(_ context.Context, _ Env, r Resource) (bool, error) { return k.restore(r) }
 
 func (*thingKind) CreationState(r Resource) CreationState {
 	switch {

@@ -75,6 +75,10 @@ type Hooks interface {
 	Forget(Resource, *servers.Set)
 	// Pause stops any work that the servers do in the background for a paused resource.
 	Pause(Resource, *servers.Set)
+	// Restore creates the object of a resource again on the servers that have lost it, if a reconcile
+	// would do nothing else first. It reports whether it has sent a write. The management policies allow
+	// Create and Update, and no reconcile of the resource is running.
+	Restore(context.Context, Env, Resource) (bool, error)
 	// KeepLateInitialized modifies a manifest as kubectl apply would: it copies the fields of the spec
 	// that the provider has set in the stored resource.
 	KeepLateInitialized(manifest, stored Resource)
@@ -104,6 +108,9 @@ func (NoHooks) Forget(Resource, *servers.Set) {}
 
 // Pause implements Hooks.
 func (NoHooks) Pause(Resource, *servers.Set) {}
+
+// Restore implements Hooks.
+func (NoHooks) Restore(context.Context, Env, Resource) (bool, error) { return false, nil }
 
 // KeepLateInitialized implements Hooks.
 func (NoHooks) KeepLateInitialized(_, _ Resource) {}

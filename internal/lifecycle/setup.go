@@ -97,7 +97,6 @@ func Setup(mgr ctrl.Manager, g *gate.Gate, o Options, k Kind) *Controller {
 
 // add adds a controller to the running manager.
 func add(mgr ctrl.Manager, o Options, c *kindController) error {
-	c.sets.Listen(c.enqueuer.notify)
 	o.Namespaces.listen(c.namespaceChanged)
 	states := &stateRecorder{kindController: c, metrics: o.Metrics, interval: o.CountInterval}
 	if err := mgr.Add(states); err != nil {
@@ -116,6 +115,7 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		return fmt.Errorf("cannot start the maintenance of %ss: %w", c.kind.Info().Name, err)
 	}
 	events := &eventHandler{kindController: c}
+	reconciler := newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		WithOptions(controller.Options{
@@ -124,7 +124,8 @@ func add(mgr ctrl.Manager, o Options, c *kindController) error {
 		Watches(c.kind.Info().New(), events, builder.WithPredicates(states.observeEvents(), events.concerns())).
 		Watches(&v1alpha1.ClusterProviderConfig{}, enqueueOnAccess(c.enqueuer)).
 		WatchesRawSource(source.Func(c.enqueuer.start)).
-		Complete(newReconciler(mgr.GetClient(), o, c, event.NewAPIRecorder(mgr.GetEventRecorderFor(name)), oneTime)) //nolint:staticcheck // The roles that Crossplane makes lack events.k8s.io.
+		WatchesRawSource(source.Func(newRestorer(reconciler, o, c.env(oneTime)).start)).
+		Complete(reconciler)
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller of %ss: %w", c.kind.Info().Name, err)
 	}

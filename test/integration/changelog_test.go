@@ -58,13 +58,15 @@ func (c *changeLog) of(namespace string) []*changelogs.ChangeLogEntry {
 	return out
 }
 
-// TestChangeLog: every change of a host reservation is told to the change log service.
+// TestChangeLog: the change log service receives every change of a host reservation, including a restore.
 func TestChangeLog(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t, testenv.KeaOptions{})
 	r := fx.created(fx.static("vm01", "10.123.0.50"))
 	edit(fx, r, withAddress("10.123.0.51"))
 	fx.await(r, isReady, isSynced)
+	fx.kea.Restart(t)
+	fx.awaitInKea(mac, "10.123.0.51")
 	fx.delete(r)
 	fx.awaitGone(r)
 
@@ -73,7 +75,7 @@ func TestChangeLog(t *testing.T) {
 		got = append(got, fmt.Sprint(e.GetOperation(), " ", e.GetProvider(), " ", e.GetApiVersion(), " ", e.GetKind(), " ", e.GetName(), " ", e.GetExternalName(), e.GetErrorMessage()))
 	}
 	const what = " provider-kea:dev kea.crossplane.io/v1alpha1 KeaReservation vm01 " + mac
-	want := []string{"OPERATION_TYPE_CREATE" + what, "OPERATION_TYPE_UPDATE" + what, "OPERATION_TYPE_DELETE" + what}
+	want := []string{"OPERATION_TYPE_CREATE" + what, "OPERATION_TYPE_UPDATE" + what, "OPERATION_TYPE_UPDATE" + what, "OPERATION_TYPE_DELETE" + what}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("entries: -want, +got:\n%s", diff)
 	}

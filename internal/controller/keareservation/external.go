@@ -47,18 +47,27 @@ func (k *kind) Connect(ctx context.Context, env lifecycle.Env, r lifecycle.Resou
 	if hasExpectedAddress(mg) {
 		mg.SetAddresses(nil) // The lease may have changed. Observe fills in the address again.
 	}
-	desired, err := c.desiredWithPrecedence(mg, scope)
+	desired, err := c.desiredAmongOthers(mg, scope)
 	if err != nil {
 		scope.Close()
 		return nil, err
 	}
-	desired.Grant.Inherits = c.inherited(mg, scope.Servers, desired)
-	desired.HasHeir, desired.IsNamed = c.hasHeir(connection.RefOf(mg.Resource), scope.Servers), c.isNamed
-	desired.PublishedBy = c.publishedByAnother(mg, scope)
-	if desired.Allocation != nil {
-		desired.Allocation.Named = c.namedByAnother(mg, scope)
-	}
 	return &external{environment: c, mg: mg, scope: scope, desired: desired, last: lastKnownOf(mg), conditions: slices.Clone(lifecycle.ConditionsOf(mg.Resource).Conditions)}, nil
+}
+
+// desiredAmongOthers is desiredWithPrecedence with all that other resources contribute to the plan.
+func (s environment) desiredAmongOthers(mg *Reservation, scope lifecycle.Scope) (decide.Desired, error) {
+	desired, err := s.desiredWithPrecedence(mg, scope)
+	if err != nil {
+		return desired, err
+	}
+	desired.Grant.Inherits = s.inherited(mg, scope.Servers, desired)
+	desired.HasHeir, desired.IsNamed = s.hasHeir(connection.RefOf(mg.Resource), scope.Servers), s.isNamed
+	desired.PublishedBy = s.publishedByAnother(mg, scope)
+	if desired.Allocation != nil {
+		desired.Allocation.Named = s.namedByAnother(mg, scope)
+	}
+	return desired, nil
 }
 
 // external manages one host reservation in Kea during one reconcile.

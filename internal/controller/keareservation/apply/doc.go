@@ -6,6 +6,7 @@
 //	Observe ──▶ mirror ──views──▶ reservation.Observe                 never waits
 //	Refresh ──▶ single reads ──▶ mirror                               a command or two
 //	Reserve ──▶ single reads ──▶ reservation.Decide ──▶ steps, each read back      all servers at once
+//	Restore ──▶ mirror ──▶ reservation.Decide ──▶ steps that only add a lost host
 //	Release ──▶ single reads ──▶ what is left to remove                            all servers at once
 //
 // Before a write, the package reads the device's hosts and the holders of its address. It skips

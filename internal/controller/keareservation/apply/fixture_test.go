@@ -4,6 +4,7 @@ package apply_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -219,6 +220,14 @@ func (fx *fixture) due() []string {
 	c := fx.changes
 	fx.changes = mirror.Changes{}
 	fx.mu.Unlock()
+	if c.Restarted {
+		fx.restoreAll()
+		synctest.Wait()
+		fx.revive()
+		c.Restarted = false
+		fx.notify(c)
+		return fx.due()
+	}
 	var out []string
 	for _, name := range fx.names() {
 		r := fx.resources[name]
@@ -230,6 +239,29 @@ func (fx *fixture) due() []string {
 		}
 	}
 	return out
+}
+
+// restoreAll restores the lost reservations ahead of the reconciles, as the controller's restorer does.
+func (fx *fixture) restoreAll() {
+	for _, name := range fx.names() {
+		if r := *fx.resources[name]; !r.deleted {
+			r.readDesired()
+			r.desired.LastObserved = cmp.Or(r.status, r.desired.Accepted)
+			if sent, _ := apply.Restore(fx.ctx, fx.set, r.desired); sent { // The reconcile reports any error.
+				seen, _ := apply.Observe(fx.set, r.desired)
+				fx.printLost(name, seen)
+			}
+		}
+	}
+}
+
+// readDesired completes the desired state with the resource's history.
+func (r *resource) readDesired() {
+	r.desired.WasReserved, r.desired.Begun = r.reserved, r.begun
+	r.readStatus()
+	if r.desired.Subnet.Prefix.IsValid() {
+		r.desired.SubnetIDs, r.desired.Subnet.Address = maps.Clone(r.subnetIDs), r.address
+	}
 }
 
 // topics returns what a resource depends on, as the controller's index has it.
@@ -289,11 +321,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	if r.deleted {
 		return fx.release(ctx, name, r)
 	}
-	r.desired.WasReserved, r.desired.Begun = r.reserved, r.begun
-	r.readStatus()
-	if r.desired.Subnet.Prefix.IsValid() {
-		r.desired.SubnetIDs, r.desired.Subnet.Address = maps.Clone(r.subnetIDs), r.address
-	}
+	r.readDesired()
 	if err := apply.Refresh(ctx, fx.set, r.desired, true); err != nil {
 		return err
 	}
@@ -322,9 +350,7 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 	r.desired.LateInitialized = false
 	if seen, serr := apply.Observe(fx.set, r.desired); serr == nil && !result.Unconfirmed {
 		r.see(seen)
-		for _, option := range seen.LostOptions {
-			fx.printf("%s lost %s", name, option)
-		}
+		fx.printLost(name, seen)
 	}
 	if again {
 		return fx.reconcileOnce(name, r)
@@ -333,6 +359,12 @@ func (fx *fixture) reconcileOnce(name string, r *resource) error {
 		return nil
 	}
 	return err
+}
+
+func (fx *fixture) printLost(name string, o apply.Observation) {
+	for _, option := range o.LostOptions {
+		fx.printf("%s lost %s", name, option)
+	}
 }
 
 // observedWhileUnavailable describes the servers that cannot be reached or lack a hook library.

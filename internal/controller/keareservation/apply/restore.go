@@ -4,88 +4,54 @@ package apply
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"slices"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
 	"github.com/vitistack/provider-kea/internal/kea"
-	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// restorer deletes the reservations that a restart of Kea brings back. It does not add lost
-// reservations: the snapshot enqueues their resources, which check for conflicts first.
-type restorer struct{ server *servers.Server }
-
-// NewRestorer returns the restorer of a server's host reservations, for servers.Config.
-func NewRestorer(s *servers.Server) servers.Restorer { return restorer{s} }
-
-// BeforeSnapshot leaves the subnets unchanged.
-func (restorer) BeforeSnapshot(_ context.Context, listed []kea.Subnet, _ bool) ([]kea.Subnet, error) {
-	return listed, nil
+// MayBeLost reports whether a server that stores its reservations in memory lacks a host. It is much
+// cheaper than a plan.
+func MayBeLost(set *servers.Set, k mirror.Key) bool {
+	return slices.ContainsFunc(set.All(), func(s *servers.Server) bool {
+		memory := kea.Store{Server: s.Name, Place: kea.TargetMemory}
+		return set.Mirror.Settings(s.Name).Primary == memory.Place && !set.Mirror.Holds(memory, k)
+	})
 }
 
-// AfterRestart deletes the reservations that Kea has loaded from its configuration file because
-// their deletion was not saved yet. Their resources no longer exist, so nothing else would.
-// For the same reason, it writes again the held reservations that the file's version has replaced.
-func (r restorer) AfterRestart(ctx context.Context, snapshot *mirror.Snapshot) error {
-	if err := r.repeatRemovals(ctx, snapshot); err != nil {
-		return err
-	}
-	for _, h := range r.server.Set().Mirror.Held() {
-		inMemory := h.Store == kea.Store{Server: r.server.Name, Place: kea.TargetMemory}
-		if !inMemory || !snapshot.ListsWithoutHold(kea.TargetMemory, mirror.Key{SubnetID: h.SubnetID, ID: h.Identifier}) {
-			continue
+// Restore executes the plan of Apply if the plan only adds the published addresses to the memory of
+// servers, and reports whether it did. It is for the time just after a snapshot, so it reads only what Kea does
+// not check itself.
+func Restore(ctx context.Context, set *servers.Set, desired decide.Desired) (bool, error) {
+	e := newExecutor(set, desired)
+	v := e.views((*servers.Server).CheckAnswers)
+	steps := e.restoringSteps(v)
+	if len(steps) > 0 && e.acceptsDuplicates(v) {
+		if err := e.readHolders(ctx); err != nil {
+			return false, err
 		}
-		if err := (server{r.server, executorOf(r.server.Set(), h)}).holdAgain(ctx, h); servers.IsUnavailable(err) {
-			return fmt.Errorf("cannot restore the held reservation of %s: %w", h.Resource, err)
-		} else if err != nil { // A refusal must not block every later snapshot.
-			r.server.Log("Cannot restore a held reservation", "resource", kea.Printable(h.Resource, kea.MaxMessage), "reason", kea.Printable(err.Error(), kea.MaxMessage))
-		}
+		steps = e.restoringSteps(e.views((*servers.Server).CheckAnswers))
 	}
-	return nil
+	if len(steps) == 0 {
+		return false, nil
+	}
+	err := e.execute(ctx, steps)
+	e.logChange(servers.OperationRestore)
+	return true, err
 }
 
-func (r restorer) repeatRemovals(ctx context.Context, snapshot *mirror.Snapshot) error {
-	s := r.server
-	at := kea.Store{Server: s.Name, Place: kea.TargetMemory}
-	for k, owner := range s.UnsavedRemovals() {
-		if k.ID.IsZero() || !snapshot.Lists(at.Place, k) {
-			continue
-		}
-		got, err := s.FetchHost(ctx, at, k)
-		if err != nil {
-			return fmt.Errorf("cannot check whether a deleted reservation returned from Kea's configuration file: %w", err)
-		}
-		if has, marked := ownership.OwnerOf(got); !marked || has != owner {
-			continue
-		}
-		var left *kea.Reservation
-		rest, stays := decide.Unreserved(*got, nil)
-		for _, c := range s.Set().Mirror.Copies(s.Name, k.ID) {
-			if c.Store == at && keyOf(c.Host) == k && decide.IsHeld(&c.Host) {
-				rest, stays = c.Host, true
-			}
-		}
-		if stays {
-			left, err = &rest, s.Client().UpdateReservation(ctx, at.Place, rest)
-		} else {
-			err = s.Client().DeleteReservation(ctx, at.Place, k.SubnetID, k.ID)
-		}
-		if err != nil && !errors.Is(err, kea.ErrNotFound) {
-			return fmt.Errorf("cannot delete a reservation that returned from Kea's configuration file: %w", err)
-		}
-		s.Set().LogChange(changeOf(s.Set(), servers.OperationDelete, owner.Resource, *got, s.Name))
-		s.MarkUnsaved(at.Place, k, &owner)
-		s.Notify(s.Set().Mirror.PutHost(at, k, left, ""))
+// restoringSteps returns the steps of the plan, or nil if any step does more than restore the reservation.
+func (e *executor) restoringSteps(v views) []decide.Step {
+	if v.check() != nil || e.desired.LastObserved == nil {
+		return nil
 	}
-	return nil
-}
-
-// NeedsSave reports whether this cluster has reservations in Kea's memory that no save of this
-// provider process has covered.
-func (r restorer) NeedsSave() bool {
-	s, m := r.server, r.server.Set().Mirror
-	return !s.HasSaved() && m.Settings(s.Name).Primary == kea.TargetMemory && m.Owned(s.Name) > 0
+	steps, published := e.decide(v).Steps, e.desired.LastObserved.Addresses()
+	for _, step := range steps {
+		if step.Action != decide.Add || step.Store.Place != kea.TargetMemory || !slices.Equal(step.Want.Addresses(), published) {
+			return nil
+		}
+	}
+	return steps
 }

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	changelogs "github.com/crossplane/crossplane-runtime/v2/apis/changelogs/proto/v1alpha1"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// triedPoll is how often a restore checks whether the servers of a new set have been read.
+const triedPoll = 20 * time.Millisecond
+
+// restorer restores the objects that a restart of Kea has lost, before their resources are enqueued. It
+// reads only caches, so neither the workers nor the API server limit its speed. Errors are left to the
+// reconciles that follow, which repeat the write and report the error.
+type restorer struct {
+	*scheduler
+
+	env             Env
+	policiesEnabled bool
+	changeLogger    managed.ChangeLogger
+	log             logging.Logger
+
+	mu sync.Mutex // guards pending
+	// pending contains the changes that wait for a restore. A provider configuration has an entry while
+	// its goroutine runs.
+	pending map[connection.Ref]mirror.Changes
+}
+
+func newRestorer(s *scheduler, o Options, env Env) *restorer {
+	return &restorer{
+		scheduler: s, env: env, policiesEnabled: o.ManagementPolicies, changeLogger: o.ChangeLogger, log: o.Logger,
+		pending: map[connection.Ref]mirror.Changes{},
+	}
+}
+
+// start implements source.Func. From then on, the changes in Kea reach the enqueuer through the restorer.
+func (r *restorer) start(ctx context.Context, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	r.sets.Listen(func(ref connection.Ref, c mirror.Changes) { r.notify(ctx, ref, c) })
+	for ref := range r.sets.AllRunning() { // Kea may have restarted together with the provider.
+		r.notify(ctx, ref, mirror.Changes{Restarted: true})
+	}
+	return nil
+}
+
+// notify does not block.
+func (r *restorer) notify(ctx context.Context, ref connection.Ref, c mirror.Changes) {
+	if !c.Restarted {
+		r.enqueuer.notify(ref, c)
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	pending, running := r.pending[ref]
+	pending.Merge(c)
+	r.pending[ref] = pending
+	if !running {
+		go func() {
+			for c := r.take(ref); c.Restarted; c = r.take(ref) {
+				r.restoreAll(ctx, ref)
+				r.enqueuer.notify(ref, c)
+			}
+		}()
+	}
+}
+
+// take returns the pending changes of a provider configuration. If there are none, its goroutine must exit.
+func (r *restorer) take(ref connection.Ref) mirror.Changes {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	c := r.pending[ref]
+	r.pending[ref] = mirror.Changes{}
+	if !c.Restarted {
+		delete(r.pending, ref)
+	}
+	return c
+}
+
+// restoreAll restores the objects of a provider configuration, with as many goroutines as a server
+// may admit commands. Provider configurations with a common server divide that number, because each has its
+// own connections.
+func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
+	set, running := r.sets.Running(ref)
+	// Like a reconcile, a restore waits for the first snapshots, because any server may object.
+	tried := func(context.Context) (bool, error) { return set.UntilTried() == 0, nil }
+	if !running || wait.PollUntilContextCancel(ctx, triedPoll, true, tried) != nil {
+		return
+	}
+	all := r.lister.Of(ref)
+	names := make(chan types.NamespacedName, len(all))
+	for _, mg := range all {
+		names <- client.ObjectKeyFromObject(mg)
+	}
+	close(names)
+	var restoring sync.WaitGroup
+	for range min(len(all), 1+(kea.MaxConnections-1)/len(r.sets.Sharing(ref))) {
+		restoring.Go(func() {
+			for name := range names {
+				r.restore(ctx, name)
+			}
+		})
+	}
+	restoring.Wait()
+}
+
+// restore restores the object of one resource. The lock keeps a deletion from finding nothing in Kea
+// and removing the finalizer just before the object returns.
+func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
+	if r.locks.tryLock(name) != nil {
+		return // The running reconcile may be waiting for the API server.
+	}
+	defer r.locks.unlock(name)
+	mg := r.kind.Info().New()
+	if err := r.reader.Get(ctx, name, mg, client.UnsafeDisableDeepCopy); err != nil || !r.mayRestore(mg) {
+		return
+	}
+	sent, err := r.kind.Restore(ctx, r.env, mg)
+	if !sent || r.changeLogger == nil {
+		return
+	}
+	mg.GetObjectKind().SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(r.kind.Info().Name)) // The cache omits it.
+	if err := r.changeLogger.Log(ctx, mg, changelogs.OperationType_OPERATION_TYPE_UPDATE, err, nil); err != nil {
+		r.log.Info("Cannot record a change log entry", "kind", r.kind.Info().Name, "resource", name.String(), "error", err)
+	}
+}
+
+// mayRestore reports whether the managed reconciler would call the external client of a cached resource
+// with the right to create and update, and without writing the resource first.
+func (r *restorer) mayRestore(mg Resource) bool {
+	policy := policyOf(mg, r.policiesEnabled)
+	return !meta.WasDeleted(mg) && !meta.IsPaused(mg) && meta.FinalizerExists(mg, managed.FinalizerName) &&
+		!policy.IsPaused() && policy.Validate() == nil && policy.ShouldCreate() && policy.ShouldUpdate() &&
+		!r.written.NewerThan(mg) && !r.written.IsUnknown(client.ObjectKeyFromObject(mg))
+}

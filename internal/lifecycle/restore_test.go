@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package lifecycle
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/vitistack/provider-kea/internal/connection"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
+	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/mirror"
+)
+
+// newRestoreFixture returns a fixture whose kind calls restore to restore a resource.
+func newRestoreFixture(t *testing.T, r *thing, e *fakeExternal, restore func()) *fixture {
+	t.Helper()
+	fx := newFixture(t, e, r, config())
+	fx.r.lister = listerOf(t, r)
+	fx.r.kind.(*thingKind).restore = func(Resource) (bool, error) {
+		restore()
+		return true, nil
+	}
+	return fx
+}
+
+func (p *fixture) keaRestarts(t *testing.T) {
+	t.Helper()
+	c := mirror.TopicsChanged(externalKeyOf(newThing()))
+	c.Restarted = true
+	newRestorer(p.r, Options{ManagementPolicies: true}, Env{}).notify(t.Context(), connection.DefaultRef, c)
+	synctest.Wait()
+}
+
+func (p *fixture) isEnqueued() bool {
+	p.r.enqueuer.mu.Lock()
+	defer p.r.enqueuer.mu.Unlock()
+	return len(p.r.enqueuer.pending) > 0
+}
+
+// TestRestorer checks which resources are restored ahead of the queue. All of them are enqueued.
+func TestRestorer(t *testing.T) {
+	const observe, create, update = xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate
+	for name, tc := range map[string]struct {
+		change  func(*thing)
+		prepare func(*fixture, *thing)
+		want    bool
+	}{
+		"Managed":             {want: true},
+		"WithoutDelete":       {change: may(observe, create, update), want: true},
+		"ObserveOnly":         {change: may(observe)},
+		"WithoutCreate":       {change: may(observe, update)},
+		"WithoutUpdate":       {change: may(observe, create)},
+		"UnsupportedPolicies": {change: may(create, update)},
+		"PausedByPolicies":    {change: may()},
+		"Paused": {change: func(r *thing) {
+			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
+		}},
+		"Deleted":             {change: deleted},
+		"WithoutFinalizer":    {change: func(r *thing) { r.Finalizers = nil }},
+		"BeingReconciled":     {prepare: func(fx *fixture, r *thing) { fx.r.locks.lock(client.ObjectKeyFromObject(r)) }},
+		"LastWriteUnanswered": {prepare: func(fx *fixture, r *thing) { fx.r.written.Add(r, errors.New("timeout")) }},
+		"CacheBehind": {prepare: func(fx *fixture, r *thing) {
+			r = r.DeepCopy()
+			r.ResourceVersion = "1000000"
+			fx.r.written.Add(r, nil)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newThing(protected, existed)
+				if tc.change != nil {
+					tc.change(r)
+				}
+				var restored atomic.Bool
+				fx := newRestoreFixture(t, r, &fakeExternal{}, func() { restored.Store(true) })
+				if tc.prepare != nil {
+					tc.prepare(fx, r)
+				}
+				fx.keaRestarts(t)
+				if restored.Load() != tc.want || !fx.isEnqueued() {
+					t.Errorf("restored: %t, enqueued: %t; want %t and true", restored.Load(), fx.isEnqueued(), tc.want)
+				}
+			})
+		})
+	}
+}
+
+// TestDeletionWaitsForRestore checks that a deletion cannot finish while the object is on its way back to Kea.
+func TestDeletionWaitsForRestore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, answer := newThing(protected, existed), make(chan struct{})
+		fx := newRestoreFixture(t, r, &fakeExternal{missing: true}, func() { <-answer })
+		fx.keaRestarts(t)
+		if err := fx.kube.Delete(t.Context(), r.DeepCopy()); err != nil {
+			t.Fatal(err)
+		}
+		go func() {
+			if _, err := fx.reconcile(t); err != nil {
+				t.Error(err)
+			}
+		}()
+		synctest.Wait()
+		if fx.get(t) == nil || fx.isEnqueued() {
+			t.Errorf("during the restore: deleted: %t, enqueued: %t; want neither", fx.get(t) == nil, fx.isEnqueued())
+		}
+		close(answer)
+		synctest.Wait()
+		if fx.get(t) != nil || !fx.isEnqueued() {
+			t.Errorf("after the restore: deleted: %t, enqueued: %t; want both", fx.get(t) == nil, fx.isEnqueued())
+		}
+	})
+}
+
+// TestRestoreWaitsForFirstSnapshots checks that nothing is restored while a server may still object.
+func TestRestoreWaitsForFirstSnapshots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var restored atomic.Bool
+		fx := newRestoreFixture(t, newThing(protected, existed), &fakeExternal{}, func() { restored.Store(true) })
+		slow := keatest.NewOffline(t, keatest.Options{})
+		slow.Fail(keatest.Fault{Kind: keatest.Hang})
+		cfg := servers.Config{Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: fx.kea.ClientConfig()}, {Name: "kea2", Kea: slow.ClientConfig()}}}
+		if _, _, err := fx.sets.Open(t.Context(), connection.DefaultRef, cfg, "2"); err != nil {
+			t.Fatal(err)
+		}
+		fx.keaRestarts(t)
+		if restored.Load() {
+			t.Error("the object was restored before the second server was read")
+		}
+		time.Sleep(time.Minute)
+		if !restored.Load() {
+			t.Error("the object was not restored after the second server had failed")
+		}
+	})
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"bytes"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+// TestRestoreWithoutAPIServer restarts a Kea that loses its leases too, so each resource needs a status
+// write. The API server accepts no request from the provider until the machines have their addresses again.
+func TestRestoreWithoutAPIServer(t *testing.T) {
+	t.Parallel()
+	const fleet, otherSubnet = 40, "10.124.0.0/24"
+	c := newLifecycleCluster(t)
+	apiServer := strings.Trim(strings.TrimPrefix(c.plane.Config.Host, "https://"), "/")
+	link := testenv.NewLink(t, apiServer, nil)
+	c.kubeconfig = bytes.ReplaceAll(c.kubeconfig, []byte(apiServer), []byte(link.Address))
+	c.start("--leader-election=false")
+
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: otherSubnet}}}
+	relay.Configure(0, &options)
+	fx := c.newFixture(t, testenv.StartKea(t, options))
+	fx.look(fx.kea, "", "")
+	config := fx.config()
+	fx.create(config)
+	all := make([]*v1alpha1.KeaReservation, fleet)
+	for i := range all {
+		all[i] = fx.numbered(i + 1)
+		fx.lease(macOf(i+1), all[i].Spec.ForProvider.IPAddress)
+		fx.create(all[i])
+	}
+	denied := fx.created(fx.reservation("denied", v1alpha1.KeaReservationParameters{Subnet: otherSubnet, HWAddress: macOf(100), IPAddress: "10.124.0.9"}))
+	fx.awaitEach("Ready", all, has(isReady, isSynced))
+
+	paused, observed, displaced, restored := all[0], all[1], all[2], all[3:]
+	edit(fx, paused, func(r *v1alpha1.KeaReservation) {
+		meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
+	})
+	edit(fx, observed, func(r *v1alpha1.KeaReservation) {
+		r.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
+	})
+	edit(fx, config, func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Access = []v1alpha1.Access{{Subnets: []string{subnet}}}
+	})
+	fx.await(paused, is{Type: xpv2.TypeSynced, Status: corev1.ConditionFalse, Reason: xpv2.ReasonReconcilePaused})
+	fx.await(observed, isReady, isSynced)
+	fx.await(denied, notReady(v1alpha1.ReasonNotAllowed, "")...)
+	fx.awaitEach("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease == nil, "no lease") })
+	fx.awaitSnapshots(2)
+
+	resume := link.Stall()
+	defer resume()
+	fx.kea.Kill()
+	options.Port, options.Subnets[0].Reservations = fx.kea.Port, []map[string]any{{"hw-address": macOf(200), "ip-address": displaced.Spec.ForProvider.IPAddress}}
+	fx.kea = testenv.StartKea(t, options)
+	for _, r := range restored {
+		fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+		offer, err := relay.Offer(r.Spec.ForProvider.HWAddress, addr("10.123.0.254"), testenv.Patience)
+		if err != nil || offer.Address != addr(r.Spec.ForProvider.IPAddress) {
+			t.Errorf("%s was offered %s (%v), want %s", r.Name, offer.Address, err, r.Spec.ForProvider.IPAddress)
+		}
+	}
+
+	resume()
+	fx.await(displaced, notReady(v1alpha1.ReasonAddressConflict, macOf(200))...)
+	fx.awaitEach("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease != nil, "a lease") })
+	fx.awaitEach("Ready", restored, has(isReady, isSynced))
+	equal(t, "the writes to the restarted Kea", fx.keaWrites(), len(restored))
+}
+
+// errorIf returns an error with a text if a condition is true.
+func errorIf(condition bool, text string) error {
+	if condition {
+		return errors.New(text)
+	}
+	return nil
+}

@@ -13,9 +13,11 @@ import (
 
 const (
 	// minWindow is the number of concurrent commands for a near or slow Kea. After maxRun commands
-	// without a pause, the next command waits until all have been answered.
-	minWindow = 3
-	maxRun    = 6
+	// without a pause, the next command waits until all have been answered, or until no answer has
+	// come for maxSilence. A command whose connection hangs must not block the others.
+	minWindow  = 3
+	maxRun     = 6
+	maxSilence = 100 * time.Millisecond
 	// minDistance is the shortest round trip of a distant Kea.
 	minDistance = 3 * time.Millisecond
 	// A distant Kea gets one batch of commands per batchPeriod. If the middle command of a batch waits
@@ -107,6 +109,7 @@ func (w *window) enter(ctx context.Context) error {
 		}
 		select {
 		case <-w.left:
+		case <-time.After(maxSilence):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -120,7 +123,7 @@ func (w *window) reserve() (pause time.Duration, ok bool) {
 	if w.isIdle() {
 		w.size, w.answers = minWindow, nil
 	}
-	if w.size == minWindow && w.inFlight == 0 {
+	if w.size == minWindow && (w.inFlight == 0 || time.Since(w.lastAnswer) >= maxSilence) {
 		w.sent = 0
 	}
 	if w.inFlight >= w.size || w.size == minWindow && w.sent >= maxRun {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vitistack/provider-kea/internal/kea"
+	"github.com/vitistack/provider-kea/internal/kea/keatest"
 )
 
 // distant is a transport to a Kea that executes one command at a time, behind a network delay.
@@ -104,4 +105,25 @@ func TestWindow(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestHangingCommand checks that other commands pass while one connection hangs.
+func TestHangingCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := newFixture(t, 1)
+		fx.start()
+		client := fx.set.All()[0].Client()
+		fx.keas[0].Fail(keatest.Fault{Kind: keatest.Hang, Command: "reservation-get"})
+		go func() { _, _ = client.Reservation(t.Context(), kea.TargetMemory, 1, machine(0).Identifier) }()
+		synctest.Wait()
+		began := time.Now()
+		for i := range 3 * maxRun {
+			if err := client.AddReservation(t.Context(), kea.TargetMemory, machine(i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if took := time.Since(began); took > 3*maxSilence {
+			t.Errorf("three runs took %s, want at most %s", took, 3*maxSilence)
+		}
+	})
 }

@@ -79,7 +79,7 @@
 // The mirror of a server is trusted only while the server is Up or Suspect. A Suspect server gets no
 // commands from callers, except read-backs. A server that was Down although it answered becomes Up
 // directly after a successful snapshot. A server that has flapped twice stays Returning for a whole
-// snapshot interval.
+// snapshot interval, unless it has restarted.
 //
 // # Locking
 //

@@ -229,7 +229,7 @@ func (l *loop) ask(ctx context.Context) error {
 		l.refusalsTried = time.Now()
 		s.notifyOnReturn(s.mirror.ForgetRefusals(s.Name))
 	}
-	if s.answered(s.identity.balanced) {
+	if s.answered(s.identity.balanced) && !restarted { // A restarted Kea refuses machines until it is restored.
 		return errFlapping
 	}
 	if err := s.checkDistinct(); err != nil {

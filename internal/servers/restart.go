@@ -120,5 +120,6 @@ func (l *loop) pollRestart(ctx context.Context) {
 	l.watch.end()
 	if err == nil && (s.CheckUsable() != nil || s.identity.process.restartedBy(st, asked, time.Now())) {
 		l.tick.overdue = true
+		l.watch.lastDisconnect = time.Time{} // The disconnect was no habit of a proxy.
 	}
 }

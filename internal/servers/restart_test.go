@@ -102,6 +102,24 @@ func TestRestartIsReadPromptly(t *testing.T) {
 	}
 }
 
+// TestRepeatedRestarts checks that neither the protection against flapping nor the protection against
+// repeated disconnects delays a restore.
+func TestRepeatedRestarts(t *testing.T) {
+	for name, outage := range map[string]time.Duration{"Short": 250 * time.Millisecond, "SeenByHeartbeats": 6250 * time.Millisecond} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fx := startStoppable(t)
+				for range flapsAllowed + 3 {
+					fx.stopped.Store(true)
+					fx.disconnect()
+					fx.restartAfter(outage, minPollGap)
+					fx.tick(3 * time.Second)
+				}
+			})
+		})
+	}
+}
+
 // TestHiddenRestart checks a server whose exit closes no connection.
 func TestHiddenRestart(t *testing.T) {
 	for name, tc := range map[string]struct{ outage, within time.Duration }{

@@ -27,6 +27,7 @@ type kindController struct {
 	limit    reconcileLimit
 	started  time.Time
 	composer Composer
+	locks    resourceLocks
 }
 
 func newKindController(reader client.Reader, o Options, lister *Lister, k Kind) *kindController {

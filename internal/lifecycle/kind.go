@@ -77,7 +77,7 @@ type Hooks interface {
 	Pause(Resource, *servers.Set)
 	// Restore creates the object of a resource again on the servers that have lost it, if a reconcile
 	// would do nothing else first. It reports whether it has sent a write. The management policies allow
-	// Create and Update, and no reconcile of the resource is running.
+	// Create and Update, and no method of the resource's external client is running.
 	Restore(context.Context, Env, Resource) (bool, error)
 	// KeepLateInitialized modifies a manifest as kubectl apply would: it copies the fields of the spec
 	// that the provider has set in the stored resource.

@@ -34,7 +34,7 @@ func newReconciler(kube client.Client, o Options, c *kindController, recorder, o
 	log := o.Logger.WithValues("controller", managed.ControllerName(c.kind.Info().Name))
 	patching := &patchingClient{Client: kube, kind: c.kind, written: cached.NewWrites()}
 	connector := &trackedConnector{
-		env: c.env(newQuietRecorder(oneTime)), kind: c.kind, kube: patching, policiesEnabled: o.ManagementPolicies,
+		env: c.env(newQuietRecorder(oneTime)), kind: c.kind, kube: patching, locks: &c.locks, policiesEnabled: o.ManagementPolicies,
 	}
 
 	options := []managed.ReconcilerOption{

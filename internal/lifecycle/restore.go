@@ -30,7 +30,7 @@ const triedPoll = 20 * time.Millisecond
 // reads only caches, so neither the workers nor the API server limit its speed. Errors are left to the
 // reconciles that follow, which repeat the write and report the error.
 type restorer struct {
-	*scheduler
+	*kindController
 
 	env             Env
 	policiesEnabled bool
@@ -43,9 +43,9 @@ type restorer struct {
 	pending map[connection.Ref]mirror.Changes
 }
 
-func newRestorer(s *scheduler, o Options, env Env) *restorer {
+func newRestorer(c *kindController, o Options, env Env) *restorer {
 	return &restorer{
-		scheduler: s, env: env, policiesEnabled: o.ManagementPolicies, changeLogger: o.ChangeLogger, log: o.Logger,
+		kindController: c, env: env, policiesEnabled: o.ManagementPolicies, changeLogger: o.ChangeLogger, log: o.Logger,
 		pending: map[connection.Ref]mirror.Changes{},
 	}
 }
@@ -122,10 +122,7 @@ func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 // restore restores the object of one resource. The lock keeps a deletion from finding nothing in Kea
 // and removing the finalizer just before the object returns.
 func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
-	if r.locks.tryLock(name) != nil {
-		return // The running reconcile may be waiting for the API server.
-	}
-	defer r.locks.unlock(name)
+	defer r.locks.lock(name)()
 	mg := r.kind.Info().New()
 	if err := r.reader.Get(ctx, name, mg, client.UnsafeDisableDeepCopy); err != nil || !r.mayRestore(mg) {
 		return
@@ -145,6 +142,5 @@ func (r *restorer) restore(ctx context.Context, name types.NamespacedName) {
 func (r *restorer) mayRestore(mg Resource) bool {
 	policy := policyOf(mg, r.policiesEnabled)
 	return !meta.WasDeleted(mg) && !meta.IsPaused(mg) && meta.FinalizerExists(mg, managed.FinalizerName) &&
-		!policy.IsPaused() && policy.Validate() == nil && policy.ShouldCreate() && policy.ShouldUpdate() &&
-		!r.written.NewerThan(mg) && !r.written.IsUnknown(client.ObjectKeyFromObject(mg))
+		!policy.IsPaused() && policy.Validate() == nil && policy.ShouldCreate() && policy.ShouldUpdate()
 }

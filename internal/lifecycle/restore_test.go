@@ -3,7 +3,6 @@
 package lifecycle
 
 import (
-	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/vitistack/provider-kea/internal/connection"
 	"github.com/vitistack/provider-kea/internal/kea/keatest"
@@ -35,7 +33,7 @@ func (p *fixture) keaRestarts(t *testing.T) {
 	t.Helper()
 	c := mirror.TopicsChanged(externalKeyOf(newThing()))
 	c.Restarted = true
-	newRestorer(p.r, Options{ManagementPolicies: true}, Env{}).notify(t.Context(), connection.DefaultRef, c)
+	newRestorer(p.r.kindController, Options{ManagementPolicies: true}, Env{}).notify(t.Context(), connection.DefaultRef, c)
 	synctest.Wait()
 }
 
@@ -49,9 +47,8 @@ func (p *fixture) isEnqueued() bool {
 func TestRestorer(t *testing.T) {
 	const observe, create, update = xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate
 	for name, tc := range map[string]struct {
-		change  func(*thing)
-		prepare func(*fixture, *thing)
-		want    bool
+		change func(*thing)
+		want   bool
 	}{
 		"Managed":             {want: true},
 		"WithoutDelete":       {change: may(observe, create, update), want: true},
@@ -63,15 +60,8 @@ func TestRestorer(t *testing.T) {
 		"Paused": {change: func(r *thing) {
 			meta.AddAnnotations(r, map[string]string{meta.AnnotationKeyReconciliationPaused: "true"})
 		}},
-		"Deleted":             {change: deleted},
-		"WithoutFinalizer":    {change: func(r *thing) { r.Finalizers = nil }},
-		"BeingReconciled":     {prepare: func(fx *fixture, r *thing) { fx.r.locks.lock(client.ObjectKeyFromObject(r)) }},
-		"LastWriteUnanswered": {prepare: func(fx *fixture, r *thing) { fx.r.written.Add(r, errors.New("timeout")) }},
-		"CacheBehind": {prepare: func(fx *fixture, r *thing) {
-			r = r.DeepCopy()
-			r.ResourceVersion = "1000000"
-			fx.r.written.Add(r, nil)
-		}},
+		"Deleted":          {change: deleted},
+		"WithoutFinalizer": {change: func(r *thing) { r.Finalizers = nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -81,9 +71,6 @@ func TestRestorer(t *testing.T) {
 				}
 				var restored atomic.Bool
 				fx := newRestoreFixture(t, r, &fakeExternal{}, func() { restored.Store(true) })
-				if tc.prepare != nil {
-					tc.prepare(fx, r)
-				}
 				fx.keaRestarts(t)
 				if restored.Load() != tc.want || !fx.isEnqueued() {
 					t.Errorf("restored: %t, enqueued: %t; want %t and true", restored.Load(), fx.isEnqueued(), tc.want)

@@ -27,8 +27,6 @@ type scheduler struct {
 	written    *cached.Writes
 	poll       time.Duration
 	failures   failureLog
-	// locks keeps the restorer away from the resources that are being reconciled.
-	locks resourceLocks
 	// finalized maps the name of a resource whose finalizer was removed to its UID, until the cache
 	// drops the resource. The write that deletes an object yields no new version to wait for.
 	finalized sync.Map
@@ -36,8 +34,6 @@ type scheduler struct {
 
 // Reconcile implements reconcile.Reconciler.
 func (s *scheduler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	s.locks.lock(req.NamespacedName)
-	defer s.locks.unlock(req.NamespacedName)
 	result, err := s.schedule(ctx, req)
 	if kerrors.IsConflict(err) {
 		result, err = withBackoff(), nil // The cache does not have the provider's last write yet.

@@ -11,6 +11,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // saveTimeout bounds the patch that follows a change in Kea.
@@ -21,6 +22,7 @@ type trackedConnector struct {
 	env             Env
 	kind            Kind
 	kube            *patchingClient
+	locks           *resourceLocks
 	policiesEnabled bool
 }
 
@@ -60,9 +62,15 @@ type trackedClient struct {
 	state    *reconcileState
 }
 
+// locked calls a method of an external client while the restorer leaves the resource alone.
+func locked[T any](ctx context.Context, locks *resourceLocks, mg Resource, method func(context.Context, Resource) (T, error)) (T, error) {
+	defer locks.lock(client.ObjectKeyFromObject(mg))()
+	return method(ctx, mg)
+}
+
 // Observe implements managed.TypedExternalClient.
 func (c *trackedClient) Observe(ctx context.Context, mg Resource) (managed.ExternalObservation, error) {
-	o, err := c.external.Observe(ctx, mg)
+	o, err := locked(ctx, c.locks, mg, c.external.Observe)
 	if err != nil || meta.WasDeleted(mg) {
 		return o, c.state.track(err)
 	}
@@ -94,7 +102,7 @@ func (c *trackedClient) prepareWrite(mg Resource) {
 
 // Create implements managed.TypedExternalClient.
 func (c *trackedClient) Create(ctx context.Context, mg Resource) (managed.ExternalCreation, error) {
-	creation, err := c.external.Create(ctx, mg)
+	creation, err := locked(ctx, c.locks, mg, c.external.Create)
 	err = errors.Join(err, c.saveSpec(ctx, mg))
 	ready := mg.GetCondition(xpv2.TypeReady)
 	inconclusive := ready.Reason == xpv2.ReasonUnavailable || ready.Reason == xpv2.ReasonCreating
@@ -106,7 +114,7 @@ func (c *trackedClient) Create(ctx context.Context, mg Resource) (managed.Extern
 
 // Update implements managed.TypedExternalClient.
 func (c *trackedClient) Update(ctx context.Context, mg Resource) (managed.ExternalUpdate, error) {
-	update, err := c.external.Update(ctx, mg)
+	update, err := locked(ctx, c.locks, mg, c.external.Update)
 	err = errors.Join(err, c.saveSpec(ctx, mg))
 	c.state.rerun = err == nil && isReady(mg) && !isReady(c.state.stored)
 	return update, c.state.track(err)
@@ -122,7 +130,7 @@ func (c *trackedClient) saveSpec(ctx context.Context, mg Resource) error {
 
 // Delete implements managed.TypedExternalClient.
 func (c *trackedClient) Delete(ctx context.Context, mg Resource) (managed.ExternalDelete, error) {
-	deletion, err := c.external.Delete(ctx, mg)
+	deletion, err := locked(ctx, c.locks, mg, c.external.Delete)
 	c.state.deleted, c.state.rerun = err == nil, err == nil
 	return deletion, c.state.track(err)
 }

@@ -71,11 +71,18 @@ func TestRestoreWithoutAPIServer(t *testing.T) {
 		}
 	}
 
+	// The workers now hang in status writes, which must not keep their resources from being restored.
+	fx.awaitSnapshots(2)
+	fx.kea.Restart(t)
+	for _, r := range restored {
+		fx.awaitInKea(r.Spec.ForProvider.HWAddress, r.Spec.ForProvider.IPAddress)
+	}
+
 	resume()
 	fx.await(displaced, notReady(v1alpha1.ReasonAddressConflict, macOf(200))...)
 	fx.awaitEach("no lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease != nil, "a lease") })
 	fx.awaitEach("Ready", restored, has(isReady, isSynced))
-	equal(t, "the writes to the restarted Kea", fx.keaWrites(), len(restored))
+	equal(t, "the writes to the restarted Kea", fx.keaWrites(), 2*len(restored))
 }
 
 // errorIf returns an error with a text if a condition is true.

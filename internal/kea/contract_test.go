@@ -195,6 +195,7 @@ func (s *server) answer(t *testing.T, command, arguments string) (result int, te
 		t.Fatal(err)
 	}
 	req.Header.Set("Content-Type", "application/json")
+	req.Close = true // After a restart, the next command could be sent on a connection that has just been closed.
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		t.Fatal(err)

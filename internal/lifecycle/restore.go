@@ -23,8 +23,12 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-// triedPoll is how often a restore checks whether the servers of a new set have been read.
-const triedPoll = 20 * time.Millisecond
+const (
+	// triedPoll is how often a restore checks whether the servers of a new set have been read.
+	triedPoll = 20 * time.Millisecond
+	// minRestores is the number of concurrent restores that other provider configurations cannot reduce.
+	minRestores = 3
+)
 
 // restorer restores the objects that a restart of Kea has lost, before their resources are enqueued. It
 // reads only caches, so neither the workers nor the API server limit its speed. Errors are left to the
@@ -109,7 +113,7 @@ func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 	}
 	close(names)
 	var restoring sync.WaitGroup
-	for range min(len(all), 1+(kea.MaxConnections-1)/len(r.sets.Sharing(ref))) {
+	for range min(len(all), max(minRestores, kea.MaxConnections/len(r.sets.Sharing(ref)))) {
 		restoring.Go(func() {
 			for name := range names {
 				r.restore(ctx, name)

@@ -46,13 +46,13 @@ func allocation(b *testing.B, n int) *report {
 	r.step("empty", []row{
 		{what: "Empty pool: explicit addresses per second", got: explicit.rate()},
 		{what: "Empty pool: allocated addresses per second", got: allocated.rate()},
-		{what: "Empty pool: share of the explicit rate", got: allocated.shareOf(explicit), aim: "80%"},
+		{what: "Empty pool: share of the explicit rate", got: allocated.shareOf(explicit)},
 	})
 	explicit, allocated = w.compareAllocation("full", poolSize*95/100, n)
 	r.step("full", []row{
 		{what: "95% full: explicit addresses per second", got: explicit.rate()},
 		{what: "95% full: allocated addresses per second", got: allocated.rate()},
-		{what: "95% full: share of the explicit rate", got: allocated.shareOf(explicit), aim: "80%"},
+		{what: "95% full: share of the explicit rate", got: allocated.shareOf(explicit)},
 		{what: "95% full: API writes per explicit address", got: each(explicit.writes, n)},
 		{what: "95% full: API writes per allocated address", got: each(allocated.writes, n)},
 		{what: "95% full: Kea commands per explicit address", got: each(explicit.commands, n)},

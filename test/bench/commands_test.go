@@ -39,8 +39,8 @@ func commands(b *testing.B, n int) *report {
 	run := func(timeRow, memoryRow string, args ...string) []byte {
 		u := runCommand(b, program, append(args, "--kea-url", delayed(b, kea.URL, *delayFlag)))
 		r.step(args[0], []row{
-			{what: timeRow, got: fmt.Sprintf("%.1f s (CPU %.1f s)", u.took.Seconds(), u.cpu.Seconds()), aim: "15 s with 50,000"},
-			{what: memoryRow, got: fmt.Sprintf("%.0f", u.peak), aim: "400 with 50,000"},
+			{what: timeRow, got: fmt.Sprintf("%.1f s (CPU %.1f s)", u.took.Seconds(), u.cpu.Seconds())},
+			{what: memoryRow, got: fmt.Sprintf("%.0f", u.peak)},
 		})
 		return u.stdout
 	}

@@ -12,7 +12,8 @@
 //	start-up  a provider that finds everything in place
 //	subnets   new KeaSubnets, all at once; a Kea that has lost them
 //
-// Separate parts measure the commands, allocated addresses, dual-stack machines and kea-operator.
+// Separate parts measure the commands, allocated addresses, dual-stack machines, restores and
+// kea-operator. PROFILES=directory saves CPU and heap profiles of the provider and the API server.
 //
 // Each step waits for a condition: how long that takes is what is measured. No step fails because it
 // is slow. Figures that do not depend on the machine's speed are held by the tests of the packages.

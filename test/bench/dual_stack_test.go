@@ -55,7 +55,7 @@ func dualStack(b *testing.B, n int) *report {
 	spent := w.spentSince(before)
 	stop()
 	r.step("pinned", []row{
-		{what: "API writes per dual-stack machine", got: each(spent.writes, n), aim: "6"},
+		{what: "API writes per dual-stack machine", got: each(spent.writes, n)},
 		{what: "Kea commands per dual-stack machine", got: each(spent.commands, n)},
 		{what: "Provider CPU per dual-stack machine, ms", got: fmt.Sprintf("%.1f", 1000*spent.cpu[providerProgram]/float64(n))},
 	})

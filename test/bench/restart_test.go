@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// maxRestart limits the fleet to the size that the target applies to.
+	// maxRestart limits the fleet to the size of the published figure.
 	maxRestart = 1000
 	// renewalTimeout is how long a client waits for an answer. It is generous, because a NAK that
 	// arrives later is not counted.
@@ -60,8 +60,8 @@ func restart(b *testing.B, n int) *report {
 	spent := w.spentSince(before)
 	r.step("restart", []row{
 		{
-			what: "Time from Kea's first DHCP answer to its last NAK", aim: "1 s",
-			got: fmt.Sprintf("%.2f s (%d NAKs)", seen.lastNAK.Sub(seen.first).Seconds(), seen.naks),
+			what: "Time from Kea's first DHCP answer to its last NAK",
+			got:  fmt.Sprintf("%.2f s (%d NAKs)", seen.lastNAK.Sub(seen.first).Seconds(), seen.naks),
 		},
 		{what: "Provider CPU for the restore", got: fmt.Sprintf("%.2f s", spent.cpu[providerProgram])},
 		{what: "Kea commands per restored reservation", got: each(spent.commands, n)},

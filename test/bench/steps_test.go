@@ -37,27 +37,16 @@ func (w *world) pinned(n int, l limits) []row {
 	rate := float64(n) / took.Seconds()
 	return []row{
 		{what: "New machines pinned per second", got: fmt.Sprintf("%.1f (all in %.1f s)", rate, took.Seconds()), limit: fmt.Sprintf("%.0f", l.baseline())},
-		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline()), aim: "85%"},
+		{what: "Share of the API server's baseline", got: fmt.Sprintf("%.0f%%", 100*rate/l.baseline())},
 		{what: "Time until half of the new machines are Ready", got: seconds(ready[n/2].Sub(start))},
-		{what: "API writes per new machine", got: each(spent.writes, n), aim: "3"},
-		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n)), aim: "0"},
-		{what: "Kea commands per new machine", got: each(spent.commands, n), aim: "2.2"},
-		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram]), aim: "8.8"},
+		{what: "API writes per new machine", got: each(spent.writes, n)},
+		{what: "API write conflicts per new machine", got: fmt.Sprintf("%.2f", spent.conflicts/float64(n))},
+		{what: "Kea commands per new machine", got: each(spent.commands, n)},
+		{what: "Provider CPU per new machine, ms", got: fmt.Sprintf("%.1f (%.1f s in total)", 1000*spent.cpu[providerProgram]/float64(n), spent.cpu[providerProgram])},
 		{what: "API server and etcd CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*(spent.cpu[apiServerProgram]+spent.cpu[etcdProgram])/float64(n))},
 		{what: "Kea CPU per new machine, ms", got: fmt.Sprintf("%.1f", 1000*spent.cpu[keaProgram]/float64(n))},
-		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak), aim: rssAim(n)},
+		{what: "Resident memory after pinning, MB", got: fmt.Sprintf("%.0f (program %.0f, peak %.0f)", rss, file, peak)},
 		{what: "Resident memory of the other programs, MB", got: w.otherMemory()},
-	}
-}
-
-func rssAim(n int) string {
-	switch {
-	case n < 5000:
-		return "70"
-	case n < 20_000:
-		return "140"
-	default:
-		return "400"
 	}
 }
 
@@ -74,11 +63,11 @@ func (w *world) rest() []row {
 	spent := now.since(before)
 	hours := resting.Hours()
 	return []row{
-		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made), aim: "0.3"},
-		{what: "Idle: share of Kea's time", got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds()), aim: "2 %"},
-		{what: "Idle: API writes", got: counted(spent.writes), aim: "0"},
-		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds()), aim: "1 %"},
-		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", mean), aim: rssAim(w.made)},
+		{what: "Idle: Kea commands per machine and hour", got: each(perHour(spent.commands, hours), w.made)},
+		{what: "Idle: share of Kea's time", got: fmt.Sprintf("%.2f%% (Kea's CPU: %.2f%%)", 100*spent.waited/resting.Seconds(), 100*spent.cpu[keaProgram]/resting.Seconds())},
+		{what: "Idle: API writes", got: counted(spent.writes)},
+		{what: "Idle: provider CPU, share of one core", got: fmt.Sprintf("%.2f%%", 100*spent.cpu[providerProgram]/resting.Seconds())},
+		{what: "Idle: resident memory, MB", got: fmt.Sprintf("%.0f", mean)},
 		{what: "Idle: highest resident memory, MB", got: fmt.Sprintf("%.0f", highest)},
 	}
 }
@@ -159,10 +148,10 @@ func (w *world) waiting(n int) []row {
 	now := w.quiet()
 	return []row{
 		{what: "Time from lease to Ready, p50 / p99",
-			got: fmt.Sprintf("%s / %s (%d machines, %d leases per second)", seconds(percentile(took, 50)), seconds(percentile(took, 99)), n, leasesPerSecond), aim: "1 s / 5 s"},
+			got: fmt.Sprintf("%s / %s (%d machines, %d leases per second)", seconds(percentile(took, 50)), seconds(percentile(took, 99)), n, leasesPerSecond)},
 		{what: fmt.Sprintf("Time until Ready when %d machines get their leases at once", n), got: fmt.Sprintf("%s, %.1f per second", seconds(all), float64(n)/all.Seconds())},
-		{what: "API writes per waiting machine, before its lease", got: each(made.since(before).writes, n), aim: "3"},
-		{what: "API writes per waiting machine, after its lease", got: each(now.since(made).writes, n), aim: "3"},
+		{what: "API writes per waiting machine, before its lease", got: each(made.since(before).writes, n)},
+		{what: "API writes per waiting machine, after its lease", got: each(now.since(made).writes, n)},
 		{what: "Kea commands per waiting machine, after its lease", got: each(now.since(made).commands, n)},
 	}
 }
@@ -220,8 +209,8 @@ func (w *world) newWhileWoken() []row {
 	took := w.awaitReady(w.make(1), 1)[0].Sub(start)
 	spent := w.spentSince(before)
 	return []row{
-		{what: "Time to pin one machine while all resources are enqueued", got: fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles), aim: "2 s"},
-		{what: "API writes per enqueued resource", got: each(spent.writes, w.made), aim: "0"},
+		{what: "Time to pin one machine while all resources are enqueued", got: fmt.Sprintf("%s (%.0f reconciles in all)", seconds(took), spent.reconciles)},
+		{what: "API writes per enqueued resource", got: each(spent.writes, w.made)},
 	}
 }
 
@@ -242,7 +231,7 @@ func (w *world) foreignDeletion() row {
 		}
 		return err
 	})
-	return row{what: "Time to repair a reservation that was deleted in Kea", got: seconds(time.Since(start)), aim: "30 s (one interval)"}
+	return row{what: "Time to repair a reservation that was deleted in Kea", got: seconds(time.Since(start))}
 }
 
 // lostMemory kills Kea and starts it: its reservations are gone then, its leases are not.
@@ -292,14 +281,14 @@ func (w *world) startUp() []row {
 	spent := now.since(before)
 	with := w.offersFor(time.Minute) // This includes a snapshot at the default interval.
 	return []row{
-		{what: "Startup: time to observe all resources", got: seconds(took), aim: "25 s"},
+		{what: "Startup: time to observe all resources", got: seconds(took)},
 		{what: "Startup: reservations written to Kea", got: counted(only(now.commands, "reservation-add", "reservation-update"))},
-		{what: "Startup: API writes", got: counted(spent.writes), aim: "0"},
+		{what: "Startup: API writes", got: counted(spent.writes)},
 		{what: "Startup: commands to Kea", got: counted(now.commands)},
 		{what: "Startup: CPU seconds of the provider", got: fmt.Sprintf("%.1f", now.cpu[providerProgram])},
 		{what: "Startup: CPU seconds of the API server", got: fmt.Sprintf("%.1f", spent.cpu[apiServerProgram])},
-		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak), aim: rssAim(w.made)},
-		{what: "Idle: longest DHCPOFFER delay", got: with.text(), limit: "without the provider: " + alone.text(), aim: "60 ms more"},
+		{what: "Startup: peak resident memory, MB", got: fmt.Sprintf("%.0f", peak)},
+		{what: "Idle: longest DHCPOFFER delay", got: with.text(), limit: "without the provider: " + alone.text()},
 	}
 }
 

@@ -76,16 +76,16 @@ func (w *world) subnets(n int) []row {
 	w.stopProvider()
 	bare, bareCPU := w.bareSubnets(n)
 	return []row{
-		{what: "KeaSubnets: time until all are Ready", got: seconds(took), aim: "15 s"},
+		{what: "KeaSubnets: time until all are Ready", got: seconds(took)},
 		{what: "KeaSubnets: CPU seconds until all are Ready", got: each(cpu, 1)},
 		{what: "KeaSubnets: time for the same writes without the provider", got: seconds(bare)},
 		{what: "KeaSubnets: CPU seconds for the same writes without the provider", got: each(bareCPU, 1)},
-		{what: "KeaSubnets: API writes per subnet", got: each(spent.writes, n), aim: "2"},
-		{what: "KeaSubnets: Kea commands per subnet", got: each(spent.commands, n), aim: "4"},
-		{what: "KeaSubnets: time to restore all after a Kea restart", got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds()), aim: "0.3 s"},
-		{what: "KeaSubnets: time with DHCP disabled during the restore", got: fmt.Sprintf("%.2f s", enabled.Sub(disabled).Seconds()), aim: "0.2 s"},
-		{what: "KeaSubnets: longest DHCPOFFER delay during the restore", got: meanwhile.text(), aim: "200 ms"},
-		{what: "KeaSubnets: API writes per restored subnet", got: each(restart.writes, n), aim: "0"},
+		{what: "KeaSubnets: API writes per subnet", got: each(spent.writes, n)},
+		{what: "KeaSubnets: Kea commands per subnet", got: each(spent.commands, n)},
+		{what: "KeaSubnets: time to restore all after a Kea restart", got: fmt.Sprintf("%.2f s", enabled.Sub(noticed).Seconds())},
+		{what: "KeaSubnets: time with DHCP disabled during the restore", got: fmt.Sprintf("%.2f s", enabled.Sub(disabled).Seconds())},
+		{what: "KeaSubnets: longest DHCPOFFER delay during the restore", got: meanwhile.text()},
+		{what: "KeaSubnets: API writes per restored subnet", got: each(restart.writes, n)},
 	}
 }
 

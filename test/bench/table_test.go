@@ -20,9 +20,9 @@ import (
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// A row is one figure: its name, its value, its target, and the computer's baseline in the same run.
+// A row is one figure: its name, its value, and the computer's baseline in the same run.
 type row struct {
-	what, got, aim, limit string
+	what, got, limit string
 }
 
 // A report contains the figures of one run.
@@ -41,9 +41,6 @@ func (r *report) step(name string, rows []row) {
 	r.rows = append(r.rows, rows...)
 	for _, x := range rows {
 		fmt.Fprintf(os.Stdout, "%-9s %s: %s", name, x.what, x.got)
-		if x.aim != "" {
-			fmt.Fprintf(os.Stdout, "; aim %s", x.aim)
-		}
 		if x.limit != "" {
 			fmt.Fprintf(os.Stdout, "; limit %s", x.limit)
 		}

@@ -26,7 +26,7 @@ PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 
 # The release that the manifests in cluster/ name; make generate writes it there. The registry is a
 # placeholder.
-RELEASE := v0.1.0
+RELEASE := v0.4.0
 PLACEHOLDER := registry.example.com/vitistack
 
 # $(call joined,FOLDERS) FILE...: concatenates manifests under a header that names FOLDERS.
@@ -224,9 +224,9 @@ release: version xpkg ## Build the release files for VERSION=v1.2.3 in _output/r
 	$(SBOM) -version '$(VERSION)' $(OUTPUT)/xpkg/provider-linux-$(firstword $(ARCHS)) | \
 	  sed '/^    "tools": /,/^    ]/d' >$(OUTPUT)/release/provider-kea.cdx.json
 	@$(call install,$(or $(REGISTRY),$(PLACEHOLDER)),$(VERSION)) >$(OUTPUT)/release/install.yaml
-	@# The release notes are the upgrade steps, with absolute links.
-	awk '/^## / {on = $$2 == "Upgrading"} on' docs/install.md | \
-	  sed -E 's|\]\(#|](install.md#|g; s|\]\(([a-z/-]+\.md)|](https://github.com/vitistack/provider-kea/blob/$(VERSION)/docs/\1|g' >$(OUTPUT)/release/NOTES.md
+	@# The release notes are the changelog's first entry, with absolute links.
+	awk '/^## / {entry++; next} entry == 1' CHANGELOG.md | \
+	  sed 's|](docs/|](https://github.com/vitistack/provider-kea/blob/$(VERSION)/docs/|g' >$(OUTPUT)/release/NOTES.md
 	cd $(OUTPUT)/release && sums=$$(sha256sum * 2>/dev/null || shasum -a 256 *) && echo "$$sums" | tee SHA256SUMS
 
 .PHONY: version

@@ -53,7 +53,7 @@ func newParser() *kong.Kong {
 		kong.Vars{"version": versionLine()},
 		kong.Name(cli.ProgramName()),
 		kong.Description("A Crossplane provider that manages DHCPv4 and DHCPv6 host reservations and subnets in ISC Kea.\n\n"+
-			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/kea-operator.md."),
+			"Configure the Kea servers with a ClusterProviderConfig, or with KEA_URL and the other environment variables in docs/reference/environment.md."),
 		kong.ShortUsageOnError(),
 		kong.BindToProvider(ctrl.SetupSignalHandler),
 		kong.Bind(controller.Kinds),

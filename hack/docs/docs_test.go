@@ -79,9 +79,52 @@ func TestLinks(t *testing.T) {
 			}
 		}
 	}
-	for _, l := range docPath.FindAllStringSubmatch(codeText(t), -1) {
+	for _, l := range docPath.FindAllStringSubmatch(codeText(t)+releasedLinks, -1) {
 		if text, ok := all[l[1]]; !ok || l[2] != "" && !slices.Contains(anchors(text), l[2]) {
-			t.Errorf("the code or a manifest refers to %s, which does not exist", l[0])
+			t.Errorf("the code, a manifest or a released version refers to %s, which does not exist", l[0])
+		}
+	}
+}
+
+// releasedLinks are in the messages, help texts, alerts and charts of earlier versions.
+const releasedLinks = `
+docs/conditions.md#it-is-not-ready-what-now
+docs/conditions.md#of-a-keareservation
+docs/conditions.md#of-a-keasubnet
+docs/conditions.md#of-a-provider-configuration
+docs/configuration.md
+docs/install.md#prepare-kea
+docs/install.md#troubleshooting
+docs/install.md#uninstalling
+docs/install.md#upgrading
+docs/kea-operator.md#environment-variables
+docs/operations.md#memory-and-time
+docs/operations.md#orphans
+docs/operations.md#several-processes
+docs/operations.md#when-a-subnet-is-nearly-full
+docs/reference/conditions.md#keareservation-conditions
+docs/reference/conditions.md#keasubnet-conditions
+docs/reference/conditions.md#providerconfig-conditions
+docs/reference/conditions.md#troubleshooting
+docs/scale.md
+docs/several-servers.md#while-a-server-is-down
+`
+
+// TestVersion checks that the manifests and the manual's commands name the changelog's newest version.
+func TestVersion(t *testing.T) {
+	all := pages(t)
+	newest := regexp.MustCompile(`(?m)^## (.+)$`).FindStringSubmatch(all["CHANGELOG.md"])
+	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
+	if err != nil || newest == nil {
+		t.Fatalf("want a Makefile and an entry in CHANGELOG.md, got %v and %q", err, newest)
+	}
+	all["Makefile"] = regexp.MustCompile(`RELEASE := .*`).FindString(string(makefile))
+	named := regexp.MustCompile(`(?:RELEASE := |VERSION=|image\.tag=|provider-kea:)v([\d.]+)`)
+	for page, text := range all {
+		for _, version := range named.FindAllStringSubmatch(text, -1) {
+			if version[1] != newest[1] {
+				t.Errorf("%s has %q, but the changelog's newest version is %s", page, version[0], newest[1])
+			}
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // A ControlPlane is a real Kubernetes API server with etcd and the controllers for garbage
-// collection, namespace deletion and role aggregation. It has no nodes.
+// collection, namespace deletion, role aggregation and quotas. It has no nodes.
 type ControlPlane struct {
 	Config     *rest.Config // with administrator rights
 	Kubeconfig []byte       // the same credentials, for child processes
@@ -129,7 +129,7 @@ func startManager(bin, dir string, kubeconfig []byte) (*process, error) {
 	p, err := startProcess(filepath.Join(dir, "kube-controller-manager.log"), nil,
 		filepath.Join(bin, "kube-controller-manager"),
 		"--kubeconfig", file,
-		"--controllers", "garbage-collector-controller,namespace-controller,clusterrole-aggregation-controller",
+		"--controllers", "garbage-collector-controller,namespace-controller,clusterrole-aggregation-controller,resourcequota-controller",
 		"--leader-elect=false",
 		"--bind-address", "127.0.0.1",
 		"--secure-port", strconv.Itoa(port),

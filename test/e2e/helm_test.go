@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,11 +45,12 @@ func (h helm) run(t *testing.T, args ...string) string {
 	return out
 }
 
-// documentedHelm returns the arguments of the Helm command in a block of docs/install.md, adapted
+// documentedHelm returns the arguments of the Helm command in a block of the manual, adapted
 // to the chart that make push has pushed.
 func (w *world) documentedHelm(t *testing.T, task string, more ...string) []string {
 	t.Helper()
-	command := strings.NewReplacer("\\\n", "", "registry.example.com/vitistack", w.registry, "v0.1.0", thisBuild).Replace(block(t, "sh "+task))
+	command := strings.NewReplacer("\\\n", "", "registry.example.com/vitistack", w.registry).Replace(block(t, "sh "+task))
+	command = regexp.MustCompile(`image\.tag=\S+`).ReplaceAllLiteralString(command, "image.tag="+thisBuild)
 	return slices.Concat(strings.Fields(command)[1:], w.pushedChart()[1:], more)
 }
 

@@ -52,7 +52,7 @@ func protected(t *testing.T, _ *world) {
 	}
 }
 
-// reinstall deletes the Provider temporarily, as docs/install.md describes, and
+// reinstall deletes the Provider temporarily, as docs/backup.md describes, and
 // installs it again.
 func reinstall(t *testing.T, w *world) {
 	before, from := w.state(t), len(w.kea.Log())
@@ -179,18 +179,20 @@ func uninstall(t *testing.T, w *world) {
 	})
 }
 
-// block returns the content of a block in docs/install.md, which begins with these words.
+// block returns the content of the block in the manual that is labeled with these words.
 func block(t *testing.T, words string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(file(t, "docs", "install.md"), "```"+words+"\n")
-	content, _, end := strings.Cut(rest, "```")
-	if !found || !end {
-		t.Fatalf("docs/install.md has no block %q", words)
+	for _, page := range []string{"install.md", "signing.md", "upgrade.md", "backup.md", "kea-operator.md"} {
+		if _, rest, found := strings.Cut(file(t, "docs", page), "```"+words+"\n"); found {
+			content, _, _ := strings.Cut(rest, "```")
+			return content
+		}
 	}
-	return content
+	t.Fatalf("the manual has no block %q", words)
+	return ""
 }
 
-// documented runs the commands of a block in docs/install.md.
+// documented runs the commands of a block in the manual.
 func documented(t *testing.T, task string) {
 	t.Helper()
 	commands := block(t, "sh "+task)

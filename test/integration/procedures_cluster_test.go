@@ -301,21 +301,21 @@ func (s *site) installAgain() {
 
 func rollBackAndInstall(s *site) {
 	s.provider.stop()
-	s.run(s.quoted("install.md", "kubectl patch --filename=-"))
+	s.run(s.quoted("kea-operator.md", "kubectl patch --filename=-"))
 	s.installAgain()
 }
 
 func providerDeletedByMistake(s *site) {
 	s.provider.stop()
 	s.run("kubectl delete -f package/crds --wait=false") // Kubernetes deletes the CRDs with the Provider.
-	s.run(s.quoted("install.md", "provider remove-finalizers"))
+	s.run(s.quoted("backup.md", "provider remove-finalizers"))
 	s.installAgain()
 }
 
 // uninstall runs the commands that apply without Crossplane.
 func uninstall(s *site) {
 	s.expireLeases()
-	lines := strings.Split(s.quoted("install.md", "kubectl annotate mrds"), "\n")
+	lines := strings.Split(s.quoted("upgrade.md", "kubectl annotate mrds"), "\n")
 	s.run(strings.Join(slices.DeleteFunc(lines, func(line string) bool {
 		return !strings.HasPrefix(line, "kubectl delete crds") && !strings.HasPrefix(line, "kubectl delete clusterproviderconfigs")
 	}), "\n"))

@@ -290,7 +290,7 @@ func (before siteState) differences(after, changes siteState) error {
 }
 
 // manualPage returns the text of a page in docs.
-func manualPage(t *testing.T, page string) string {
+func manualPage(t testing.TB, page string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(testenv.Root(), "docs", page))
 	if err != nil {
@@ -299,17 +299,22 @@ func manualPage(t *testing.T, page string) string {
 	return string(text)
 }
 
-// quoted returns the first code block or inline code of a page that contains a text, with the
-// example's names replaced. replacements are pairs of old and new text.
-func (s *site) quoted(page, text string, replacements ...string) string {
-	s.t.Helper()
-	for _, match := range regexp.MustCompile("(?s)```[^\n]*\n(.*?)```|`([^`]*)`").FindAllStringSubmatch(manualPage(s.t, page), -1) {
+// manualCode returns the first code block or inline code of a page that contains a text.
+func manualCode(t testing.TB, page, text string) string {
+	t.Helper()
+	for _, match := range regexp.MustCompile("(?s)```[^\n]*\n(.*?)```|`([^`]*)`").FindAllStringSubmatch(manualPage(t, page), -1) {
 		if code := match[1] + match[2]; strings.Contains(code, text) {
-			return strings.NewReplacer(replacements...).Replace(code)
+			return code
 		}
 	}
-	s.t.Fatalf("docs/%s has no code with %q", page, text)
+	t.Fatalf("docs/%s has no code with %q", page, text)
 	return ""
+}
+
+// quoted returns the manualCode with the example's names replaced. replacements are pairs of old and new text.
+func (s *site) quoted(page, text string, replacements ...string) string {
+	s.t.Helper()
+	return strings.NewReplacer(replacements...).Replace(manualCode(s.t, page, text))
 }
 
 // run runs shell commands as an administrator whose current namespace is the site's. The commands can

@@ -16,7 +16,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: provider-kea reports no provider configuration, so new machines may not get reservations
-        runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/install.md#troubleshooting."
+        runbook: "Check that the provider's pod is running, that a provider configuration exists, and that Prometheus scrapes the pod. See docs/troubleshooting.md#the-provider-does-not-run."
 
     - alert: KeaConfigDown
       expr: max by (config, daemon) (provider_kea_config_up) == 0

@@ -3,7 +3,7 @@
 {{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "clusterproviderconfigs.kea.crossplane.io" }}
 {{- range dig "metadata" "ownerReferences" list $crd }}
 {{- if eq .kind "ProviderRevision" }}
-{{- fail "Crossplane runs the provider in this cluster: upgrade its package instead, see docs/install.md" }}
+{{- fail "Crossplane runs the provider in this cluster: upgrade its package instead, see docs/upgrade.md" }}
 {{- end }}
 {{- end }}
 

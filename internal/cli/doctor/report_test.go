@@ -18,7 +18,7 @@ import (
 )
 
 func TestCodesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/cli.md")
+	page, err := os.ReadFile("../../../docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestCodesAreDocumented(t *testing.T) {
 	slices.Sort(codes)
 	slices.Sort(documented)
 	if diff := cmp.Diff(slices.Compact(codes), documented); diff != "" {
-		t.Errorf("update the table of checks in docs/cli.md (-code +page):\n%s", diff)
+		t.Errorf("update the table of checks in docs/reference/commands.md (-code +page):\n%s", diff)
 	}
 }
 

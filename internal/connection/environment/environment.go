@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package environment parses the environment variables of VitiStack's kea-operator, which this
-// provider replaces. docs/kea-operator.md describes each variable. The package does no I/O.
+// provider replaces. docs/reference/environment.md describes each variable. The package does no
+// I/O.
 package environment
 
 import (

@@ -30,7 +30,7 @@ func keeps(c *content, n int) int {
 	return (after - before) / n
 }
 
-// TestMemoryPerHost: a marked host takes what limits.md says, and about what is counted for it.
+// TestMemoryPerHost: a marked host takes what docs/reference/servers.md says, and about what is counted for it.
 func TestMemoryPerHost(t *testing.T) {
 	const n, most = 20_000, 450
 	hosts := fleetOf(n)

@@ -29,6 +29,10 @@ const thinning = 97
 //	go test ./internal/controller/keareservation/apply -run TestFaults -every-fault
 //	go test ./internal/controller/keareservation/apply -run TestFaults/MoveAddress -every-fault
 //	go test ./internal/controller/keareservation/apply -run TestFaults -update
+//
+// Two cases are not tested. Result 3 that repeats indefinitely is how Kea reports that a reservation
+// does not exist. A provider that is killed before Kea saves a deletion, followed by a restart of
+// Kea, is two faults: the reservation returns from Kea's file as an orphan.
 func TestFaults(t *testing.T) {
 	skipIfShort(t)
 	var mu sync.Mutex // guards commands

@@ -131,8 +131,12 @@ func TestCheckOneServer(t *testing.T) {
 	}{
 		"Healthy":       {edit: func(s *Server) { s.reserve(memory, 10, 1, "10.0.0.5"); s.lease(8) }},
 		"PlainPassword": {func(s *Server) { s.URL, s.PlainPassword = "http://kea1", true }, "warning tls", "unencrypted", 0},
-		"Open":          {func(s *Server) { s.URL, s.HasLogin = "http://kea1", false }, "info tls, info login", "without a password", 0},
-		"OldVersion":    {func(s *Server) { s.Capabilities.Version = "2.6.1" }, "error version", "upgrade to Kea 3.0", 0},
+		"ControlAgent": {func(s *Server) {
+			s.URL, s.PlainPassword = "http://kea1", true
+			s.Configuration.Document.Sockets = []kea.ControlSocket{{Type: "unix", Path: "/run/kea/kea4-ctrl-socket"}}
+		}, "warning tls, warning control-sockets", "enable TLS in the Control Agent", 0},
+		"Open":       {func(s *Server) { s.URL, s.HasLogin = "http://kea1", false }, "info tls, info login", "without a password", 0},
+		"OldVersion": {func(s *Server) { s.Capabilities.Version = "2.6.1" }, "error version", "upgrade to Kea 3.0", 0},
 		"NoHooks": {func(s *Server) {
 			s.Capabilities.MissingHooks, s.Storage = []string{kea.HookHostCmds, kea.HookLeaseCmds}, ""
 			s.HostsErr = &kea.UnsupportedError{Hook: kea.HookHostCmds}

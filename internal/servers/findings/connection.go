@@ -21,9 +21,10 @@ var PlainPassword = Finding{
 	Severity: Warning,
 	Message:  "the password is sent unencrypted over HTTP",
 	Remedy:   "enable TLS in Kea, and start the URL with https://",
-	Paste: `"socket-type": "https", "trust-anchor": "/etc/kea/ca.crt", "cert-file": "/etc/kea/tls.crt", ` +
-		`"key-file": "/etc/kea/tls.key", "cert-required": false`,
+	Paste:    `"socket-type": "https", ` + pasteTLS,
 }
+
+const pasteTLS = `"trust-anchor": "/etc/kea/ca.crt", "cert-file": "/etc/kea/tls.crt", "key-file": "/etc/kea/tls.key", "cert-required": false`
 
 func isUnauthorized(err error) bool {
 	_, unauthorized := errors.AsType[*kea.UnauthorizedError](err)
@@ -56,6 +57,10 @@ func checkTLS(s *Server) []Finding {
 		return report(OK, "a Unix socket needs no encryption")
 	case u.Scheme == "https":
 		return report(OK, "the connection is encrypted")
+	case s.PlainPassword && s.behindAgent():
+		f := PlainPassword
+		f.Remedy, f.Paste = "enable TLS in the Control Agent, and start the URL with https://", pasteTLS
+		return []Finding{f}
 	case s.PlainPassword:
 		return []Finding{PlainPassword}
 	default:
@@ -96,6 +101,12 @@ func checkControlSockets(s *Server) []Finding {
 			Severity: Error, Message: "Kea has no HTTP control socket, and the provider cannot use a Unix socket",
 			Remedy: "add an HTTP socket to " + s.file() + "; if a Control Agent serves this Kea, check its URL instead",
 			Paste:  s.httpSocket(), InSetup: true,
+		})
+	}
+	if s.behindAgent() {
+		out = append(out, Finding{
+			Severity: Warning, Message: "Kea has no HTTP control socket of its own, and Kea 3.1.8 and newer have no Control Agent",
+			Remedy: "before you upgrade Kea, add an HTTP socket to " + s.file() + " and use its URL", Paste: s.httpSocket(),
 		})
 	}
 	if s.Configuration.ClearTextLogin {

@@ -36,10 +36,16 @@ func SetupOf(s *Server) (Setup, bool) {
 	}, len(lines) > 0
 }
 
-// lacksHTTPSocket reports whether the provider has no known way to connect. A server that was read over HTTP may be
-// behind a Control Agent.
-func (s *Server) lacksHTTPSocket() bool {
-	return s.usesSocket() && document(s) == "" &&
+// lacksHTTPSocket reports whether the provider has no known way to connect.
+func (s *Server) lacksHTTPSocket() bool { return s.usesSocket() && s.servesNoHTTP() }
+
+// behindAgent reports whether the server was read over HTTP although Kea itself serves no HTTP.
+func (s *Server) behindAgent() bool {
+	return !s.usesSocket() && s.servesNoHTTP() && len(s.Configuration.Document.Sockets) > 0
+}
+
+func (s *Server) servesNoHTTP() bool {
+	return document(s) == "" &&
 		!slices.ContainsFunc(s.Configuration.Document.Sockets, func(c kea.ControlSocket) bool { return strings.HasPrefix(c.Type, "http") })
 }
 

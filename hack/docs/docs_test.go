@@ -165,7 +165,7 @@ var (
 
 // others are names that belong to Crossplane, Kubernetes and Helm.
 var others = []string{
-	"--enable-signature-verification", "--force-conflicts", "--take-ownership",
+	"--enable-signature-verification", "--force-conflicts", "--server-side", "--take-ownership",
 	"CannotConnectToProvider", "CannotObserveExternalResource", "CannotCreateExternalResource", "CannotUpdateExternalResource", "CannotDeleteExternalResource",
 	"UnpackPackage", "ErrImagePull", "ImagePullBackOff", "CrashLoopBackOff",
 }

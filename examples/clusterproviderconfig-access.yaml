@@ -25,3 +25,4 @@ spec:
       matchExpressions:
       - {key: kubernetes.io/metadata.name, operator: In, values: [platform, crossplane-system]}
     adopt: Any
+    manageSubnets: true

@@ -160,7 +160,7 @@ func TestRecipeNetworkBoot(t *testing.T) {
 
 func TestRecipeVirtualIP(t *testing.T) {
 	t.Parallel()
-	r := newRecipe(t, nil)
+	r := newRecipe(t, object{"match-client-id": false}) // As for network boot. Leases then show no client-id.
 	vip := r.createReservation(manualCode(t, "reservations.md", "name: ingress-vip"))
 	r.await(vip, isReady)
 	if warning := vip.GetCondition(v1alpha1.TypeWarning); warning.Status == corev1.ConditionTrue {

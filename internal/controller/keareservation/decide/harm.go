@@ -156,5 +156,5 @@ func allocationWarnings(s *situation) []Warning {
 		return nil
 	}
 	return []Warning{{"IdentifierProblem", fmt.Sprintf("Kea's leases do not show the %s, so a device that is already running moves to the allocated address at its next renewal: "+
-		"to keep its current address, set spec.forProvider.ipAddress to that address", s.desired.Device.Type)}}
+		"to keep its current address, set spec.forProvider.ipAddress to that address; to clear this warning, remove spec.forProvider.allocate", s.desired.Device.Type)}}
 }

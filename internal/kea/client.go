@@ -3,6 +3,7 @@
 package kea
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -24,8 +26,8 @@ const (
 	// connection first and does not send a command on one that Kea has closed.
 	idleTimeout = 20 * time.Second
 
-	// MaxConnections is the largest number of commands that callers may send to a server at a time. Each
-	// connection takes three of Kea's file descriptors, and Kea 3.0.3 aborts when it has more than 1,024.
+	// MaxConnections is the largest number of commands that callers may send with one client at a time. It
+	// fits into the unreserved part of the connectionBudget.
 	MaxConnections = 64
 )
 
@@ -64,11 +66,13 @@ type Config struct {
 	// DisableKeepAlives opens a new connection for each command.
 	DisableKeepAlives bool
 	// Disconnected, if set, is called when the server has closed the client's last open connection,
-	// as Kea does when it exits. It must not block, and is not called if Transport is set.
+	// as Kea does when it exits. If another client has taken that connection's place in the budget, the
+	// other clients' connections stand in. Disconnected must not block, and is not called if Transport is set.
 	Disconnected func()
-	// Transport sends the requests. If it is nil, a transport is built from the fields above.
+	// Transport sends the requests. If it is nil, the client opens connections with the fields above,
+	// within a budget that it shares with all other clients of the server.
 	Transport http.RoundTripper
-	// Timeout limits each command. Zero means DefaultTimeout.
+	// Timeout limits each command, and separately its wait for a connection. Zero means DefaultTimeout.
 	Timeout time.Duration
 	// Admit, if set, is called before each command and may block. The wait does not count towards
 	// Timeout. If Admit returns an error, the command fails with that error and is not sent.
@@ -115,7 +119,9 @@ type Client struct {
 	readOnly    bool
 	mayWrite    func() error
 	observe     func(command string, took time.Duration, err error)
-	http        *http.Client
+	// transport is Config.Transport. If it is nil, the client uses pool.
+	transport http.RoundTripper
+	pool      *pool
 	// hidesExit implements HidesExit.
 	hidesExit func(*Configuration) bool
 	// dissolved means that Kea has denied having the TemporaryNetwork since the last AddSubnets.
@@ -151,6 +157,7 @@ func NewClient(cfg Config) (*Client, error) {
 		readOnly:  cfg.ReadOnly,
 		mayWrite:  cfg.MayWrite,
 		observe:   cfg.Observe,
+		transport: cfg.Transport,
 		hidesExit: hidesExit(cfg, u),
 	}
 	if u.Port() == "" {
@@ -168,22 +175,14 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.observe == nil {
 		c.observe = func(string, time.Duration, error) {}
 	}
-	transport := cfg.Transport
-	if transport == nil {
-		t := newTransport(cfg, u)
-		c.recordAddress(t)
-		if cfg.Disconnected != nil {
-			reportDisconnects(t, cfg.Disconnected)
-		}
-		transport = t
+	t := newTransport(cfg, u)
+	c.recordAddress(t)
+	c.pool = &pool{
+		host: c.host, port: strings.TrimLeft(cmp.Or(u.Port(), c.impliedPort), "0"), proxied: usesProxy(t.Proxy, u),
+		template: t, disconnected: cfg.Disconnected,
 	}
 	if literal, err := netip.ParseAddr(u.Hostname()); err == nil {
 		c.address.Store(&literal)
-	}
-	c.http = &http.Client{
-		Transport: transport,
-		// Following a redirect could send a write to a server that is not configured.
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return c, nil
 }
@@ -217,7 +216,11 @@ func (c *Client) recordAddress(t *http.Transport) {
 }
 
 // Close closes idle connections. The client can still be used, and then opens new ones.
-func (c *Client) Close() { c.http.CloseIdleConnections() }
+func (c *Client) Close() {
+	for _, s := range budgets.leave(c.pool) {
+		s.close()
+	}
+}
 
 func defaultPort(u *url.URL) string {
 	return map[string]string{"http": "80", "https": "443"}[u.Scheme]
@@ -256,14 +259,13 @@ func newTransport(cfg Config, u *url.URL) *http.Transport {
 	http1 := new(http.Protocols)
 	http1.SetHTTP1(true) // Kea supports only HTTP/1.
 	return &http.Transport{
-		Proxy:               proxy,
-		DialContext:         dialer.DialContext,
-		TLSClientConfig:     config.Clone(),
-		Protocols:           http1,
-		DisableKeepAlives:   cfg.DisableKeepAlives,
-		IdleConnTimeout:     idleTimeout,
-		MaxIdleConns:        MaxConnections,
-		MaxIdleConnsPerHost: MaxConnections,
+		Proxy:             proxy,
+		DialContext:       dialer.DialContext,
+		TLSClientConfig:   config.Clone(),
+		Protocols:         http1,
+		DisableKeepAlives: cfg.DisableKeepAlives,
+		IdleConnTimeout:   idleTimeout,
+		MaxConnsPerHost:   1,
 		// Kea never compresses responses, and disabling compression keeps the size limits simple.
 		DisableCompression: true,
 	}

@@ -114,9 +114,18 @@ func (c *Client) exchange(ctx context.Context, req request, out any) (took time.
 	}
 	response := newBuffer()
 	defer recycle(response)
-	start := time.Now()
-	status, err := c.login(ctx, req, body, response)
-	took = time.Since(start)
+	var status int
+	send := func(t http.RoundTripper) (err error) {
+		start := time.Now()
+		status, err = c.login(ctx, t, req, body, response)
+		took = time.Since(start)
+		return err
+	}
+	if c.transport != nil {
+		err = send(c.transport)
+	} else {
+		err = c.pool.use(ctx, c.timeout, send)
+	}
 	if err != nil {
 		return took, c.withPort(c.transportError(ctx, req.Command, err))
 	}
@@ -132,11 +141,11 @@ func (r request) maxAnswer() int64 { return cmp.Or(r.limit, smallAnswer) }
 
 // login sends a request with the last accepted login, and tries the others in turn after an HTTP
 // 401. This is safe for writes because Kea has not run the command.
-func (c *Client) login(ctx context.Context, req request, body []byte, response *bytes.Buffer) (status int, err error) {
+func (c *Client) login(ctx context.Context, t http.RoundTripper, req request, body []byte, response *bytes.Buffer) (status int, err error) {
 	first := c.accepted.Load()
 	for i := range len(c.logins) {
 		n := (int(first) + i) % len(c.logins)
-		status, err = c.post(ctx, req, body, c.logins[n], response)
+		status, err = c.post(ctx, t, req, body, c.logins[n], response)
 		if err != nil || status != http.StatusUnauthorized {
 			c.accepted.CompareAndSwap(first, int32(n)) //nolint:gosec // There are only a few logins.
 			return status, err
@@ -147,7 +156,7 @@ func (c *Client) login(ctx context.Context, req request, body []byte, response *
 
 // post returns the HTTP status, and replaces the content of response with the response's body. It
 // reads at most one byte beyond the size limit, so that the caller can detect an oversized body.
-func (c *Client) post(ctx context.Context, req request, body []byte, login Login, response *bytes.Buffer) (int, error) {
+func (c *Client) post(ctx context.Context, t http.RoundTripper, req request, body []byte, login Login, response *bytes.Buffer) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	// A bytes.Reader makes net/http set Content-Length (Kea answers 400 to a chunked body) and
@@ -166,8 +175,10 @@ func (c *Client) post(ctx context.Context, req request, body []byte, login Login
 		// header, net/http retries only if it has written nothing, which is safe for writes.
 		r.Header["X-Idempotency-Key"] = []string{}
 	}
+	// Following a redirect could send a write to a server that is not configured.
+	client := http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	sent := time.Now()
-	resp, err := c.http.Do(r)
+	resp, err := client.Do(r)
 	if err != nil {
 		return 0, err
 	}

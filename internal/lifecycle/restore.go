@@ -23,12 +23,8 @@ import (
 	"github.com/vitistack/provider-kea/internal/servers/mirror"
 )
 
-const (
-	// triedPoll is how often a restore checks whether the servers of a new set have been read.
-	triedPoll = 20 * time.Millisecond
-	// minRestores is the number of concurrent restores that other provider configurations cannot reduce.
-	minRestores = 3
-)
+// triedPoll is how often a restore checks whether the servers of a new set have been read.
+const triedPoll = 20 * time.Millisecond
 
 // restorer restores the objects that a restart of Kea has lost, before their resources are enqueued. It
 // reads only caches, so neither the workers nor the API server limit its speed. Errors are left to the
@@ -97,8 +93,7 @@ func (r *restorer) take(ref connection.Ref) mirror.Changes {
 }
 
 // restoreAll restores the objects of a provider configuration, with as many goroutines as a server
-// may admit commands. Provider configurations with a common server divide that number, because each has its
-// own connections.
+// may admit commands.
 func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 	set, running := r.sets.Running(ref)
 	// Like a reconcile, a restore waits for the first snapshots, because any server may object.
@@ -113,7 +108,7 @@ func (r *restorer) restoreAll(ctx context.Context, ref connection.Ref) {
 	}
 	close(names)
 	var restoring sync.WaitGroup
-	for range min(len(all), max(minRestores, kea.MaxConnections/len(r.sets.Sharing(ref)))) {
+	for range min(len(all), kea.MaxConnections) {
 		restoring.Go(func() {
 			for name := range names {
 				r.restore(ctx, name)

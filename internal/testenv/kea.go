@@ -147,7 +147,11 @@ func (k *Kea) start() error {
 	for _, file := range stale {
 		_ = os.Remove(file) // if that fails, Kea says so
 	}
-	p, err := startProcess(k.logFile(), nil, hack("kea"), append([]string{"run", k.Config}, k.options.arguments()...)...)
+	command := append([]string{hack("kea"), "run", k.Config}, k.options.arguments()...)
+	if limit := k.options.MaxFiles; limit > 0 {
+		command = append([]string{"bash", "-c", `ulimit -n "$0" && exec "$@"`, strconv.Itoa(limit)}, command...)
+	}
+	p, err := startProcess(k.logFile(), nil, command[0], command[1:]...)
 	if err != nil {
 		return err
 	}

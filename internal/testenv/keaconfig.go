@@ -43,6 +43,13 @@ type KeaOptions struct {
 	// not declare its partner down on a busy machine.
 	WaitsForPartner bool
 
+	// NoDedicatedListener makes the partner of a server use the server's control socket, which Kea's main
+	// thread serves.
+	NoDedicatedListener bool
+
+	// MaxFiles limits Kea's open files. Zero keeps the limit of the test.
+	MaxFiles int
+
 	// Username and Password turn basic authentication on.
 	Username, Password string
 

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package integration
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/apis/v1alpha1"
+	"github.com/vitistack/provider-kea/internal/testenv"
+)
+
+var configurations = flag.Int("configurations", 300, "number of provider configurations in TestManyConfigurations")
+
+// TestManyConfigurations restarts a Kea that many provider configurations reach under two names. Each
+// configuration must restore its reservation, and Kea must stay far below its limit of file descriptors.
+func TestManyConfigurations(t *testing.T) {
+	t.Parallel()
+	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
+	c := newLifecycleCluster(t)
+	c.start()
+	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{{ID: 1, Prefix: prefix}}, MaxFiles: 1024}
+	relay.Configure(0, &options)
+	fx := &fixture{environment: c.environment, t: t, kea: testenv.StartKea(t, options), namespace: "default"}
+	fx.look(fx.kea, "", "")
+	peak := watchDescriptors(fx.kea)
+	defer func() {
+		got := peak()
+		t.Logf("with %d configurations, Kea had up to %d file descriptors", *configurations, got)
+		if got == 0 || got >= maxDescriptors {
+			t.Errorf("want between 0 and %d file descriptors", maxDescriptors)
+		}
+	}()
+
+	all := make([]*v1alpha1.KeaReservation, *configurations)
+	for i := range all {
+		config := fx.config()
+		config.Name = fmt.Sprint("team", i)
+		config.Spec.SnapshotInterval.Duration, config.Spec.Timeout.Duration = 30*time.Second, 10*time.Second // the defaults
+		if i%2 == 1 {
+			config.Spec.Servers[0].URL = strings.Replace(fx.kea.URL, "127.0.0.1", "localhost", 1)
+		}
+		fx.create(config)
+		all[i] = fx.reservation(config.Name, params{Subnet: prefix, HWAddress: macOf(i), IPAddress: fmt.Sprintf("10.123.%d.%d", i/200, 1+i%200)})
+		all[i].Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: v1alpha1.ClusterProviderConfigKind, Name: config.Name}
+		fx.create(all[i])
+	}
+	fx.awaitEach("Ready", all, has(isReady, isSynced))
+	for i := range restarts {
+		fx.kea.Restart(t)
+		testenv.Eventually(t, "the restore", func(ctx context.Context) error {
+			if fx.kea.Ended() {
+				t.Fatalf("Kea has exited:\n%s", tail(fx.kea.Log(), 5))
+			}
+			hosts, err := fx.at.ReservationsIn(ctx, 1)
+			return errors.Join(err, errorIf(len(hosts) < len(all), fmt.Sprintf("Kea has %d reservations", len(hosts))))
+		})
+		machine := all[i%len(all)].Spec.ForProvider
+		equal(t, "the leased address", awaitLeaseIn(t, relay, machine.HWAddress, "10.123.0.1"), addr(machine.IPAddress))
+	}
+}
+
+// watchDescriptors samples Kea's file descriptors, also during its restarts, until peak is called.
+func watchDescriptors(k *testenv.Kea) (peak func() int) {
+	result := make(chan int)
+	go func() {
+		for highest, tick := 0, time.Tick(10*time.Millisecond); ; {
+			files, _ := filepath.Glob(filepath.Join(k.Dir, "*.pid"))
+			for _, file := range files {
+				pid, _ := os.ReadFile(file) // Both reads fail while Kea restarts.
+				open, _ := os.ReadDir(filepath.Join("/proc", strings.TrimSpace(string(pid)), "fd"))
+				highest = max(highest, len(open))
+			}
+			select {
+			case result <- highest:
+				return
+			case <-tick:
+			}
+		}
+	}()
+	return func() int { return <-result }
+}

@@ -47,13 +47,13 @@ func (l *Lock) release(set *Set) {
 	l.released.Broadcast()
 }
 
-// competesWith reports whether both sets can write to the same Kea server. Unusable servers are
-// ignored, so listing a server's URL without valid credentials does not delay its other users.
+// competesWith reports whether both sets can write to the same Kea server. A server counts once the set has
+// read it, so listing a server's URL without valid credentials does not delay its other users.
 func (set *Set) competesWith(o *Set) bool {
-	theirs := o.usable()
-	return set == o || slices.ContainsFunc(set.usable(), func(s *Server) bool { return slices.ContainsFunc(theirs, s.isSame) })
+	theirs := o.everRead()
+	return set == o || slices.ContainsFunc(set.everRead(), func(s *Server) bool { return slices.ContainsFunc(theirs, s.isSame) })
 }
 
-func (set *Set) usable() []*Server {
-	return slices.DeleteFunc(slices.Clone(set.All()), func(s *Server) bool { return s.CheckUsable() != nil })
+func (set *Set) everRead() []*Server {
+	return slices.DeleteFunc(slices.Clone(set.All()), func(s *Server) bool { return s.currentStatus().LastRead.IsZero() })
 }

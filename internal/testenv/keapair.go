@@ -28,15 +28,19 @@ func StartKeaPair(tb testing.TB, mode string, kea1, kea2 KeaOptions) [2]*Kea {
 func StartKeaPairBy(tb testing.TB, mode string, kea1, kea2 KeaOptions, by func(from, to, address string) string) [2]*Kea {
 	tb.Helper()
 	var listens [2]string
+	options := []KeaOptions{kea1, kea2}
 	for i := range listens {
 		port, err := freePort()
 		if err != nil {
 			tb.Fatal(err)
 		}
 		listens[i] = loopback(port)
+		if options[i].NoDedicatedListener {
+			options[i].Port = port
+		}
 	}
 	var out [2]*Kea
-	for i, o := range []KeaOptions{kea1, kea2} {
+	for i, o := range options {
 		addresses := listens
 		addresses[1-i] = by(peerName(i), peerName(1-i), listens[1-i])
 		var peers []any
@@ -84,6 +88,7 @@ func withHA(o KeaOptions, mode, name string, peers []any) KeaOptions {
 		"max-ack-delay":       500,
 		"max-unacked-clients": 0,
 		"sync-timeout":        5000,
+		"multi-threading":     map[string]any{"enable-multi-threading": true, "http-dedicated-listener": !o.NoDedicatedListener},
 		"peers":               peers,
 	}}}
 	return o

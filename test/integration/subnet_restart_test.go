@@ -7,12 +7,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/netip"
 	"net/url"
 	"os"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -127,6 +130,70 @@ func TestRestoreFetchesLeases(t *testing.T) {
 		p.await(n, replicated...)
 		p.checkHA()
 	})
+}
+
+// TestPartnersSyncInTurn restores the subnets of two partners that lose them at the same moment. Without a
+// dedicated listener, two concurrent ha-sync commands would block each other until they fail.
+func TestPartnersSyncInTurn(t *testing.T) {
+	t.Parallel()
+	relay, named := testenv.NewRelay(t, 2), testenv.DefaultSubnet()
+	named.Extra = object{"user-context": object{"ha-server-name": "kea1"}}
+	var options [2]testenv.KeaOptions
+	for i := range options {
+		options[i] = testenv.KeaOptions{Subnets: []testenv.Subnet{named}, WaitsForPartner: true, NoDedicatedListener: true}
+		relay.Configure(i, &options[i])
+	}
+	p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
+	var stalled sync.RWMutex // is locked while no command of the provider arrives
+	var syncing atomic.Int32
+	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) {
+		c.Spec.Timeout.Duration = time.Minute
+		for i, m := range p.members() {
+			target, _ := url.Parse(m.URL)
+			proxy := httputil.NewSingleHostReverseProxy(target)
+			link := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				stalled.RLock()
+				defer stalled.RUnlock()
+				body, _ := io.ReadAll(r.Body)
+				r.Body = io.NopCloser(bytes.NewReader(body))
+				if bytes.Contains(body, []byte(`"ha-sync"`)) {
+					equal(t, "the number of running ha-sync commands", syncing.Add(1), 1)
+					defer syncing.Add(-1)
+				}
+				proxy.ServeHTTP(w, r)
+			}))
+			t.Cleanup(link.Close)
+			c.Spec.Servers[i].URL = link.URL
+		}
+	})
+	p.await(p.config(), allServe)
+	var all []*v1alpha1.KeaSubnet
+	for i := range 20 {
+		network := fmt.Sprint("10.64.", i)
+		all = append(all, p.createdSubnet(fmt.Sprint("net", i), subnetParams{Subnet: network + ".0/24", Pools: poolIn(network)}))
+	}
+	for _, n := range all {
+		p.await(n, replicated...)
+	}
+	p.awaitSnapshots(4)
+
+	func() {
+		stalled.Lock()
+		defer stalled.Unlock()
+		p.kea1.Restart(t)
+		p.kea2.Restart(t)
+		p.kea1.awaitState(testenv.HotStandby)
+		p.kea2.awaitState(testenv.HotStandby)
+	}()
+	for i := range all {
+		awaitLeaseIn(t, relay, macOf(i), fmt.Sprintf("10.64.%d.1", i))
+	}
+	p.awaitSnapshots(4)
+	for _, m := range p.members() {
+		equal(t, "the number of ha-sync commands for "+m.name, strings.Count(m.Log(), "Received command 'ha-sync'"), 1)
+		equal(t, "the number of failed synchronizations of "+m.name, strings.Count(m.Log(), "HA_SYNC_FAILED"), 0)
+	}
+	p.checkHA()
 }
 
 // TestLeasesLostAtRestart checks that the warning appears while a restart deletes the subnet's leases,

@@ -22,6 +22,10 @@ import (
 //
 // The subnets are opened even if the leases cannot be fetched. If the provider exits first, their
 // resources open them.
+//
+// If a subnet has an ha-server-name, the caller must be inside Set.Exclusively. ha-sync blocks Kea's main
+// thread, which also answers the partner unless http-dedicated-listener is on. Two partners that
+// synchronize at once would wait for each other, and serve no client until a timeout.
 func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSubnet, add func([]managedSubnet) error) error {
 	closed := partnersToSync(ctx, s, lost)
 	added := slices.Clone(lost)
@@ -62,19 +66,10 @@ func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSub
 func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSubnet) map[uint32]string {
 	var unanswered bool
 	withRestorer(s, func(r *restorer) { unanswered = r.syncUnanswered })
-	if unanswered || len(s.HA()) == 0 {
+	if unanswered {
 		return nil
 	}
-	names, networks := map[uint32]string{}, map[string]kea.SharedNetwork{"": {}}
-	for _, m := range subnets {
-		if _, read := networks[m.SharedNetwork]; !read {
-			networks[m.SharedNetwork], _ = s.Client().SharedNetwork(ctx, m.SharedNetwork) // Joining the network reports the error.
-		}
-		own, _ := m.Config.UserContext[decide.FieldHAServer].(string)
-		if name := cmp.Or(own, networks[m.SharedNetwork].HAServerName); name != "" {
-			names[m.Config.ID] = name
-		}
-	}
+	names := haServerNames(ctx, s, subnets)
 	if len(names) == 0 {
 		return nil
 	}
@@ -95,4 +90,22 @@ func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSub
 		}
 	}
 	return partners
+}
+
+// haServerNames returns the own or inherited ha-server-name of each subnet that has one, by subnet ID.
+func haServerNames(ctx context.Context, s *servers.Server, subnets []managedSubnet) map[uint32]string {
+	if len(s.HA()) == 0 {
+		return nil
+	}
+	names, networks := map[uint32]string{}, map[string]kea.SharedNetwork{"": {}}
+	for _, m := range subnets {
+		if _, read := networks[m.SharedNetwork]; !read {
+			networks[m.SharedNetwork], _ = s.Client().SharedNetwork(ctx, m.SharedNetwork) // Joining the network reports the error.
+		}
+		own, _ := m.Config.UserContext[decide.FieldHAServer].(string)
+		if name := cmp.Or(own, networks[m.SharedNetwork].HAServerName); name != "" {
+			names[m.Config.ID] = name
+		}
+	}
+	return names
 }

@@ -213,6 +213,19 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 	if len(lost) == 0 {
 		return listed, nil
 	}
+	if len(haServerNames(ctx, r.server, lost)) == 0 {
+		return r.restore(ctx, lost)
+	}
+	// The lock also keeps each resource from opening its closed subnet with an ha-sync of its own.
+	err := r.server.Set().Exclusively(func() (err error) {
+		listed, err = r.restore(ctx, lost)
+		return err
+	})
+	return listed, err
+}
+
+// restore adds the subnets that are still lost, and returns the subnets that Kea has afterwards.
+func (r *restorer) restore(ctx context.Context, lost []managedSubnet) ([]kea.Subnet, error) {
 	// A subnet that was created while the list was in transit is missing from it, but is not lost.
 	listed, err := r.list(ctx)
 	if err != nil {

@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // Reasons of events about any managed resource, in addition to crossplane-runtime's reasons.
@@ -26,13 +29,24 @@ const (
 	reasonContentLost event.Reason = "ContentLost"
 )
 
-// Adopted returns the event for a resource that took over an existing object.
-func Adopted(r Resource, object ObjectType) event.Event {
-	message := fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r))
-	if Allows(r, xpv2.ManagementActionDelete) {
-		message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)
+// Adopted returns the event for a resource that took over an existing object, and made changes to it. If a
+// change replaced a value, the event is a warning, because nothing else records that value.
+func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Event {
+	e := event.Normal(reasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r)))
+	var replaced []string
+	for _, d := range changes {
+		if text := fmt.Sprintf("%s %s (now %s)", d.Field, d.Observed, cmp.Or(d.Want, "removed")); d.Observed != "" && !slices.Contains(replaced, text) {
+			replaced = append(replaced, text)
+		}
 	}
-	return event.Normal(reasonAdopted, message)
+	if len(replaced) > 0 {
+		e.Type = event.TypeWarning
+		e.Message += " The spec replaced these values in Kea: " + kea.Printable(strings.Join(replaced, "; "), kea.MaxMessage) + "."
+	}
+	if Allows(r, xpv2.ManagementActionDelete) {
+		e.Message += fmt.Sprintf(` Deleting this resource deletes the %[1]s from Kea. To keep the %[1]s, first set spec.managementPolicies to ["Observe"].`, object)
+	}
+	return e
 }
 
 // ContentLost returns the event for an object that was restored without some of its content.

@@ -102,8 +102,9 @@ type outcomeRecorder struct{ *Outcome }
 
 // Event implements event.Recorder.
 func (r outcomeRecorder) Event(_ runtime.Object, e event.Event) {
-	r.Adopted = r.Adopted || e.Reason == reasonAdopted
-	if e.Type == event.TypeWarning {
+	if e.Reason == reasonAdopted {
+		r.Adopted = true
+	} else if e.Type == event.TypeWarning {
 		r.Warnings = append(r.Warnings, e.Message)
 	}
 }

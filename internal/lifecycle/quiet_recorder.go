@@ -58,7 +58,7 @@ func (l *eventLimits) allow(mg Resource) bool {
 
 // Event implements event.Recorder.
 func (r quietRecorder) Event(o runtime.Object, e event.Event) {
-	if r.allows(o.(Resource), e.Reason) {
+	if e.Type == event.TypeWarning || r.allows(o.(Resource), e.Reason) {
 		r.recorder.Event(o, e)
 	}
 }

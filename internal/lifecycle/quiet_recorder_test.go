@@ -10,6 +10,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vitistack/provider-kea/internal/kea"
 )
 
 // TestEventLimits checks that updates and adoptions have separate limits for each tenant, and
@@ -23,13 +25,14 @@ func TestEventLimits(t *testing.T) {
 				recorder.WithAnnotations().Event(r, e)
 			}
 		}
+		recorder.Event(r, Adopted(r, "subnet", kea.Difference{Field: "pool", Observed: "10.0.0.0/25"})) // This event is a warning.
 		r.SetProviderConfigReference(&xpv2.ProviderConfigReference{Name: "another"})
 		recorder.Event(r, Adopted(r, "subnet"))
 		got := map[event.Reason]int{}
 		for _, reason := range p.events {
 			got[reason]++
 		}
-		want := map[event.Reason]int{"UpdatedExternalResource": eventBurst, reasonAdopted: eventBurst + 1, "Failed": 100}
+		want := map[event.Reason]int{"UpdatedExternalResource": eventBurst, reasonAdopted: eventBurst + 2, "Failed": 100}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("events: -want, +got:\n%s", diff)
 		}

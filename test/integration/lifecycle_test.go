@@ -95,7 +95,11 @@ func testAdoption(s *suite) {
 	s.putInKea(handMade(handMadeFile))
 	r := s.addReady("web")
 	s.eventually(adoptedBy(r, firstFile))
-	s.awaitAdoptionEvent(r.GetName())
+	value := func(bootFile string) string { return strings.TrimPrefix(s.inFile(bootFile), `"`+s.bootFileField+`": `) }
+	replaced := fmt.Sprintf("in Kea: %s %s (now %s).", s.bootFileField, value(handMadeFile), value(firstFile))
+	if e := s.awaitAdoptionEvent(r.GetName()); e.Type != corev1.EventTypeWarning || !strings.Contains(e.Message, replaced) {
+		s.t.Errorf("want a warning with %q, got %s %q", replaced, e.Type, e.Message)
+	}
 	s.deleteAndWait(r)
 	s.expect(state{})
 }

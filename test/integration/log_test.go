@@ -35,7 +35,7 @@ func (fx *fixture) awaitLogLine(parts ...string) {
 }
 
 // awaitAdoptionEvent waits for the event that warns about the deletion of an adopted object.
-func (fx *fixture) awaitAdoptionEvent(name string) {
+func (fx *fixture) awaitAdoptionEvent(name string) (found corev1.Event) {
 	fx.t.Helper()
 	testenv.Eventually(fx.t, "the adoption event of "+name, func(ctx context.Context) error {
 		events := &corev1.EventList{}
@@ -43,8 +43,12 @@ func (fx *fixture) awaitAdoptionEvent(name string) {
 		if err == nil && (len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "Deleting this resource deletes")) {
 			err = fmt.Errorf("the events are %v", events.Items)
 		}
+		if err == nil {
+			found = events.Items[0]
+		}
 		return err
 	})
+	return found
 }
 
 // TestLog checks that every source of log lines is connected to the provider's log.
@@ -56,11 +60,11 @@ func TestLog(t *testing.T) {
 	fx.put(kea.Reservation{SubnetID: 1, Identifier: kea.HWAddress(mac), IPAddress: addr("10.123.0.50")})
 	adopter := fx.created(fx.static("vm01", "10.123.0.50"))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.50"`, `"providerConfig":"ClusterProviderConfig/`)
-	fx.awaitAdoptionEvent("vm01")
+	equal(t, "the type of the event", fx.awaitAdoptionEvent("vm01").Type, corev1.EventTypeNormal)
 
 	fx.create(fx.network("net", v1alpha1.KeaSubnetParameters{Subnet: "10.123.0.0/24"}))
 	fx.awaitLogLine("Changed Kea", `"operation":"adopt"`, `"address":"10.123.0.0/24"`)
-	fx.awaitAdoptionEvent("net")
+	equal(t, "the type of the event", fx.awaitAdoptionEvent("net").Type, corev1.EventTypeNormal)
 
 	rival := fx.static("vm02", "10.123.0.50")
 	rival.Spec.ForProvider.HWAddress = macOf(2)

@@ -55,3 +55,16 @@ func TestHandWrittenSubnet(t *testing.T) {
 	awaitSubnet(t, fx.at, id, true)
 	check()
 }
+
+func TestAdoptionNamesReplacedPools(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t, testenv.KeaOptions{Subnets: []testenv.Subnet{{
+		ID: 1, Prefix: "10.64.3.0/24", Pools: []string{"10.64.3.50-10.64.3.99", "10.64.3.150-10.64.3.250"},
+		Extra: object{"option-data": []object{{"name": "routers", "data": "10.64.3.254"}}},
+	}}})
+	fx.createdSubnet("web", subnetParams{
+		Pools: []v1alpha1.SubnetPool{{First: "10.64.3.100", Last: "10.64.3.200"}}, OptionData: []v1alpha1.OptionData{{Name: "routers", Data: "10.64.3.1"}},
+	})
+	contains(t, "the event", fx.awaitAdoptionEvent("web").Message,
+		"pool 10.64.3.50-10.64.3.99 (now removed)", "pool 10.64.3.150-10.64.3.250 (now 10.64.3.100-10.64.3.200)", "10.64.3.254 (now 10.64.3.1)")
+}

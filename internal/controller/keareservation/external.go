@@ -195,7 +195,7 @@ func (e *external) applySpec(ctx context.Context, mg *Reservation, creating bool
 	desired.MayWithdraw = true
 	result, err := apply.Apply(ctx, e.scope.Servers, desired)
 	if result.Adopted {
-		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation))
+		e.Recorder.Event(mg.Resource, lifecycle.Adopted(mg.Resource, lifecycle.Reservation, result.Changes...))
 	}
 	for _, text := range result.Warnings {
 		e.Recorder.Event(mg.Resource, lifecycle.ContentLost(text))

@@ -182,9 +182,9 @@ func (e *external) plan(ctx context.Context) (decide.Plan, error) {
 
 // applySpec writes the subnet and reads it back into the status, even if the write fails.
 func (e *external) applySpec(ctx context.Context, mg lifecycle.Resource) error {
-	adopted, err := apply.Apply(ctx, e.scope.Servers, e.desired)
-	if adopted {
-		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet))
+	result, err := apply.Apply(ctx, e.scope.Servers, e.desired)
+	if result.Adopted {
+		e.recorder.Event(mg, lifecycle.Adopted(mg, lifecycle.Subnet, result.Changes...))
 	}
 	if p, readErr := apply.Observe(ctx, e.scope.Servers, e.desired); readErr == nil {
 		e.setStatus(mg, p)

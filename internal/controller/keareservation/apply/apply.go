@@ -27,6 +27,8 @@ type Result struct {
 	// Adopted is true if the resource took over an existing reservation. That includes a write without
 	// a response, because a later reconcile cannot tell that the marker is new.
 	Adopted bool
+	// Changes lists the fields that the adoption changed on each server.
+	Changes []kea.Difference
 	// Warnings name the values that were removed with a copy in memory.
 	Warnings []string
 	// Unconfirmed means that Kea may have a new address that could not be checked for a duplicate. The
@@ -41,8 +43,16 @@ func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (Resul
 	e := newExecutor(set, desired)
 	warnings, err := e.reserve(ctx)
 	e.logChange(e.operation(e.accepted.steps))
-	op := e.operation(slices.Concat(e.accepted.steps, e.accepted.unanswered))
-	return Result{Adopted: op == servers.OperationAdopt, Warnings: warnings, Unconfirmed: e.unconfirmed}, err
+	steps := slices.Concat(e.accepted.steps, e.accepted.unanswered)
+	result := Result{Adopted: e.operation(steps) == servers.OperationAdopt, Warnings: warnings, Unconfirmed: e.unconfirmed}
+	if result.Adopted {
+		for _, s := range set.All() {
+			if before, after := decide.NetChange(steps, s.Name); after != nil {
+				result.Changes = append(result.Changes, decide.FieldDifferences(before, *after, desired)...)
+			}
+		}
+	}
+	return result, err
 }
 
 // reserve writes the reservation. It starts over if another client takes an allocated address first,

@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/vitistack/provider-kea/internal/controller/keareservation/decide"
-	"github.com/vitistack/provider-kea/internal/kea"
 	"github.com/vitistack/provider-kea/internal/servers"
 	"github.com/vitistack/provider-kea/internal/servers/dryrun"
 )
@@ -43,18 +42,13 @@ func (e *executor) simulate(w *dryrun.Write) (warnings []string, _ error) {
 
 // changedFields describes the combined effect of one server's steps.
 func (e *executor) changedFields(steps []decide.Step) (fields []dryrun.Field) {
-	var before, after *kea.Reservation
 	for _, step := range steps {
-		if step.Action != decide.Remove {
-			before, after = step.Old, &step.Want
-			continue
+		if step.Action == decide.Remove {
+			removed := string(step.Store.Place) + ", subnet-id " + strconv.FormatUint(uint64(step.Want.SubnetID), 10)
+			fields = append(fields, dryrun.Field{Name: "obsolete copy", Old: removed})
 		}
-		if before == nil {
-			before = &step.Want // The reservation moves to another store or subnet ID.
-		}
-		removed := string(step.Store.Place) + ", subnet-id " + strconv.FormatUint(uint64(step.Want.SubnetID), 10)
-		fields = append(fields, dryrun.Field{Name: "obsolete copy", Old: removed})
 	}
+	before, after := decide.NetChange(steps, steps[0].Server)
 	if after == nil {
 		return fields
 	}

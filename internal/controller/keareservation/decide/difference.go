@@ -3,6 +3,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -48,6 +49,21 @@ func differences(observed, want kea.Reservation) []kea.Difference {
 		out = append(out, kea.Difference{Field: fieldMark, Text: "the ownership marker is missing or differs"})
 	}
 	return out
+}
+
+// NetChange combines the steps of one server. before is nil if the reservation is new, and after is nil
+// if the steps write no reservation.
+func NetChange(steps []Step, server string) (before, after *kea.Reservation) {
+	for _, step := range steps {
+		switch {
+		case step.Server != server:
+		case step.Action == Remove:
+			before = cmp.Or(before, &step.Want) // The reservation moves to another store or subnet ID.
+		default:
+			before, after = cmp.Or(step.Old, before), &step.Want
+		}
+	}
+	return before, after
 }
 
 // FieldDifferences lists the fields that writing want changes, except for the ownership marker. old

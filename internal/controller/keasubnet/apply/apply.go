@@ -60,46 +60,59 @@ func Observe(ctx context.Context, set *servers.Set, desired decide.Desired) (dec
 // attempts is the number of plans that one call of Apply executes: the spec and its two fallbacks.
 const attempts = 3
 
+// Result describes what Apply did. It is valid even after an error.
+type Result struct {
+	// Adopted is true if the resource took over an existing subnet.
+	Adopted bool
+	// Changes lists the settings that the adoption changed on each server.
+	Changes []kea.Difference
+}
+
 // Apply writes the subnet to all available servers, one after the other. If a server refuses it,
 // the servers before it are reverted. If the spec is blocked, Apply only restores the last observed
-// subnet on servers that lost it, and returns a *servers.BlockedError. Even after an error, adopted reports
-// whether the resource took over an existing subnet.
-func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (adopted bool, err error) {
+// subnet on servers that lost it, and returns a *servers.BlockedError.
+func Apply(ctx context.Context, set *servers.Set, desired decide.Desired) (result Result, err error) {
 	e := newExecutor(set, desired)
 	if run := set.DryRun; run != nil {
-		return e.simulate(ctx, run)
+		result.Adopted, err = e.simulate(ctx, run)
+		return result, err
 	}
 	defer func() { e.notify() }()
 	err = changeSubnets(set, func() (err error) {
 		for range attempts {
-			if adopted, err = e.ensure(ctx); !isInvalid(err) {
+			if result, err = e.ensure(ctx); !isInvalid(err) {
 				break
 			}
 		}
 		return err
 	})
-	return adopted, err
+	return result, err
 }
 
 // ensure makes one plan and executes it.
-func (e *executor) ensure(ctx context.Context) (adopted bool, _ error) {
+func (e *executor) ensure(ctx context.Context) (result Result, _ error) {
 	_, p, err := e.plan(ctx, true)
 	if err != nil {
-		return false, err
+		return result, err
 	}
 	op := e.operation(p.Steps)
 	changed, reverted, err := e.execute(ctx, p.Steps)
 	e.logChange(op, changed)
 	e.logChange(servers.OperationRollBack, reverted)
 	// A write without a response may have set the marker, and a later reconcile cannot tell that it is new.
-	if adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err)); adopted {
+	if result.Adopted = op == servers.OperationAdopt && (len(changed) > len(reverted) || servers.IsUnavailable(err)); result.Adopted {
+		for _, s := range e.set.All() {
+			if step, found := decide.NetStep(p.Steps, s.Name); found {
+				result.Changes = append(result.Changes, decide.FieldDifferences(step)...)
+			}
+		}
 		// The previous owner must report the takeover, or finish its deletion.
 		e.changes.Merge(mirror.Changes{Topics: map[mirror.Topic]string{e.topic(): e.desired.Cause()}})
 	}
 	if err == nil {
 		err = blocked(p)
 	}
-	return adopted, err
+	return result, err
 }
 
 // blocked returns why a plan does not apply the spec, or nil if it does.

@@ -171,7 +171,8 @@ func (p *pair) reconcile() {
 	if p.err != nil || p.plan.State != decide.Pending && !decide.InfoOf(p.plan.State).Retried {
 		return
 	}
-	p.adopted, p.err = apply.Apply(p.t.Context(), p.set, p.desired)
+	result, err := apply.Apply(p.t.Context(), p.set, p.desired)
+	p.adopted, p.err = result.Adopted, err
 	if after, err := apply.Observe(p.t.Context(), p.set, p.desired); err == nil {
 		p.plan = after
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // confirm is the remedy for a user who accepts that devices lose their addresses.
-const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here"
+const confirm = "set the annotation kea.crossplane.io/confirm-removals: \"true\" here, which also deletes hand-made reservations in the subnet"
 
 // removeFinalizer is the command that ends the deletion of a KeaSubnet and leaves the subnet in Kea.
 const removeFinalizer = `kubectl --namespace=%s patch %ss %s --type=merge --patch='{"metadata":{"finalizers":null}}'`

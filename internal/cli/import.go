@@ -28,7 +28,7 @@ type ImportCommand struct {
 	Manage    bool     `help:"Let the provider change and delete the imported objects. Without this flag, the resources only observe Kea."`
 
 	SelfContained  bool `help:"Copy inherited options, lifetimes and other settings into each subnet's manifest, for use with another Kea."`
-	IncludeManaged bool `help:"Also export the objects that the provider manages, under the names of their resources. Use this for a backup."`
+	IncludeManaged bool `help:"Also export the objects that the provider manages, under the names of their resources. Use this if you have lost both the cluster and its backups."`
 
 	ConfigRef string `placeholder:"KIND/NAME" help:"Provider configuration that the resources refer to. The default is --provider-config, or else ClusterProviderConfig/default."`
 	Output    string `short:"o" enum:"yaml,json" default:"yaml" help:"Output format: yaml, or json for a List."`

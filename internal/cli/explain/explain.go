@@ -93,6 +93,9 @@ func (e explainer) readable() (out []*findings.Server) {
 			continue
 		}
 		out = append(out, s)
+		if caution := findings.VersionCaution(s.Capabilities.Version); caution != "" {
+			e.note("Server %s: %s.", name, caution)
+		}
 		if err := cmp.Or(s.DatabaseErr, s.ConfigurationErr); err != nil {
 			e.Complete = false
 			e.note("Server %s could be read only in part: %v", name, err)

@@ -22,6 +22,7 @@ import (
 	"github.com/vitistack/provider-kea/internal/lifecycle/imports"
 	"github.com/vitistack/provider-kea/internal/ownership"
 	"github.com/vitistack/provider-kea/internal/servers"
+	"github.com/vitistack/provider-kea/internal/servers/findings"
 )
 
 // Options control an import.
@@ -72,13 +73,12 @@ type Result struct {
 	// Dependencies counts the names in the notes of the kind imports.Depends.
 	Dependencies int
 
-	// clusters contains the cluster UIDs in the markers of the exported objects, and names the exported resources.
-	clusters map[string]bool
-	names    map[manifest.Key]bool
-	// policies contains the management policies of the existing resources. guessed counts the exported
+	// names contains the exported resources.
+	names map[manifest.Key]bool
+	// policies contains the management policies of the existing resources. guessed lists the exported
 	// resources that are not among them.
 	policies map[manifest.Key]xpv2.ManagementPolicies
-	guessed  int
+	guessed  []string
 }
 
 // A Manifest is a managed resource as a user writes it. Unlike the API types, it encodes no status
@@ -96,12 +96,15 @@ type Manifest struct {
 		ProviderConfigRef  xpv2.ProviderConfigReference `json:"providerConfigRef"`
 		ForProvider        any                          `json:"forProvider"`
 	} `json:"spec"`
+
+	// cluster is the cluster UID in the object's ownership marker, or "".
+	cluster string
 }
 
 // Import returns the manifests for the sets that servers.ReadOnce has read, of which there is at most
 // one for each family. It sends commands only to servers whose configuration could not be read.
 func Import(ctx context.Context, sets []*servers.Set, o Options) (Result, error) {
-	result := Result{clusters: map[string]bool{}, names: map[manifest.Key]bool{}, policies: map[manifest.Key]xpv2.ManagementPolicies{}}
+	result := Result{names: map[manifest.Key]bool{}, policies: map[manifest.Key]xpv2.ManagementPolicies{}}
 	for _, r := range o.Existing {
 		result.policies[manifest.KeyOf(r)] = r.GetManagementPolicies()
 	}
@@ -155,7 +158,7 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 	r.Kinds = append(r.Kinds, from.Kind)
 	for _, spec := range imported.Specs {
 		m := newManifest(o, from.Kind, spec)
-		if problem := r.restoreName(m, spec.Owner); problem != "" {
+		if problem := r.restoreName(m, spec.Owner, from.Set.Cluster); problem != "" {
 			imported.Note(imports.Skipped, from.Kind+" "+spec.Name, problem)
 			continue
 		}
@@ -166,7 +169,8 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 }
 
 // restoreName turns a manifest into that of the object's owner, if there is one. It returns why that is impossible, or "".
-func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
+// cluster is the UID of the cluster that contains the existing resources.
+func (r *Result) restoreName(m *Manifest, owner ownership.Owner, cluster string) string {
 	if owner.Resource == "" {
 		return ""
 	}
@@ -179,30 +183,48 @@ func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
 		return "the ownership marker of another object also names " + owner.Resource + ": export the two objects separately with --subnet"
 	}
 	policies, known := r.policies[key]
-	if !known {
-		r.guessed++
+	if !known || owner.Cluster != "" && owner.Cluster != cluster {
+		policies, r.guessed = nil, append(r.guessed, m.Kind+" "+owner.Resource)
 	}
 	if slices.Contains(policies, xpv2.ManagementActionAll) {
 		policies = nil
 	}
 	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, policies
 	m.Metadata.Labels = expand.LabelsToAdopt(name)
-	r.names[key], r.clusters[owner.Cluster] = true, true
+	r.names[key], m.cluster = true, owner.Cluster
 	return ""
 }
 
 // addCautions adds the notes about applying the manifests elsewhere.
 func (r *Result) addCautions(o Options) {
-	if delete(r.clusters, ""); len(r.clusters) > 0 {
-		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "managed objects", Reason: "in a new cluster, first set spec.formerClusterUIDs of the " +
-			"ClusterProviderConfig to [" + strings.Join(slices.Sorted(maps.Keys(r.clusters)), ", ") + "], unless that cluster's provider is still running"})
+	caution := func(subject, reason string) {
+		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: subject, Reason: reason})
 	}
-	if r.guessed > 0 {
-		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "managed objects", Reason: fmt.Sprintf("the management policies of %d of the resources are unknown, "+
-			"so deleting such a resource after a restore also deletes its object in Kea: to export the policies, add --kubeconfig", r.guessed)})
+	if o.IncludeManaged {
+		caution("--include-managed", "the output lacks every object that Kea has lost in a restart, so it is no backup: see docs/backup.md")
+	}
+	if len(r.names) > 0 {
+		caution("managed objects", "each spec contains all settings in Kea, so applying the original manifest afterwards resets the settings that it omits: "+
+			"remove the resources whose manifests you still have")
+		caution("managed objects", "the output includes orphans and the objects of other clusters and provider configurations, and every manifest refers to "+
+			o.ProviderConfig.Kind+"/"+o.ProviderConfig.Name+": remove the resources that are not yours")
+	}
+	byCluster := map[string][]string{}
+	for _, m := range r.Manifests {
+		if m.cluster != "" {
+			byCluster[m.cluster] = append(byCluster[m.cluster], m.Kind+" "+m.Metadata.Namespace+"/"+m.Metadata.Name)
+		}
+	}
+	for _, uid := range slices.Sorted(maps.Keys(byCluster)) {
+		caution("cluster "+uid, "it owns "+findings.FirstFew(byCluster[uid])+": to reclaim its objects in a new cluster, add this UID to "+
+			"spec.formerClusterUIDs of the ClusterProviderConfig, but never while its provider still runs")
+	}
+	if len(r.guessed) > 0 {
+		caution("managed objects", "the management policies of "+findings.FirstFew(r.guessed)+" are unknown, so deleting such a resource also deletes "+
+			"its object in Kea: to keep an object, set managementPolicies without Delete")
 	}
 	if o.SelfContained && !o.Manage && len(r.Manifests) > len(r.names) {
-		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: "--self-contained", Reason: "the resources only observe Kea: add --manage to create the objects in another Kea"})
+		caution("--self-contained", "the resources only observe Kea: add --manage to create the objects in another Kea")
 	}
 }
 
@@ -245,7 +267,9 @@ func unreadContent(from imports.Source) (out imports.Result) {
 		if read.DatabaseErr != nil {
 			out.Note(imports.Skipped, "the hosts-database"+on, read.DatabaseErr.Error())
 		}
-		if missing := read.Capabilities.MissingHooks; slices.ContainsFunc(missing, func(hook string) bool { return hook != kea.HookLeaseCmds }) && s.Configuration != nil {
+		if caution := findings.VersionCaution(read.Capabilities.Version); caution != "" {
+			out.Note(imports.Caution, "server "+s.Name, caution)
+		} else if missing := read.Capabilities.MissingHooks; slices.ContainsFunc(missing, func(hook string) bool { return hook != kea.HookLeaseCmds }) && s.Configuration != nil {
 			out.Note(imports.Caution, "server "+s.Name, "it was read with config-get, because it lacks "+strings.Join(missing, ", ")+": load the libraries before you apply the manifests")
 		}
 		if read.DatabaseUnknown {

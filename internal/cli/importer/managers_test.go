@@ -34,7 +34,7 @@ func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
 	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
 	r.SubnetID, r.Identifier, r.IPAddress = 1, cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01")), netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
-	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
+	config := servers.Config{Cluster: "c1", Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
 	set, err := servers.ReadOnce(t.Context(), config, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -81,13 +81,34 @@ func TestBackupKeepsPolicies(t *testing.T) {
 	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c1", Resource: "dhcp/vm"}, nil)}
 	vm := &v1alpha1.KeaReservation{}
 	vm.Namespace, vm.Name, vm.Spec.ManagementPolicies = "dhcp", "vm", xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionUpdate}
-	const caution = "policies of 1 of the resources are unknown"
+	const caution = "policies of KeaReservation dhcp/vm are unknown"
 	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
 	if got := result.Manifests[1].Spec.ManagementPolicies; !slices.Equal(got, vm.Spec.ManagementPolicies) || strings.Contains(notes, caution) {
 		t.Errorf("got the policies %v, want %v and no caution in:\n%s", got, vm.Spec.ManagementPolicies, notes)
 	}
 	if notes := notesOf(t, Options{IncludeManaged: true}, marked); !strings.Contains(notes, caution) {
 		t.Errorf("without a cluster, want %q in:\n%s", caution, notes)
+	}
+}
+
+// TestExportOfAnotherCluster checks that an object is attributed to the cluster in its marker, even if a local
+// resource has the same name, and that the marker's text cannot leave its comment.
+func TestExportOfAnotherCluster(t *testing.T) {
+	marked := kea.Reservation{UserContext: ownership.WithMark(nil, ownership.Owner{Cluster: "c2\nkind: Secret", Resource: "dhcp/vm"}, nil)}
+	vm := &v1alpha1.KeaReservation{}
+	vm.Namespace, vm.Name = "dhcp", "vm"
+	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
+	for _, want := range []string{
+		"cluster c2 kind: Secret: it owns KeaReservation dhcp/vm:", "policies of KeaReservation dhcp/vm are unknown",
+		"it is no backup", "includes orphans", "applying the original manifest afterwards resets",
+	} {
+		if !strings.Contains(notes, want) {
+			t.Errorf("want %q in:\n%s", want, notes)
+		}
+	}
+	var out strings.Builder
+	if err := result.WriteYAML(&out); err != nil || strings.Count(out.String(), "---\n# Owned by cluster c2") != 1 || strings.Contains(out.String(), "\nkind: Secret") {
+		t.Errorf("want one comment line with the cluster, got %v:\n%s", err, &out)
 	}
 }
 

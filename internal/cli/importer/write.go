@@ -23,6 +23,10 @@ import (
 func (r Result) WriteYAML(to io.Writer) error {
 	w := yamlWriter{out: bufio.NewWriter(to)}
 	for _, manifest := range r.Manifests {
+		put(w.out, "---\n")
+		if manifest.cluster != "" {
+			put(w.out, "# Owned by cluster ", escapeUnprintable(manifest.cluster), "\n")
+		}
 		raw, err := json.Marshal(manifest)
 		if err == nil {
 			err = w.document(raw)
@@ -110,7 +114,6 @@ type yamlWriter struct {
 
 func (w *yamlWriter) document(raw []byte) error {
 	w.in.Reset(bytes.NewBuffer(raw))
-	put(w.out, "---\n")
 	return w.value("", "")
 }
 

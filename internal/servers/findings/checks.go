@@ -153,6 +153,11 @@ func (c check) runOn(s *Server) []Finding {
 		return report(Skipped, "%s", reason)
 	}
 	found := c.run(s)
+	for i, f := range found {
+		if f.Paste != "" && kea.IsTooOld(s.Capabilities.Version) { // An older Kea may not start with Kea 3.0's syntax.
+			found[i].Remedy, found[i].Paste, found[i].InSetup = upgradeKea+", and check again", "", false
+		}
+	}
 	if reason := unmet(c.wants, s); reason != "" {
 		found = append(found, report(Skipped, "checked in part, because %s", reason)...)
 	}

@@ -85,9 +85,19 @@ func checkLogin(s *Server) []Finding {
 	}
 }
 
+const upgradeKea = "upgrade to Kea 3.0 or newer"
+
+// VersionCaution returns the warning for a result that was derived from an unsupported version of Kea, or "".
+func VersionCaution(version string) string {
+	if !kea.IsTooOld(version) {
+		return ""
+	}
+	return "Kea " + version + " is not supported, and the result may be wrong, because settings with older names, such as client-class, are ignored: " + upgradeKea
+}
+
 func checkVersion(s *Server) []Finding {
 	if kea.IsTooOld(s.Capabilities.Version) {
-		return []Finding{{Severity: Error, Message: "Kea " + s.Capabilities.Version + " is not supported", Remedy: "upgrade to Kea 3.0 or newer"}}
+		return []Finding{{Severity: Error, Message: "Kea " + s.Capabilities.Version + " is not supported", Remedy: upgradeKea}}
 	}
 	return report(OK, "Kea %s", s.Capabilities.Version)
 }

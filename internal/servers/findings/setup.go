@@ -21,9 +21,9 @@ type Setup struct {
 	Paste  string `json:"paste"`
 }
 
-// SetupOf returns false if the server lacks nothing, or if its configuration is unknown.
+// SetupOf returns false if the server lacks nothing, if its configuration is unknown, or if it must be upgraded first.
 func SetupOf(s *Server) (Setup, bool) {
-	if s.Err != nil || document(s) != "" {
+	if s.Err != nil || document(s) != "" || kea.IsTooOld(s.Capabilities.Version) {
 		return Setup{}, false
 	}
 	lines := slices.Concat(s.socketLines(), s.hookLines())
@@ -32,7 +32,8 @@ func SetupOf(s *Server) (Setup, bool) {
 	}
 	return Setup{
 		Daemon: Daemon(s.Family), Server: s.Name, Paste: strings.Join(lines, "\n"),
-		Remedy: fmt.Sprintf("paste this at the start of %q in %s, delete the old entries with the same names, and restart Kea", s.Family.Name("Dhcp4"), s.file()),
+		Remedy: fmt.Sprintf("paste this at the start of %q in %s, delete the old entries with the same names, check the file with %s -t, and restart Kea",
+			s.Family.Name("Dhcp4"), s.file(), s.Family.Daemon()),
 	}, len(lines) > 0
 }
 

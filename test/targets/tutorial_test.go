@@ -3,6 +3,7 @@
 package targets
 
 import (
+	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -35,9 +36,9 @@ func TestTutorial(t *testing.T) {
 	steps, outputs := blocks(t, "docs/tutorial.md", "sh"), blocks(t, "docs/tutorial.md", "text")
 	last := len(steps) - 1
 
-	// The reader replaces the URL and the password. The cluster has no Crossplane.
-	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo").Replace(blocks(t, "README.md", "sh example")[0]) +
-		`kea reservation-get-by-address '{"ip-address": "10.64.3.10"}' | grep '"resource": "default/web1"'` + "\n"
+	// The reader replaces the URL, the password and the subnet. The cluster has no Crossplane.
+	example := strings.NewReplacer("http://kea1.example.com:8000", "$URL", "=PASSWORD", "=demo", "10.64.3.", "10.123.0.").Replace(blocks(t, "README.md", "sh example")[0]) +
+		`hack/kea boot 00:02:12:34:56:7d | grep 'ACK 10.123.0.10$'` + "\n"
 
 	address, err := testenv.FreeAddress()
 	if err != nil {
@@ -54,6 +55,24 @@ func TestTutorial(t *testing.T) {
 		if _, rest, found = strings.Cut(rest, normalize(want)); !found {
 			t.Fatalf("the tutorial shows this output:\n%s\nbut its commands printed:\n%s", want, out)
 		}
+	}
+}
+
+// TestDemo checks that the demo prints the lines that the README shows.
+func TestDemo(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	program, err := testenv.BuildProvider(dir, false)
+	address, addressErr := testenv.FreeAddress()
+	if err := errors.Join(err, addressErr); err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(address)
+	out := shell{"DEMO_ONCE=1", "KUBECACHEDIR=" + dir, "PORT=" + port, "PROGRAM=" + program}.succeeds(t, `hack/demo "$PROGRAM"`)
+	_, shown, _ := strings.Cut(blocks(t, "README.md", "console")[0], "...\n")
+	shown, _, _ = strings.Cut(shown, "\n$ ")
+	if shown == "" || !strings.Contains(normalize(strings.NewReplacer("\033[1m", "", "\033[0m", "").Replace(out)), normalize(shown)) {
+		t.Errorf("the README shows this output:\n%s\nbut the demo printed:\n%s", shown, out)
 	}
 }
 

@@ -65,7 +65,7 @@ func (c *cluster) deleteAll() {
 
 func (s *site) startProvider(flags ...string) {
 	s.t.Helper()
-	s.own.start(append(flags, "--leader-election=false")...)
+	s.own.start(flags...)
 }
 
 // enterNewCluster continues the site in the shared cluster, with an empty namespace of the same name.

@@ -24,6 +24,26 @@ var (
 
 func adoptCamera(s *site) { s.create(s.reservation("camera", params{HWAddress: camera})) }
 
+// runFirstExample runs the README's example for the hand-made subnet.
+func runFirstExample(s *site) {
+	s.run(s.quoted("../README.md", "kind: KeaReservation", "http://kea1.example.com:8000", s.kea.URL, "10.64.3.", "10.123.0."))
+}
+
+const compositionPage = "../examples/composition/README.md"
+
+// preventAdoption creates and deletes the KeaSubnet that a Network would compose for the hand-made subnet.
+func preventAdoption(s *site) {
+	s.run(fmt.Sprintf("kubectl patch clusterproviderconfig %s --type=merge --patch='%s'", s.namespace, s.quoted(compositionPage, "access:", "default", s.namespace)))
+	s.awaitUsable()
+	n := s.network("shop", subnetParams{Subnet: subnet, Pools: poolIn("10.123.0")})
+	n.Labels = map[string]string{"crossplane.io/composite": "shop"}
+	s.create(n)
+	s.await(n, notReady(v1alpha1.ReasonNotAllowed, "")...)
+	s.run(s.quoted(compositionPage, "confirm-removals"))
+	s.delete(n)
+	s.awaitGone(n)
+}
+
 func importHandMade(s *site) {
 	s.run(fmt.Sprintf("provider import --provider-config=ClusterProviderConfig/%[1]s --namespace=%[1]s > kea.yaml\nkubectl apply -f kea.yaml", s.namespace))
 	s.reservationOf(camera)

@@ -84,7 +84,9 @@ func newSite(t *testing.T, own *cluster) *site {
 func (s *site) startKea(o testenv.KeaOptions) {
 	s.t.Helper()
 	o.Subnets, o.PersistLeases = []testenv.Subnet{testenv.DefaultSubnet()}, true
-	o.Subnets[0].Reservations = []object{{"hw-address": camera, "ip-address": "10.123.0.9", "hostname": "camera"}}
+	o.Subnets[0].Reservations = []object{{"hw-address": camera, "ip-address": "10.123.0.9", "hostname": "camera", "boot-file-name": "camera.0"}}
+	o.Subnets[0].Pools = []string{"10.123.0.50-10.123.0.99", "10.123.0.150-10.123.0.250"}
+	o.Subnets[0].Extra = object{"option-data": []object{{"name": "routers", "data": "10.123.0.1"}}}
 	o.Extra = object{"client-classes": []object{
 		{"name": "ipxeclients"}, {"name": "ueficlients"},
 		{"name": "biosclients", "test": "member('ALL')", "only-in-additional-list": true, "option-data": []object{{"name": "boot-file-name", "data": "bios.0"}}},

@@ -32,6 +32,7 @@ var noNetwork = siteState{siteSubnet: removed, vm1: removed, vm2: removed, print
 // the garbage collector needs up to 30 seconds to find a recreated CRD.
 var procedures = []procedure{
 	{name: "AdoptReservation", page: "reservations.md", heading: "Adopting existing reservations", steps: adoptCamera},
+	{name: "PreventAdoption", page: compositionPage, heading: "Networks", steps: preventAdoption},
 	{name: "Import", page: "cli.md", heading: "provider import", steps: importHandMade},
 	{name: "RevokeAccess", page: "tenants.md", heading: "Restricting subnets", steps: revokeAccess, unmanaged: true},
 	{name: "RenameReservation", page: "reservations.md", heading: "Renaming a KeaReservation", steps: renamePrinter},
@@ -70,6 +71,9 @@ var procedures = []procedure{
 	{name: "AbandonServer", page: "several-servers.md", heading: "Completing a blocked deletion", steps: abandonServer, changes: siteState{printer: removed}},
 	{name: "MoveToDatabaseAndBack", page: "several-servers.md", heading: "Moving reservations between memory and a database", steps: moveToDatabaseAndBack},
 
+	{name: "FirstExample", page: "../README.md", heading: "Example", steps: runFirstExample, changes: siteState{"00:02:12:34:56:7d": "is offered 10.123.0.10 "}, disruptive: true},
+	{name: "RestoreBackup", page: "backup.md", heading: "Restoring resources from a backup", steps: restoreBackupAfterKeaRestart, disruptive: true},
+	{name: "RestoreBackupInNewCluster", page: "backup.md", heading: "Restoring resources from a backup", steps: restoreBackupInNewCluster, disruptive: true},
 	{name: "Rebuild", page: "backup.md", heading: "Rebuilding a cluster", steps: rebuild, disruptive: true},
 	{name: "RebuildAfterReplacements", page: "backup.md", heading: "Rebuilding a cluster", steps: rebuildAfterReplacements, disruptive: true},
 	{name: "MoveToAnotherCluster", page: "backup.md", heading: "Moving to another cluster", steps: moveToAnotherCluster, disruptive: true},
@@ -111,7 +115,7 @@ func TestProcedures(t *testing.T) {
 				t.Run(p.name, func(t *testing.T) {
 					own.t = t
 					t.Cleanup(own.deleteAll) // The provider is stopped first.
-					own.start("--leader-election=false")
+					own.start()
 					p.check(t, own)
 				})
 			}

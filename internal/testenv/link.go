@@ -7,7 +7,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -22,8 +21,6 @@ type Link struct {
 	delivered func(request []byte)
 	// delay is in nanoseconds.
 	delay atomic.Int64
-	// stalled is locked while the link delivers no request.
-	stalled sync.RWMutex
 }
 
 // NewLink returns a link to a server's host and port. It calls delivered, which may be nil, with each
@@ -50,13 +47,6 @@ func NewLink(tb testing.TB, server string, delivered func(request []byte)) *Link
 
 // SetDelay sets the round-trip time that the link adds to each request and to each new connection.
 func (l *Link) SetDelay(d time.Duration) { l.delay.Store(int64(d)) }
-
-// Stall holds all requests back until resume is called, like a network that drops packets. resume may
-// be called more than once.
-func (l *Link) Stall() (resume func()) {
-	l.stalled.Lock()
-	return sync.OnceFunc(l.stalled.Unlock)
-}
 
 // A segment is a part of a request, with the time at which it reaches the server.
 type segment struct {
@@ -92,9 +82,7 @@ func (l *Link) deliver(server net.Conn, segments <-chan segment) {
 	defer func() { _ = server.Close() }()
 	for s := range segments {
 		time.Sleep(time.Until(s.due))
-		l.stalled.RLock()
 		_, err := server.Write(s.data)
-		l.stalled.RUnlock()
 		if err == nil && l.delivered != nil {
 			l.delivered(s.data)
 		}

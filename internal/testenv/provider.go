@@ -3,10 +3,14 @@
 package testenv
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"sigs.k8s.io/yaml"
 )
 
 // BuildProvider builds the provider into dir and returns the binary's path. It uses the release
@@ -27,4 +31,15 @@ func BuildProvider(dir string, race bool) (string, error) {
 		return "", fmt.Errorf("cannot build the provider: %w\n%s", err, out)
 	}
 	return program, nil
+}
+
+// ShippedFlags returns the provider's arguments in the shipped Deployment, and a flag that stands in for
+// the namespace of its pod.
+func ShippedFlags() []string {
+	var deployment appsv1.Deployment
+	text, err := os.ReadFile(filepath.Join(Root(), "cluster", "standalone", "deployment.yaml"))
+	if err := errors.Join(err, yaml.Unmarshal(text, &deployment)); err != nil {
+		panic(err)
+	}
+	return append(deployment.Spec.Template.Spec.Containers[0].Args, "--leader-election-namespace=default")
 }

@@ -24,7 +24,7 @@ func buildProvider(b *testing.B) string {
 	return program
 }
 
-// provider is the provider's program, running with its default settings.
+// provider is the provider's program, running with the flags of the shipped manifests.
 type provider struct {
 	metrics, pprof string // addresses
 	log            string
@@ -48,6 +48,7 @@ func (w *world) startProvider() {
 	defer func() { _ = log.Close() }()
 	health := freeTCP(w.b)
 	p.cmd = exec.Command(w.program, "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
+	p.cmd.Args = append(p.cmd.Args, testenv.ShippedFlags()...)
 	if *profilesFlag != "" {
 		p.pprof = freeTCP(w.b)
 		p.cmd.Args = append(p.cmd.Args, "--pprof-bind-address="+p.pprof)

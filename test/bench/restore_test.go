@@ -29,17 +29,13 @@ type situation struct {
 	// time, start and offers are the names of the figures.
 	time, start, offers string
 
-	distant, losesLeases, apiUnreachable bool
+	distant, losesLeases bool
 }
 
 var situations = []situation{
 	{time: "Near Kea: restore", start: "Near Kea: time until the first add", offers: "Near Kea: mean DHCPOFFER delay"},
 	{time: "Distant Kea: restore", start: "Distant Kea: time until the first add", offers: "Distant Kea: mean DHCPOFFER delay", distant: true},
 	{time: "Leases lost: restore", start: "Leases lost: time until the first add", offers: "Leases lost: mean DHCPOFFER delay", losesLeases: true},
-	{
-		time: "API server unreachable: restore", start: "API server unreachable: time until the first add", offers: "API server unreachable: mean DHCPOFFER delay",
-		losesLeases: true, apiUnreachable: true,
-	},
 }
 
 // A keaLink is a link that records when it delivers each reservation-add.
@@ -86,15 +82,12 @@ func restore(b *testing.B, n int) *report {
 	toKea := &keaLink{}
 	toKea.Link = testenv.NewLink(b, strings.TrimPrefix(w.kea.URL, "http://"), toKea.record)
 	w.setKeaURL("http://" + toKea.Address)
-	apiServer := strings.TrimPrefix(w.apiURL(), "https://")
-	toAPI := testenv.NewLink(b, apiServer, nil)
-	w.kubeconfig = []byte(strings.ReplaceAll(string(w.kubeconfig), apiServer, toAPI.Address))
 	current := w.program
 	for _, s := range situations {
 		w.program = current
-		r.step("restore", w.restoreIn(s, toKea, toAPI, relay))
+		r.step("restore", w.restoreIn(s, toKea, relay))
 		if w.program = *previousFlag; w.program != "" {
-			rows := w.restoreIn(s, toKea, toAPI, relay)
+			rows := w.restoreIn(s, toKea, relay)
 			for i := range rows {
 				rows[i].what += ", previous build"
 			}
@@ -107,7 +100,7 @@ func restore(b *testing.B, n int) *report {
 
 // restoreIn starts a provider, restarts Kea, and measures the time from the first reservation-add to
 // the last. It leaves Kea with all leases.
-func (w *world) restoreIn(s situation, toKea *keaLink, toAPI *testenv.Link, relay *testenv.Relay) []row {
+func (w *world) restoreIn(s situation, toKea *keaLink, relay *testenv.Relay) []row {
 	w.b.Helper()
 	toKea.SetDelay(0)
 	if s.distant {
@@ -117,10 +110,6 @@ func (w *world) restoreIn(s situation, toKea *keaLink, toAPI *testenv.Link, rela
 	w.awaitRestored()
 	w.quiet()
 	stop := w.profile("restore")
-	resume := func() {}
-	if s.apiUnreachable {
-		resume = toAPI.Stall()
-	}
 	before := len(toKea.added())
 	w.kea.Kill()
 	if s.losesLeases {
@@ -129,7 +118,6 @@ func (w *world) restoreIn(s situation, toKea *keaLink, toAPI *testenv.Link, rela
 	w.kea.Start(w.b)
 	restarted := time.Now()
 	adds, delays := w.watchRestore(toKea, before, relay)
-	resume()
 	stop()
 	w.awaitRestored()
 	w.quiet()

@@ -141,11 +141,11 @@ func newReplica(t testing.TB, name, binary, address string, kubeconfig []byte) *
 	p := &program{
 		down:    true,
 		metrics: metrics,
-		args: []string{
-			binary, "--debug", "--leader-election", "--allowed-kea-hosts=*,127.0.0.1", "--max-removal-percent=100",
+		args: append([]string{
+			binary, "--debug", "--allowed-kea-hosts=*,127.0.0.1", "--max-removal-percent=100",
 			"--metrics-bind-address=" + metrics, "--health-probe-bind-address=0",
-		},
-		env: []string{"KUBECONFIG=" + file, "POD_NAMESPACE=default"},
+		}, testenv.ShippedFlags()...),
+		env: []string{"KUBECONFIG=" + file},
 		log: filepath.Join(t.ArtifactDir(), name+".log"),
 	}
 	if err := p.start(); err != nil {

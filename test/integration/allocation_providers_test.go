@@ -25,7 +25,7 @@ func TestAllocationWithOwnProvider(t *testing.T) {
 	c := newEmptyCluster(t, append([]string{keaReservations, "kea.crossplane.io_keasubnets.yaml"}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
 	c.allow("subnets", rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"keasubnets", "keasubnets/status"}, Verbs: []string{"*"}})
-	c.start("--leader-election=false")
+	c.start()
 	t.Run("TwoProviders", func(t *testing.T) { testTwoProviders(t, &shared.environment, c.environment) })
 	t.Run("KeaRestartsEmpty", func(t *testing.T) { testKeaRestartsEmpty(t, c) })
 	t.Run("KilledAfterAdd", func(t *testing.T) { testKilledAfterAdd(t, c) })
@@ -142,7 +142,7 @@ func testKeaRestartsEmpty(t *testing.T, c *cluster) {
 		n.SetManagementPolicies(observe)
 	})
 	newcomer := fx.allocating(4, fromPools, inSubnet(prefix))
-	c.start("--leader-election=false")
+	c.start()
 	fx.await(newcomer, notReady(v1alpha1.ReasonSubnetNotFound, "")...)
 	fx.awaitFollowUps(statusOnly)
 	edit(fx, network, func(n *v1alpha1.KeaSubnet) {
@@ -190,7 +190,7 @@ func testKilledAfterAdd(t *testing.T, c *cluster) {
 	close(killed)
 	fx.put(kea.Reservation{Identifier: kea.HWAddress(other), IPAddress: addr(duplicate)})
 
-	c.start("--leader-election=false")
+	c.start()
 	fx.awaitAddress(alone, kept)
 	remaining := map[string]string{addressOf(20): addressOf(21), addressOf(21): addressOf(20)}[duplicate]
 	fx.awaitAddress(contested, remaining)

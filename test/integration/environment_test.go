@@ -46,7 +46,7 @@ func TestEnvironment(t *testing.T) {
 			c.provider.stop()
 		}
 		c.env = env
-		c.start("--leader-election=false", "--zap-devel")
+		c.start("--zap-devel")
 	}
 	connection := []string{
 		"KEA_URL=" + server.URL, "KEA_BASIC_AUTH_USERNAME=" + user, "KEA_BASIC_AUTH_PASSWORD=" + password,

@@ -31,7 +31,7 @@ func newLifecycleCluster(t *testing.T) *cluster {
 func TestLifecyclePoliciesDisabled(t *testing.T) {
 	t.Parallel()
 	c := newLifecycleCluster(t)
-	c.start("--leader-election=false", "--no-enable-management-policies")
+	c.start("--no-enable-management-policies")
 	for _, kind := range lifecycleKinds {
 		t.Run(kind.name+kind.variant, func(t *testing.T) {
 			s := newSuite(t, c.environment, kind)
@@ -58,7 +58,7 @@ func TestLifecyclePoliciesDisabled(t *testing.T) {
 func TestLifecycleProviderRestart(t *testing.T) {
 	t.Parallel()
 	c := newLifecycleCluster(t)
-	c.start("--leader-election=false")
+	c.start()
 	type prepared struct {
 		name                     string
 		suite                    *suite
@@ -82,7 +82,7 @@ func TestLifecycleProviderRestart(t *testing.T) {
 	for _, p := range all {
 		p.whileStopped()
 	}
-	c.start("--leader-election=false")
+	c.start()
 	for _, p := range all {
 		t.Run(p.name, func(sub *testing.T) {
 			p.suite.t = sub

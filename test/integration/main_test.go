@@ -19,6 +19,7 @@ import (
 	"time"
 
 	crds "github.com/vitistack/crds/pkg/v1alpha1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -130,7 +131,7 @@ func vitiStackCRDs() ([]string, error) {
 
 func newClient(plane *testenv.ControlPlane) (client.WithWatch, error) {
 	s := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, rbacv1.AddToScheme, extv1.AddToScheme, v1alpha1.AddToScheme, vitistack.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, coordinationv1.AddToScheme, rbacv1.AddToScheme, extv1.AddToScheme, v1alpha1.AddToScheme, vitistack.AddToScheme} {
 		if err := add(s); err != nil {
 			return nil, err
 		}
@@ -174,7 +175,7 @@ func startProvider(dir string, kubeconfig []byte, flags, env []string) (*provide
 	defer func() { _ = log.Close() }()
 	// A poll that never comes shows that changes come as events.
 	p.cmd = exec.Command(shared.program, "--poll=24h", "--metrics-bind-address="+p.metrics, "--health-probe-bind-address="+health)
-	p.cmd.Args = append(p.cmd.Args, flags...)
+	p.cmd.Args = slices.Concat(p.cmd.Args, testenv.ShippedFlags(), flags)
 	// Cached objects share their parts (see cached.Share), so an edit in place would corrupt many of them.
 	// client-go's mutation detector ends the provider after such an edit.
 	p.cmd.Env = slices.Concat(testenv.ProviderEnviron(), []string{"KUBECONFIG=" + file, "KUBE_CACHE_MUTATION_DETECTOR=true"}, env)

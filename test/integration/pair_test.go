@@ -168,12 +168,9 @@ func TestPairProviderKilled(t *testing.T) {
 	p := newPair(t, c.environment)
 	replaceProvider := func() {
 		t.Helper()
-		if err := c.provider.cmd.Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
-		_ = c.provider.cmd.Wait() // It was killed.
+		c.provider.kill()
 		p.kea2.Resume(t)
-		c.start("--leader-election=false") // The one that was killed keeps its lease for a while.
+		c.start()
 	}
 	rs := []*v1alpha1.KeaReservation{p.numbered(1), p.numbered(2), p.numbered(3)}
 	p.kea2.Hang(t)

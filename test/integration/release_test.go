@@ -176,7 +176,7 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 	t.Parallel()
 	c := newEmptyCluster(t, append([]string{keaReservations}, packaged...)...)
 	c.allow("provider-kea", clusterRole(t).Rules...)
-	c.start("--leader-election=false")
+	c.start()
 	s := c.relayedSite(poolOfThree())
 	proxy, config := newInterceptor(t, s.kea), s.config()
 	releasing(time.Second, true)(config)
@@ -199,7 +199,7 @@ func TestProviderDiesDuringRelease(t *testing.T) {
 		case <-time.After(testenv.Patience):
 			t.Fatalf("the provider sent no %s", command)
 		}
-		c.start("--leader-election=false")
+		c.start()
 		awaitReleased(t, s.at, 1, n)
 		equal(t, "the lease is active after a death before "+command, isLeased(t, s.at, address), false)
 	}

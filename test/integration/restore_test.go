@@ -4,29 +4,108 @@ package integration
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
-// TestRestoreWithoutAPIServer restarts a Kea that loses its leases too, so each resource needs a status
-// write. The API server accepts no request from the provider until the machines have their addresses again.
-func TestRestoreWithoutAPIServer(t *testing.T) {
-	t.Parallel()
-	const fleet, otherSubnet = 40, "10.124.0.0/24"
-	c := newLifecycleCluster(t)
-	apiServer := strings.Trim(strings.TrimPrefix(c.plane.Config.Host, "https://"), "/")
-	link := testenv.NewLink(t, apiServer, nil)
-	c.kubeconfig = bytes.ReplaceAll(c.kubeconfig, []byte(apiServer), []byte(link.Address))
-	c.start("--leader-election=false")
+// An apiProxy forwards the provider's requests to the API server.
+type apiProxy struct {
+	*httptest.Server
 
+	// stalled is locked while the proxy forwards only the requests for leader election.
+	stalled sync.RWMutex
+}
+
+// useProxy makes the cluster's next provider connect through a proxy.
+func (c *cluster) useProxy() *apiProxy {
+	c.t.Helper()
+	config, err := clientcmd.RESTConfigFromKubeConfig(c.kubeconfig)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	target, err := url.Parse(config.Host)
+	transport, transportErr := rest.TransportFor(config)
+	if err := errors.Join(err, transportErr); err != nil {
+		c.t.Fatal(err)
+	}
+	p, forward := &apiProxy{}, httputil.NewSingleHostReverseProxy(target)
+	forward.Transport, forward.ErrorLog = transport, log.New(io.Discard, "", 0)
+	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
+			p.stalled.RLock()
+			p.stalled.RUnlock() //nolint:staticcheck // Taking the lock is the wait.
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	c.t.Cleanup(p.Close)
+	c.kubeconfig = fmt.Appendf(nil, `{"current-context": "proxy", "contexts": [{"name": "proxy", "context": {"cluster": "proxy"}}],
+		"clusters": [{"name": "proxy", "cluster": {"server": %q}}]}`, p.URL)
+	return p
+}
+
+func TestRestoreAndAPIServer(t *testing.T) {
+	t.Parallel()
+	c := newLifecycleCluster(t)
+	proxy := c.useProxy()
+	c.start()
+	t.Run("StalledWrites", func(t *testing.T) { testRestoreWithStalledWrites(t, c, proxy) })
+	t.Run("Outage", func(t *testing.T) { testOnlyPersistenceSurvivesOutage(t, c, proxy) })
+}
+
+// Without the API server, the provider exits. A restarted Kea then serves a machine only with ConfigWrite.
+func testOnlyPersistenceSurvivesOutage(t *testing.T, c *cluster, proxy *apiProxy) {
+	var checks []func()
+	for persist, want := range map[v1alpha1.HostPersistence]string{v1alpha1.HostPersistenceNever: "10.123.0.100", v1alpha1.HostPersistenceConfigWrite: "10.123.0.7"} {
+		relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{}
+		relay.Configure(0, &options)
+		fx := c.newFixture(t, testenv.StartKea(t, options))
+		config := fx.config()
+		config.Spec.Hosts.Persist = persist
+		fx.create(config)
+		fx.created(fx.numbered(7))
+		testenv.Eventually(t, "the save", func(context.Context) error {
+			file, err := os.ReadFile(fx.kea.Config)
+			return errors.Join(err, errorIf(persist == v1alpha1.HostPersistenceConfigWrite && !bytes.Contains(file, []byte(macOf(7))), "the file lacks the reservation"))
+		})
+		checks = append(checks, func() {
+			fx.kea.Restart(t)
+			equal(t, "the address with persist: "+string(persist), awaitLeaseIn(t, relay, macOf(7), "10.123.0.1"), addr(want))
+		})
+	}
+	proxy.Config.Close()
+	testenv.Eventually(t, "the provider to give up its leadership", func(context.Context) error {
+		return errorIf(!strings.Contains(c.provider.log(), "leader election lost"), "it has not")
+	})
+	c.provider.cmd.Wait()
+	for _, check := range checks {
+		check()
+	}
+}
+
+// Kea loses its leases too, so each resource needs a status write. The API server accepts no such write
+// until the machines have their addresses again.
+func testRestoreWithStalledWrites(t *testing.T, c *cluster, proxy *apiProxy) {
+	const fleet, otherSubnet = 40, "10.124.0.0/24"
 	relay, options := testenv.NewRelay(t, 1), testenv.KeaOptions{Subnets: []testenv.Subnet{testenv.DefaultSubnet(), {ID: 2, Prefix: otherSubnet}}}
 	relay.Configure(0, &options)
 	fx := c.newFixture(t, testenv.StartKea(t, options))
@@ -58,7 +137,8 @@ func TestRestoreWithoutAPIServer(t *testing.T) {
 	fx.awaitEach("a lease in the status", restored, func(r *v1alpha1.KeaReservation) error { return errorIf(r.Status.AtProvider.Lease == nil, "no lease") })
 	fx.awaitSnapshots(2)
 
-	resume := link.Stall()
+	proxy.stalled.Lock()
+	resume := sync.OnceFunc(proxy.stalled.Unlock)
 	defer resume()
 	fx.kea.Kill()
 	options.Port, options.Subnets[0].Reservations = fx.kea.Port, []map[string]any{{"hw-address": macOf(200), "ip-address": displaced.Spec.ForProvider.IPAddress}}

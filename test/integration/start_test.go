@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -22,6 +23,7 @@ import (
 
 	"github.com/vitistack/provider-kea/apis/v1alpha1"
 	"github.com/vitistack/provider-kea/internal/composition/vitistack"
+	"github.com/vitistack/provider-kea/internal/kube/leadership"
 	"github.com/vitistack/provider-kea/internal/testenv"
 )
 
@@ -149,11 +151,18 @@ func newEmptyCluster(t *testing.T, crds ...string) *cluster {
 	return c
 }
 
-// start starts the provider, with leader election unless the flags say otherwise.
+// start starts the provider. If the previous provider has crashed, start deletes its Lease instead of
+// waiting 15 seconds for the Lease to expire.
 func (c *cluster) start(flags ...string) {
 	c.t.Helper()
+	if p := c.provider; p != nil && p.cmd.ProcessState != nil && !p.cmd.ProcessState.Success() {
+		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: leadership.LeaseName}}
+		if err := c.client.Delete(c.t.Context(), lease); client.IgnoreNotFound(err) != nil {
+			c.t.Fatal(err)
+		}
+	}
 	env := []string{"REVISION_NAME=" + revisionName, "REVISION_UID=" + revisionUID, "POD_NAMESPACE=default", "TMPDIR=/nowhere", "HOME=/nowhere"}
-	p, err := startProvider(c.t.TempDir(), c.kubeconfig, append([]string{"--leader-election", "--allowed-kea-hosts=*,127.0.0.1"}, flags...), append(env, c.env...))
+	p, err := startProvider(c.t.TempDir(), c.kubeconfig, append([]string{"--allowed-kea-hosts=*,127.0.0.1"}, flags...), append(env, c.env...))
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 
 # The release that the manifests in cluster/ name; make generate writes it there. The registry is a
 # placeholder.
-RELEASE := v0.4.0
+RELEASE := v0.5.0
 PLACEHOLDER := registry.example.com/vitistack
 
 # $(call joined,FOLDERS) FILE...: concatenates manifests under a header that names FOLDERS.
@@ -58,7 +58,7 @@ clean: ## Stop the local servers and remove _output.
 together = @$(MAKE) --no-print-directory -j4
 
 .PHONY: demo
-demo: ## Pin two leased addresses on a local control plane and Kea; runs until Ctrl-C.
+demo: ## Boot a machine, pin its addresses and restart Kea, on local servers; runs until Ctrl-C.
 	$(together) build kubernetes kea
 	hack/demo $(OUTPUT)/provider
 
@@ -126,6 +126,7 @@ test-unit: ## Run the tests that need no server, without the race detector.
 test-concurrent:
 	CGO_ENABLED=0 go $(TEST) -trimpath ./test/integration -run '^Test($(RACE_TESTS))$$' -race-provider
 	CGO_ENABLED=1 go $(TEST) -race -short $(CONCURRENT)
+	CGO_ENABLED=1 go $(TEST) -race ./internal/kea -run '^TestBudget'
 
 # Many of these packages wait for servers, so more of them run at once than there are cores.
 .PHONY: test-others
@@ -151,6 +152,7 @@ e2e-programs: kea helm
 	@$(MAKE) -s xpkg
 	@for name in function-patch-and-transform function-auto-ready; do test/functions/build "$$name" /dev/null; done
 	@hack/crossplane bin >/dev/null
+	@for version in 3.0 2.6; do hack/kea debian $$version >/dev/null || true; done # Only TestDebian* need them.
 	@hack/released build >/dev/null
 	@CGO_ENABLED=0 go -C test/e2e test -trimpath -c -o /dev/null .
 

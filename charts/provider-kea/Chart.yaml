@@ -4,5 +4,5 @@ name: provider-kea
 description: Manage DHCPv4 host reservations and subnets in ISC Kea as Kubernetes resources, without Crossplane
 home: https://github.com/vitistack/provider-kea
 kubeVersion: ">=1.31.0-0"
-version: 0.4.0 # make generate sets version and appVersion
-appVersion: v0.4.0
+version: 0.5.0 # make generate sets version and appVersion
+appVersion: v0.5.0

@@ -67,13 +67,36 @@ spec:
   forProvider: {subnet: "2001:db8:123::/64", identifier: {type: duid, value: "00:03:00:01:02:00:00:00:00:01"}, ipAddresses: ["2001:db8:123::50"], hostname: ipv6}
 `
 
+// storedSubnet6 has an IPv6 subnet.
+const storedSubnet6 = `---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaSubnet6
+metadata: {name: created}
+spec: {forProvider: {subnet: "2001:db8:70::/64", pools: [{pool: "2001:db8:70::100/120"}], preferredLifetime: 30m}}
+`
+
+// storedHeld has a reservation of each family that is held after its deletion.
+const storedHeld = `---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation
+metadata: {name: held, labels: {held: "true"}}
+spec: {forProvider: {subnet: 10.70.0.0/24, hwAddress: "00:02:12:34:71:02" ADDRESS4}}
+---
+apiVersion: kea.crossplane.io/v1alpha1
+kind: KeaReservation6
+metadata: {name: held, labels: {held: "true"}}
+spec: {forProvider: {subnet: "2001:db8:70::/64", identifier: {type: duid, value: "00:03:00:01:02:00:00:00:00:02"} ADDRESS6}}
+`
+
 // TestStoredData upgrades from the released versions that added kinds or fields, without Crossplane.
 // The step Upgrade of TestProvider covers the first version.
 func TestStoredData(t *testing.T) {
 	t.Parallel()
+	const dhcp6 = "dhcp6: {servers: [{name: kea1, url: URL6}]}"
 	for commit, manifest := range map[string]string{
-		"7501b3e": storedSubnets,
-		"e15a08e": strings.Replace(storedSubnets, "# DHCP6", "dhcp6: {servers: [{name: kea1, url: URL6}]}", 1) + storedIdentifiers,
+		"7501b3e":  storedSubnets,
+		"e15a08e":  strings.Replace(storedSubnets, "# DHCP6", dhcp6, 1) + storedIdentifiers,
+		"b59e4d8b": strings.Replace(storedSubnets, "# DHCP6", dhcp6+"\n  release: {delay: 24h}", 1) + storedIdentifiers + storedSubnet6 + storedHeld,
 	} {
 		t.Run(commit, func(t *testing.T) { upgradeStoredData(t, commit, manifest) })
 	}
@@ -106,9 +129,11 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	content := keaContent(t, kea4.kea, kea6.kea)
 
 	stop := runProvider(t, filepath.Join(tree, "_output", "xpkg", "provider-linux-"+runtime.GOARCH), kubeconfig)
-	run(strings.NewReplacer("URL4", kea4.kea.URL, "URL6", kea6.kea.URL).Replace(manifest), "apply", "-f", "-")
+	run(strings.NewReplacer("URL4", kea4.kea.URL, "URL6", kea6.kea.URL,
+		"ADDRESS4", ", ipAddress: 10.70.0.11", "ADDRESS6", `, ipAddresses: ["2001:db8:70::11"]`).Replace(manifest), "apply", "-f", "-")
 	await("condition=Replicated")
 	await("condition=Ready")
+	run("", "delete", "managed", "--selector=held")
 	stop()
 	before, err := content(t.Context())
 	if err != nil {
@@ -139,6 +164,14 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 	kea6.kea.Restart(t)
 	awaitContent("the restore of everything that the released version wrote", before)
 
+	if strings.Contains(manifest, storedHeld) {
+		// Without an address in the spec or a lease, only the held reservation can supply the address.
+		run(strings.NewReplacer("ADDRESS4", "", "ADDRESS6", "").Replace(storedHeld), "apply", "-f", "-")
+		await("condition=Ready")
+		run("", "wait", "keareservations/held", "--for=jsonpath={.status.atProvider.ipAddress}=10.70.0.11")
+		run("", "wait", "keareservation6s/held", "--for=jsonpath={.status.atProvider.ipAddresses[0]}=2001:db8:70::11")
+	}
+
 	for _, resource := range []string{"keasubnets/created", "keareservations/static"} {
 		run("", "patch", resource, "--type=merge", `--patch={"spec": {"forProvider": {"bootFileName": null}}}`)
 	}
@@ -155,7 +188,7 @@ func upgradeStoredData(t *testing.T, commit, manifest string) {
 func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
 	t.Helper()
 	var log strings.Builder
-	cmd := exec.Command(program, "--metrics-bind-address=0", "--health-probe-bind-address=0")
+	cmd := exec.Command(program, append(testenv.ShippedFlags(), "--metrics-bind-address=0", "--health-probe-bind-address=0")...)
 	cmd.Env, cmd.Stderr = append(testenv.ProviderEnviron(), "KUBECONFIG="+kubeconfig), &log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
@@ -172,7 +205,7 @@ func runProvider(t *testing.T, program, kubeconfig string) (stop func()) {
 	return stop
 }
 
-// keaContent returns a function that describes the IPv4 subnets and all reservations, with their markers.
+// keaContent returns a function that describes all subnets and reservations, with their markers.
 func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (string, error) {
 	t.Helper()
 	at4, err4 := kea.NewClient(kea.Config{URL: dhcp4.URL})
@@ -183,12 +216,14 @@ func keaContent(t *testing.T, dhcp4, dhcp6 *testenv.Kea) func(context.Context) (
 	t.Cleanup(func() { at4.Close(); at6.Close() })
 	return func(ctx context.Context) (string, error) {
 		all := map[string]json.Marshaler{}
-		subnets, err := at4.Subnets(ctx)
-		for _, s := range subnets {
-			config, readErr := at4.SubnetConfig(ctx, s.ID)
-			all[s.Prefix.String()], err = config, errors.Join(err, readErr)
-		}
+		var err error
 		for _, at := range []*kea.Client{at4, at6} {
+			subnets, listErr := at.Subnets(ctx)
+			err = errors.Join(err, listErr)
+			for _, s := range subnets {
+				config, readErr := at.SubnetConfig(ctx, s.ID)
+				all[s.Prefix.String()], err = config, errors.Join(err, readErr)
+			}
 			for page, err := range at.ReservationPages(ctx, 1000) {
 				if err != nil {
 					return "", err

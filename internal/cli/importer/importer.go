@@ -97,8 +97,8 @@ type Manifest struct {
 		ForProvider        any                          `json:"forProvider"`
 	} `json:"spec"`
 
-	// cluster is the cluster UID in the object's ownership marker, or "".
-	cluster string
+	// Cluster is the cluster UID in the object's ownership marker, or "".
+	Cluster string `json:"-"`
 }
 
 // Import returns the manifests for the sets that servers.ReadOnce has read, of which there is at most
@@ -158,7 +158,7 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 	r.Kinds = append(r.Kinds, from.Kind)
 	for _, spec := range imported.Specs {
 		m := newManifest(o, from.Kind, spec)
-		if problem := r.restoreName(m, spec.Owner, from.Set.Cluster); problem != "" {
+		if problem := r.restoreName(m, spec.Owner); problem != "" {
 			imported.Note(imports.Skipped, from.Kind+" "+spec.Name, problem)
 			continue
 		}
@@ -169,8 +169,7 @@ func (r *Result) addKind(ctx context.Context, k lifecycle.Kind, from imports.Sou
 }
 
 // restoreName turns a manifest into that of the object's owner, if there is one. It returns why that is impossible, or "".
-// cluster is the UID of the cluster that contains the existing resources.
-func (r *Result) restoreName(m *Manifest, owner ownership.Owner, cluster string) string {
+func (r *Result) restoreName(m *Manifest, owner ownership.Owner) string {
 	if owner.Resource == "" {
 		return ""
 	}
@@ -183,15 +182,15 @@ func (r *Result) restoreName(m *Manifest, owner ownership.Owner, cluster string)
 		return "the ownership marker of another object also names " + owner.Resource + ": export the two objects separately with --subnet"
 	}
 	policies, known := r.policies[key]
-	if !known || owner.Cluster != "" && owner.Cluster != cluster {
-		policies, r.guessed = nil, append(r.guessed, m.Kind+" "+owner.Resource)
+	if !known {
+		r.guessed = append(r.guessed, m.Kind+" "+owner.Resource)
 	}
 	if slices.Contains(policies, xpv2.ManagementActionAll) {
 		policies = nil
 	}
 	m.Metadata.Namespace, m.Metadata.Name, m.Spec.ManagementPolicies = namespace, name, policies
 	m.Metadata.Labels = expand.LabelsToAdopt(name)
-	r.names[key], m.cluster = true, owner.Cluster
+	r.names[key], m.Cluster = true, owner.Cluster
 	return ""
 }
 
@@ -211,8 +210,8 @@ func (r *Result) addCautions(o Options) {
 	}
 	byCluster := map[string][]string{}
 	for _, m := range r.Manifests {
-		if m.cluster != "" {
-			byCluster[m.cluster] = append(byCluster[m.cluster], m.Kind+" "+m.Metadata.Namespace+"/"+m.Metadata.Name)
+		if m.Cluster != "" {
+			byCluster[m.Cluster] = append(byCluster[m.Cluster], m.Kind+" "+m.Metadata.Namespace+"/"+m.Metadata.Name)
 		}
 	}
 	for _, uid := range slices.Sorted(maps.Keys(byCluster)) {

@@ -34,7 +34,7 @@ func importOne(t *testing.T, o Options, r kea.Reservation) (Result, string) {
 	k := keatest.NewOffline(t, keatest.Options{Subnets: []keatest.SubnetConfig{keatest.Subnet(1, "10.0.0.0/24")}})
 	r.SubnetID, r.Identifier, r.IPAddress = 1, cmp.Or(r.Identifier, kea.HWAddress("02:00:00:00:00:01")), netip.MustParseAddr("10.0.0.1")
 	k.PutReservation(kea.TargetMemory, r)
-	config := servers.Config{Cluster: "c1", Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
+	config := servers.Config{Storage: servers.StorageAuto, Interval: time.Minute, Servers: []servers.ServerConfig{{Name: "kea1", Kea: k.ClientConfig()}}}
 	set, err := servers.ReadOnce(t.Context(), config, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +99,7 @@ func TestExportOfAnotherCluster(t *testing.T) {
 	vm.Namespace, vm.Name = "dhcp", "vm"
 	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
 	for _, want := range []string{
-		"cluster c2 kind: Secret: it owns KeaReservation dhcp/vm:", "policies of KeaReservation dhcp/vm are unknown",
+		"cluster c2 kind: Secret: it owns KeaReservation dhcp/vm:",
 		"it is no backup", "includes orphans", "applying the original manifest afterwards resets",
 	} {
 		if !strings.Contains(notes, want) {

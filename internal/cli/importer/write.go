@@ -24,8 +24,8 @@ func (r Result) WriteYAML(to io.Writer) error {
 	w := yamlWriter{out: bufio.NewWriter(to)}
 	for _, manifest := range r.Manifests {
 		put(w.out, "---\n")
-		if manifest.cluster != "" {
-			put(w.out, "# Owned by cluster ", escapeUnprintable(manifest.cluster), "\n")
+		if manifest.Cluster != "" {
+			put(w.out, "# Owned by cluster ", escapeUnprintable(manifest.Cluster), "\n")
 		}
 		raw, err := json.Marshal(manifest)
 		if err == nil {

@@ -91,11 +91,12 @@ func TestDebianInstallation(t *testing.T) {
 			block := func(info string) string {
 				_, rest, _ := strings.Cut(file(t, "docs", "install.md"), "```"+info+"\n")
 				code, _, _ := strings.Cut(rest, "```")
-				return strings.NewReplacer("sudo -u _kea ", "", "sudo systemctl", "echo", "sudo ", "", "/etc/kea", h.dir, "/usr/sbin", h.root+"/usr/sbin",
+				return strings.NewReplacer("sudo -u _kea ", "", "; sleep 3", "", "sudo ", "", "/etc/kea", h.dir, "/usr/sbin", h.root+"/usr/sbin",
 					"kea-dhcp4", h.daemon, "kea4", "kea"+digit, "0.0.0.0", "127.0.0.1", "8000", port).Replace(code)
 			}
 			stop := h.start()
-			h.run(block("sh login"))
+			// The shell keeps the variable of the first block. systemctl only prints its arguments.
+			shell := h.run(block("sh login")+"declare -p copy") + `systemctl() { echo "$@"; [ "$1" != "${FAILS:-}" ]; }` + "\n"
 			original := h.run(`cat "$DAEMON.conf"`)
 			replaceSocket := func(with string) {
 				edited := regexp.MustCompile(`"control-socket": \{[^}]*\},`).ReplaceAllString(original, with)
@@ -105,11 +106,13 @@ func TestDebianInstallation(t *testing.T) {
 			}
 			restart := "restart " + h.daemon + "-server"
 			replaceSocket("$0" + block("json"))
-			if out := h.run(block("sh restart")+"true", "duplicate control-socket"); strings.Contains(out, restart) {
+			if out := h.run(shell+block("sh restart")+"true", "duplicate control-socket"); strings.Contains(out, restart) {
 				t.Errorf("the guide restarts Kea with an invalid file:\n%s", out)
 			}
 			replaceSocket(block("json"))
-			h.run(block("sh restart"), restart)
+			h.run("FAILS=is-active\n"+shell+block("sh restart")+`cmp "$DAEMON.conf" "$ROOT/etc/kea/$DAEMON.conf"`, "Restoring the copy")
+			replaceSocket(block("json"))
+			h.run(shell+block("sh restart"), restart)
 			hasSocket := "test -S kea" + digit + "-ctrl-socket"
 			h.run(hasSocket)
 			stop()

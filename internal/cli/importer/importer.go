@@ -200,7 +200,7 @@ func (r *Result) addCautions(o Options) {
 		r.Notes = append(r.Notes, imports.Note{Kind: imports.Caution, Subject: subject, Reason: reason})
 	}
 	if o.IncludeManaged {
-		caution("--include-managed", "the output lacks every object that Kea has lost in a restart, so it is no backup: see docs/backup.md")
+		caution("--include-managed", "the output lacks every object that Kea has lost in a restart: for a backup, use kubectl as described in docs/backup.md")
 	}
 	if len(r.names) > 0 {
 		caution("managed objects", "each spec contains all settings in Kea, so applying the original manifest afterwards resets the settings that it omits: "+

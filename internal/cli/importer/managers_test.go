@@ -100,7 +100,7 @@ func TestExportOfAnotherCluster(t *testing.T) {
 	result, notes := importOne(t, Options{IncludeManaged: true, Existing: []lifecycle.Resource{vm}}, marked)
 	for _, want := range []string{
 		"cluster c2 kind: Secret: it owns KeaReservation dhcp/vm:",
-		"it is no backup", "includes orphans", "applying the original manifest afterwards resets",
+		"for a backup, use kubectl", "includes orphans", "applying the original manifest afterwards resets",
 	} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("want %q in:\n%s", want, notes)

@@ -155,7 +155,7 @@ func (c check) runOn(s *Server) []Finding {
 	found := c.run(s)
 	for i, f := range found {
 		if f.Paste != "" && kea.IsTooOld(s.Capabilities.Version) { // An older Kea may not start with Kea 3.0's syntax.
-			found[i].Remedy, found[i].Paste, found[i].InSetup = upgradeKea+", and check again", "", false
+			found[i].Remedy, found[i].Paste, found[i].InSetup = "first "+upgradeKea+", and then run doctor again for the remedy", "", false
 		}
 	}
 	if reason := unmet(c.wants, s); reason != "" {

@@ -40,9 +40,10 @@ func (s *site) restoreFrom(dir string) {
 	s.run("cd " + dir + "\n" + s.quoted("backup.md", "kubectl patch --local"))
 }
 
-// applyAfterRestore is the last step of a restore.
-func (s *site) applyAfterRestore(flags string) {
+// applyAfterRestore runs the last steps of a restore.
+func (s *site) applyAfterRestore(dir, flags string) {
 	s.t.Helper()
+	s.run("cd " + dir + "\n" + s.quoted("backup.md", "managedFields"))
 	s.applyNetwork()
 	for name, hw := range siteMachines {
 		s.create(s.networkConfiguration(name, hw))
@@ -70,11 +71,17 @@ func restoreBackupAfterKeaRestart(s *site) {
 	s.startProvider()
 	s.restoreFrom(backup)
 	s.awaitManaged()
-	s.applyAfterRestore("")
+	s.applyAfterRestore(backup, "")
 }
 
 func restoreBackupInNewCluster(s *site) {
 	s.adoptFromGit("--server-side")
+	applyField := func(field string) {
+		s.run(fmt.Sprintf(`kubectl apply --server-side --field-manager=git -f - <<<'{"apiVersion": "kea.crossplane.io/v1alpha1", "kind": "KeaReservation",
+			"metadata": {"name": "printer"}, "spec": {"forProvider": {%s "hwAddress": %q}}}'`, field, printer))
+		s.awaitManaged()
+	}
+	applyField(`"bootFileName": "install.0",`)
 	backup := s.backUp()
 	s.provider.stop()
 	s.enterNewCluster()
@@ -86,5 +93,7 @@ func restoreBackupInNewCluster(s *site) {
 	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = []string{string(uid)} })
 	s.awaitManaged()
 	s.configure(func(spec *v1alpha1.ClusterProviderConfigSpec) { spec.FormerClusterUIDs = nil })
-	s.applyAfterRestore("--server-side")
+	s.applyAfterRestore(backup, "--server-side")
+	applyField(`"bootFileName": "changed.0",`)
+	applyField("")
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -88,8 +89,14 @@ func TestBudgetIncludesIdleConnections(t *testing.T) {
 		c := s.client(Config{URL: urls[i%len(urls)], Username: fmt.Sprint(i), Disconnected: sync.OnceFunc(func() { notified.Add(1) })})
 		for range 3 {
 			commands.Go(func() {
-				if _, err := c.Status(t.Context()); err != nil {
-					t.Error(err)
+				// On a busy machine, net/http closes a connection if its writing goroutine is more than 50 ms late.
+				var kept atomic.Bool
+				ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{PutIdleConn: func(error) { kept.Store(true) }})
+				for !kept.Load() {
+					if _, err := c.Status(ctx); err != nil {
+						t.Error(err)
+						return
+					}
 				}
 			})
 		}

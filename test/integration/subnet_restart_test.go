@@ -144,18 +144,22 @@ func TestPartnersSyncInTurn(t *testing.T) {
 		relay.Configure(i, &options[i])
 	}
 	p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
-	var stalled sync.RWMutex // is locked while no command of the provider arrives
-	var syncing atomic.Int32
+	var stalled sync.RWMutex // is locked while the heartbeats of the provider wait
+	var heartbeats, syncing atomic.Int32
 	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Timeout.Duration = time.Minute
 		for i, m := range p.members() {
 			target, _ := url.Parse(m.URL)
 			proxy := httputil.NewSingleHostReverseProxy(target)
 			link := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				stalled.RLock()
-				defer stalled.RUnlock()
 				body, _ := io.ReadAll(r.Body)
 				r.Body = io.NopCloser(bytes.NewReader(body))
+				if bytes.Contains(body, []byte(`"status-get"`)) {
+					heartbeats.Add(1)
+					stalled.RLock()
+					defer stalled.RUnlock()
+					heartbeats.Add(-1)
+				}
 				if bytes.Contains(body, []byte(`"ha-sync"`)) {
 					equal(t, "the number of running ha-sync commands", syncing.Add(1), 1)
 					defer syncing.Add(-1)
@@ -180,6 +184,7 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	func() {
 		stalled.Lock()
 		defer stalled.Unlock()
+		testenv.Eventually(t, "a waiting heartbeat for each server", func(context.Context) error { return errorIf(heartbeats.Load() < 2, "a snapshot is running") })
 		p.kea1.Restart(t)
 		p.kea2.Restart(t)
 		p.kea1.awaitState(testenv.HotStandby)

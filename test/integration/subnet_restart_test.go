@@ -145,7 +145,8 @@ func TestPartnersSyncInTurn(t *testing.T) {
 	}
 	p := pairOf(t, &shared.environment, testenv.HotStandby, options[0], options[1])
 	var stalled sync.RWMutex // is locked while the heartbeats of the provider wait
-	var heartbeats, syncing atomic.Int32
+	var heartbeats, syncing, added atomic.Int32
+	bothAdded := make(chan struct{})
 	edit(p.fixture, p.config(), func(c *v1alpha1.ClusterProviderConfig) {
 		c.Spec.Timeout.Duration = time.Minute
 		for i, m := range p.members() {
@@ -163,8 +164,16 @@ func TestPartnersSyncInTurn(t *testing.T) {
 				if bytes.Contains(body, []byte(`"ha-sync"`)) {
 					equal(t, "the number of running ha-sync commands", syncing.Add(1), 1)
 					defer syncing.Add(-1)
+					select {
+					case <-bothAdded:
+					case <-r.Context().Done():
+						t.Error("a server did not get its subnets while its partner was synchronizing")
+					}
 				}
 				proxy.ServeHTTP(w, r)
+				if bytes.Contains(body, []byte(`"dhcp-enable"`)) && added.Add(1) == 2 { // This command ends a bulk addition.
+					close(bothAdded)
+				}
 			}))
 			t.Cleanup(link.Close)
 			c.Spec.Servers[i].URL = link.URL

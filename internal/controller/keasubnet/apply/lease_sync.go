@@ -23,10 +23,10 @@ import (
 // The subnets are opened even if the leases cannot be fetched. If the provider exits first, their
 // resources open them.
 //
-// If a subnet has an ha-server-name, the caller must be inside Set.Exclusively. ha-sync blocks Kea's main
-// thread, which also answers the partner unless http-dedicated-listener is on. Two partners that
-// synchronize at once would wait for each other, and serve no client until a timeout.
-func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSubnet, add func([]managedSubnet) error) error {
+// Partners synchronize in turn, inside Set.Exclusively; locked means that the caller is already inside. ha-sync
+// blocks Kea's main thread, which also answers the partner unless http-dedicated-listener is on. add does not
+// wait for its turn, because a server rejects its partner's lease updates in a subnet that it lacks.
+func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSubnet, locked bool, add func([]managedSubnet) error) error {
 	closed := partnersToSync(ctx, s, lost)
 	added := slices.Clone(lost)
 	for i, m := range lost {
@@ -40,7 +40,17 @@ func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSub
 		return err
 	}
 	// The server may have left the waiting state while the subnets were added.
-	for _, partner := range slices.Compact(slices.Sorted(maps.Values(partnersToSync(ctx, s, lost)))) {
+	partners := slices.Compact(slices.Sorted(maps.Values(partnersToSync(ctx, s, lost))))
+	finish := func() error { return errors.Join(err, syncAndOpen(ctx, s, partners, lost, closed)) }
+	if locked || len(partners) == 0 {
+		return finish()
+	}
+	return s.Set().Exclusively(finish)
+}
+
+// syncAndOpen fetches the partners' leases, and then opens the lost subnets that were added closed.
+func syncAndOpen(ctx context.Context, s *servers.Server, partners []string, lost []managedSubnet, closed map[uint32]string) (err error) {
+	for _, partner := range partners {
 		if syncErr := s.Client().SyncLeases(ctx, partner); syncErr != nil {
 			withRestorer(s, func(r *restorer) { r.syncUnanswered = r.syncUnanswered || servers.IsUnavailable(syncErr) })
 			s.Log("Cannot fetch the leases of restored subnets, so Kea may lease an address twice: send ha-sync to the server",
@@ -66,10 +76,19 @@ func restoreWithLeases(ctx context.Context, s *servers.Server, lost []managedSub
 func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSubnet) map[uint32]string {
 	var unanswered bool
 	withRestorer(s, func(r *restorer) { unanswered = r.syncUnanswered })
-	if unanswered {
+	if unanswered || len(s.HA()) == 0 {
 		return nil
 	}
-	names := haServerNames(ctx, s, subnets)
+	names, networks := map[uint32]string{}, map[string]kea.SharedNetwork{"": {}}
+	for _, m := range subnets {
+		if _, read := networks[m.SharedNetwork]; !read {
+			networks[m.SharedNetwork], _ = s.Client().SharedNetwork(ctx, m.SharedNetwork) // Joining the network reports the error.
+		}
+		own, _ := m.Config.UserContext[decide.FieldHAServer].(string)
+		if name := cmp.Or(own, networks[m.SharedNetwork].HAServerName); name != "" {
+			names[m.Config.ID] = name
+		}
+	}
 	if len(names) == 0 {
 		return nil
 	}
@@ -90,22 +109,4 @@ func partnersToSync(ctx context.Context, s *servers.Server, subnets []managedSub
 		}
 	}
 	return partners
-}
-
-// haServerNames returns the own or inherited ha-server-name of each subnet that has one, by subnet ID.
-func haServerNames(ctx context.Context, s *servers.Server, subnets []managedSubnet) map[uint32]string {
-	if len(s.HA()) == 0 {
-		return nil
-	}
-	names, networks := map[uint32]string{}, map[string]kea.SharedNetwork{"": {}}
-	for _, m := range subnets {
-		if _, read := networks[m.SharedNetwork]; !read {
-			networks[m.SharedNetwork], _ = s.Client().SharedNetwork(ctx, m.SharedNetwork) // Joining the network reports the error.
-		}
-		own, _ := m.Config.UserContext[decide.FieldHAServer].(string)
-		if name := cmp.Or(own, networks[m.SharedNetwork].HAServerName); name != "" {
-			names[m.Config.ID] = name
-		}
-	}
-	return names
 }

@@ -213,19 +213,6 @@ func (r *restorer) restoreLost(ctx context.Context, listed []kea.Subnet) ([]kea.
 	if len(lost) == 0 {
 		return listed, nil
 	}
-	if len(haServerNames(ctx, r.server, lost)) == 0 {
-		return r.restore(ctx, lost)
-	}
-	// The lock also keeps each resource from opening its closed subnet with an ha-sync of its own.
-	err := r.server.Set().Exclusively(func() (err error) {
-		listed, err = r.restore(ctx, lost)
-		return err
-	})
-	return listed, err
-}
-
-// restore adds the subnets that are still lost, and returns the subnets that Kea has afterwards.
-func (r *restorer) restore(ctx context.Context, lost []managedSubnet) ([]kea.Subnet, error) {
 	// A subnet that was created while the list was in transit is missing from it, but is not lost.
 	listed, err := r.list(ctx)
 	if err != nil {
@@ -246,7 +233,7 @@ func (r *restorer) restore(ctx context.Context, lost []managedSubnet) ([]kea.Sub
 		lost[i].Config = r.withoutOpaqueOptions(m.Config)
 	}
 	defer r.server.EnqueueWhenUsable(topics...)
-	err = restoreWithLeases(ctx, r.server, lost, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
+	err = restoreWithLeases(ctx, r.server, lost, false, func(subnets []managedSubnet) error { return r.add(ctx, subnets) })
 	r.markRestored(lost) // Kea may have executed a command whose answer was lost.
 	if servers.IsUnavailable(err) {
 		return nil, fmt.Errorf("cannot restore subnets: %w", err)

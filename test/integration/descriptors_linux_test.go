@@ -23,8 +23,8 @@ var configurations = flag.Int("configurations", 300, "number of provider configu
 
 // TestManyConfigurations restarts a Kea that many provider configurations reach under two names. Each
 // configuration must restore its reservation, and Kea must stay far below its limit of file descriptors.
+// The test is not parallel, because its load could make a provider lose its Lease.
 func TestManyConfigurations(t *testing.T) {
-	t.Parallel()
 	const prefix, restarts, maxDescriptors = "10.123.0.0/16", 5, 500
 	c := newLifecycleCluster(t)
 	c.start()

@@ -100,6 +100,9 @@ func run(m *testing.M) (int, error) {
 		"--max-concurrent-reconciles=64",  // Tests whose Kea hangs must not make the others wait.
 		"--allowed-kea-hosts=*,127.0.0.1", // Servers of tests are on this machine.
 		"--poll-state-metric=1s",          // A test waits for the metrics.
+		// The parallel tests can overload this API server for longer than a Lease allows. Tests that stop the
+		// provider or the API server have their own cluster, and keep leader election.
+		"--leader-election=false",
 		"--enable-changelogs", "--changelogs-socket-path=" + socket,
 	}
 	if shared.provider, err = startProvider(dir, plane.Kubeconfig, flags, nil); err != nil {

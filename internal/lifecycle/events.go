@@ -35,6 +35,9 @@ func Adopted(r Resource, object ObjectType, changes ...kea.Difference) event.Eve
 	e := event.Normal(reasonAdopted, fmt.Sprintf("Adopted the existing %s %s.", object, meta.GetExternalName(r)))
 	var replaced []string
 	for _, d := range changes {
+		if strings.HasSuffix(d.Field, "user-context") {
+			continue // Merging pools combines their user-contexts, which may contain secrets.
+		}
 		if text := fmt.Sprintf("%s %s (now %s)", d.Field, d.Observed, cmp.Or(d.Want, "removed")); d.Observed != "" && !slices.Contains(replaced, text) {
 			replaced = append(replaced, text)
 		}

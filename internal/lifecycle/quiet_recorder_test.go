@@ -38,3 +38,10 @@ func TestEventLimits(t *testing.T) {
 		}
 	})
 }
+
+func TestAdoptedOmitsUserContext(t *testing.T) {
+	change := kea.Difference{Field: "pool 10.0.0.1-10.0.0.9 user-context", Observed: `{"token":"secret"}`}
+	if diff := cmp.Diff(Adopted(newThing(), "subnet"), Adopted(newThing(), "subnet", change)); diff != "" {
+		t.Errorf("the event: -want, +got:\n%s", diff)
+	}
+}

@@ -10,13 +10,13 @@ SHELL := bash
 # Tools use the provider's build flags, so that Go compiles shared packages once. go tool would ignore -trimpath.
 TOOL := CGO_ENABLED=0 GOFLAGS=-trimpath go run
 TOOLS := $(TOOL) -modfile=hack/tools/go.mod
-LINTER := $(TOOL) -modfile=$(CURDIR)/hack/golangci-lint/go.mod github.com/golangci/golangci-lint/v2/cmd/golangci-lint --config $(CURDIR)/.golangci.yml
-VULNCHECK := go tool -modfile=$(CURDIR)/hack/vulncheck/go.mod govulncheck
+LINTER := $(TOOL) -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod github.com/golangci/golangci-lint/v2/cmd/golangci-lint --config $(CURDIR)/.golangci.yml
+VULNCHECK := go tool -modfile=$(CURDIR)/hack/tools/vulncheck/go.mod govulncheck
 XPKG := CGO_ENABLED=0 go -C hack/xpkg run -trimpath .
 # For reproducible builds, the SBOM has no serial number or timestamp. make release also removes the tool's digest.
-SBOM := $(TOOL) -modfile=hack/cyclonedx-gomod/go.mod github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod bin -json -std -noserial -notimestamp
+SBOM := $(TOOL) -modfile=hack/tools/cyclonedx-gomod/go.mod github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod bin -json -std -noserial -notimestamp
 # Crossplane finds only signatures in the older format. The shell expands the key, so that make does not print it.
-SIGN := $(TOOL) -modfile=hack/cosign/go.mod github.com/sigstore/cosign/v3/cmd/cosign sign --yes --new-bundle-format=false --use-signing-config=false --key "$$COSIGN_KEY"
+SIGN := $(TOOL) -modfile=hack/tools/cosign/go.mod github.com/sigstore/cosign/v3/cmd/cosign sign --yes --new-bundle-format=false --use-signing-config=false --key "$$COSIGN_KEY"
 MODULES := . hack/xpkg hack/cluster-module test/functions test/e2e
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 OUTPUT := _output

@@ -34,7 +34,7 @@ func TestKubernetesSources(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			version := strings.TrimSpace(shell{}.succeeds(t, `awk '$2 == "k8s.io/kubernetes" {print $3}' hack/kubernetes-module/go.mod`))
+			version := strings.TrimSpace(shell{}.succeeds(t, `awk '$2 == "k8s.io/kubernetes" {print $3}' hack/tools/kubernetes/go.mod`))
 			for _, program := range []string{"kube-apiserver", "kube-controller-manager", "kubectl"} {
 				writeScript(t, filepath.Join(dir, "cache", "kubernetes", version, "built", program), "echo compiled")
 			}

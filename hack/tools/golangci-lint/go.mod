@@ -1,4 +1,4 @@
-module github.com/vitistack/provider-kea/hack/golangci-lint
+module github.com/vitistack/provider-kea/hack/tools/golangci-lint
 
 go 1.26.0
 

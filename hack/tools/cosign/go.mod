@@ -1,4 +1,4 @@
-module github.com/vitistack/provider-kea/hack/cosign
+module github.com/vitistack/provider-kea/hack/tools/cosign
 
 go 1.26.0
 

@@ -1,4 +1,4 @@
-module github.com/vitistack/provider-kea/hack/kubernetes-module
+module github.com/vitistack/provider-kea/hack/tools/kubernetes
 
 go 1.26.0
 

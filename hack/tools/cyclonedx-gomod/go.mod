@@ -1,4 +1,4 @@
-module github.com/vitistack/provider-kea/hack/cyclonedx-gomod
+module github.com/vitistack/provider-kea/hack/tools/cyclonedx-gomod
 
 go 1.26.0
 

@@ -1,4 +1,4 @@
-module github.com/vitistack/provider-kea/hack/vulncheck
+module github.com/vitistack/provider-kea/hack/tools/vulncheck
 
 go 1.26.0
 

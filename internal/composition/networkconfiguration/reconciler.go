@@ -45,6 +45,8 @@ type reconciler struct {
 	// KeaReservations, both from caches; kube also writes.
 	vitistack client.Reader
 	kube      client.Client
+	// apiServer reads without a cache.
+	apiServer client.Reader
 	// machines and children provide indexed lookups in the same caches. children has no entry for
 	// DHCPv6 while the KeaReservation6 kind is unavailable.
 	machines machines
@@ -144,6 +146,13 @@ type familyPlan struct {
 	err    error
 }
 
+// mayReplaceOrAdopt reports whether the plan applies a KeaReservation while the machine has a deleted or
+// orphaned KeaReservation.
+func (p *familyPlan) mayReplaceOrAdopt() bool {
+	deleted := func(r expand.Child) bool { return meta.WasDeleted(r) }
+	return len(p.Apply) > 0 && (len(p.situation.Orphans) > 0 || slices.ContainsFunc(p.situation.Owned, deleted))
+}
+
 // plan returns the plan for a situation after the guard has checked its removals.
 func (r *reconciler) plan(ctx context.Context, s *expand.Situation) *familyPlan {
 	out := &familyPlan{AttachmentPlan: r.policy.Decide(s), situation: s}
@@ -175,6 +184,12 @@ func (r *reconciler) execute(ctx context.Context, plans []*familyPlan) (time.Dur
 		// finalizers clean up Kea. kea-operator's finalizers are removed even if another provider
 		// now serves the machine, because no other component would remove them.
 		return 0, r.removeFinalizers(ctx, nc)
+	}
+
+	if slices.ContainsFunc(plans, (*familyPlan).mayReplaceOrAdopt) {
+		if exists, err := network.OwnerExists(ctx, r.apiServer, vitistack.NetworkConfigurationGroupVersionKind, nc); !exists {
+			return 0, err
+		}
 	}
 
 	var held string

@@ -111,6 +111,7 @@ func (s *starter) newReconciler(reader vitistackReader, ncs machines, children m
 	return &reconciler{
 		vitistack: reader,
 		kube:      s.mgr.GetClient(),
+		apiServer: s.mgr.GetAPIReader(),
 		machines:  ncs,
 		children:  children,
 		written:   cached.NewWrites(),

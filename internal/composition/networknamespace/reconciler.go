@@ -55,6 +55,8 @@ type reconciler struct {
 	// kube reads from the manager's cache, and writes.
 	kube    client.Client
 	subnets *lifecycle.Lister
+	// apiServer reads without a cache.
+	apiServer client.Reader
 
 	policy expand.SubnetPolicy
 	unread *unread
@@ -112,7 +114,7 @@ func (r *reconciler) reconcile(ctx context.Context, nn *vitistack.NetworkNamespa
 	case p.Overlap != "":
 		return warning(reasonOverlap, p.Overlap), nil
 	case p.Replacement != nil:
-		return nil, r.create(ctx, p.Replacement)
+		return nil, r.create(ctx, nn, p.Replacement)
 	case p.Create != "":
 		return r.generate(ctx, nn, p.Create, *at, *templates, set)
 	}
@@ -142,10 +144,13 @@ func (r *reconciler) generate(ctx context.Context, nn *vitistack.NetworkNamespac
 			return warning(reasonMisconfigured, err.Error()), nil
 		}
 	}
-	return nil, r.create(ctx, s)
+	return nil, r.create(ctx, nn, s)
 }
 
-func (r *reconciler) create(ctx context.Context, s lifecycle.Resource) error {
+func (r *reconciler) create(ctx context.Context, nn *vitistack.NetworkNamespace, s lifecycle.Resource) error {
+	if exists, err := network.OwnerExists(ctx, r.apiServer, nn.GroupVersionKind(), nn); !exists {
+		return err
+	}
 	if err := r.kube.Create(ctx, s, client.FieldOwner(fieldOwner)); err != nil {
 		return fmt.Errorf("cannot create %s %s: %w", lifecycle.KindName(s), s.GetName(), err)
 	}
@@ -210,6 +215,9 @@ func (r *reconciler) update(ctx context.Context, nn *vitistack.NetworkNamespace,
 	with := expand.UpdatedSubnet(nn, observed, at, t)
 	if with == nil {
 		return nil
+	}
+	if exists, err := network.OwnerExists(ctx, r.apiServer, nn.GroupVersionKind(), nn); !exists {
+		return err
 	}
 	// A merge patch replaces whole lists. The optimistic lock protects concurrent changes to them.
 	patch := client.MergeFromWithOptions(observed, client.MergeFromWithOptimisticLock{})

@@ -58,6 +58,22 @@ func (l *lagging) Create(ctx context.Context, o client.Object, _ ...client.Creat
 	return l.answer
 }
 
+// existingNetworks lists the metadata of NetworkNamespaces, regardless of selectors.
+type existingNetworks struct {
+	client.Reader
+
+	all []*vitistack.NetworkNamespace
+}
+
+// List implements client.Reader.
+func (e existingNetworks) List(_ context.Context, into client.ObjectList, _ ...client.ListOption) error {
+	list := into.(*metav1.PartialObjectMetadataList)
+	for _, nn := range e.all {
+		list.Items = append(list.Items, metav1.PartialObjectMetadata{ObjectMeta: nn.ObjectMeta})
+	}
+	return nil
+}
+
 // TestCacheBehind: the network b has just got its KeaSubnet when the next reconcile begins. That creates no second one.
 func TestCacheBehind(t *testing.T) {
 	b := networkNamed("b", "10.1.0.0/24", expand.SubnetManaged)
@@ -76,7 +92,7 @@ func TestCacheBehind(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r, kube := newLagging(t)
-				kube.answer = tc.answer
+				kube.answer, r.apiServer = tc.answer, existingNetworks{all: []*vitistack.NetworkNamespace{b, tc.next}}
 				for _, nn := range []*vitistack.NetworkNamespace{b, tc.next} {
 					if err := r.networks.Add(nn); err != nil {
 						t.Fatal(err)

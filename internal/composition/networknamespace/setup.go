@@ -105,7 +105,7 @@ func (s *starter) run(ctx context.Context, crds gate.CRDs) error {
 	}
 	family := s.Sets.Family()
 	r := &reconciler{
-		vitistack: networks, networks: networks.Store, kube: s.mgr.GetClient(), subnets: s.Subnets,
+		vitistack: networks, networks: networks.Store, kube: s.mgr.GetClient(), subnets: s.Subnets, apiServer: s.mgr.GetAPIReader(),
 		policy: expand.SubnetPolicy{
 			Policy: network.Policy{Strict: s.StrictProvider && networks.HasIPAllocation, Config: s.DefaultProviderConfig},
 			All:    s.ManageSubnets, Family: family,

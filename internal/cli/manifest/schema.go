@@ -33,7 +33,8 @@ import (
 type schema struct {
 	structural *structuralschema.Structural
 	openAPI    validation.SchemaValidator
-	rules      *cel.Validator
+	// rules compiles the CEL rules on first use, which takes longer than most commands do.
+	rules func() *cel.Validator
 }
 
 // schemas caches the *schema of each schemaKey, because compiling the rules is slow.
@@ -75,7 +76,7 @@ func loadSchema(definition []byte, path []string) (s *schema, err error) {
 	if s.structural, err = structuralschema.NewStructural(&props); err != nil {
 		return nil, err
 	}
-	s.rules = cel.NewValidator(s.structural, len(path) == 0, celconfig.PerCallLimit)
+	s.rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(s.structural, len(path) == 0, celconfig.PerCallLimit) })
 	s.openAPI, _, err = validation.NewSchemaValidator(&props)
 	return s, err
 }
@@ -96,10 +97,10 @@ func (s *schema) validate(object, stored map[string]any) (problems []string) {
 		errs    field.ErrorList
 		old     any
 		options []cel.Option
-		rules   = s.rules
+		rules   = s.rules()
 	)
 	if stored == nil {
-		errs, rules = validation.ValidateCustomResource(nil, object, s.openAPI), narrowed(s.rules, object)
+		errs, rules = validation.ValidateCustomResource(nil, object, s.openAPI), narrowed(rules, object)
 	} else {
 		correlated := common.NewCorrelatedObject(object, stored, &model.Structural{Structural: s.structural})
 		errs = validation.ValidateCustomResourceUpdate(nil, object, stored, s.openAPI, validation.WithRatcheting(correlated))
